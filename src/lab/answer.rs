@@ -10,7 +10,7 @@ use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
 use quorate_core::scenario::faults::{self, Action, Fault, FaultScript, Verb, When};
 use quorate_core::scenario::{Files, Scenario};
-use quorate_runner::experiment::replay::text::said;
+use quorate_runner::experiment::replay::text::localised;
 use quorate_runner::experiment::replay::{self, Event, Timeline};
 use quorate_runner::runner::RunError;
 use std::collections::BTreeSet;
@@ -249,8 +249,8 @@ impl Solver<'_> {
         };
         let mut timeline = runs[0].lines_in(&self.services, Some(&replay.signals), language);
         for warning in &replay.diagnostics {
-            let line = message("exercise-warning").value("warning", said(warning, language));
-            timeline += &folded(&(said(&line, language) + "\n"));
+            let line = message("exercise-warning").value("warning", localised(warning, language));
+            timeline += &folded(&(localised(&line, language) + "\n"));
         }
         findings.solution.timeline = timeline;
         findings.warnings = replay.diagnostics;

@@ -9,7 +9,7 @@ use crate::api::{Estimate, Progress};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::{Files, Scenario};
-use quorate_runner::experiment::replay::text::{node_list, said, state};
+use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use serde::Serialize;
 use std::ops::RangeInclusive;
 
@@ -62,8 +62,8 @@ impl Form {
         };
         let help = match ask {
             Ask::State { .. } if yes_no => {
-                offer("yes", said(&yes_or_no("up"), language));
-                offer("no", said(&yes_or_no("down"), language));
+                offer("yes", localised(&yes_or_no("up"), language));
+                offer("no", localised(&yes_or_no("down"), language));
                 message("exercise-choose-one")
             }
             Ask::State { .. } => {
@@ -74,7 +74,10 @@ impl Form {
                     ("down", true),
                 ];
                 for (word, _) in states.into_iter().filter(|(_, is_possible)| *is_possible) {
-                    offer(&word.replace('_', " "), said(&state(word, 1.0), language));
+                    offer(
+                        &word.replace('_', " "),
+                        localised(&state(word, 1.0), language),
+                    );
                 }
                 message("exercise-choose-one")
             }
@@ -91,11 +94,11 @@ impl Form {
             Ask::Nines { .. } => message("exercise-give-nines").value("near", NINES_TOLERANCE),
         };
         let labels: Vec<String> = choices.iter().map(|item| item.label.clone()).collect();
-        let mut help = said(&help.value("answers", labels), language);
+        let mut help = localised(&help.value("answers", labels), language);
         if !exercise.mistakes.is_empty() {
             help = format!(
                 "{help} {}",
-                said(&message("exercise-give-closely"), language)
+                localised(&message("exercise-give-closely"), language)
             );
         }
         Form {
@@ -153,7 +156,7 @@ impl Key {
             mistakes: exercise.mistakes(variation).map_err(TaskError::Play)?,
             task,
             warnings: std::mem::take(&mut findings.warnings),
-            findings: findings,
+            findings,
             language,
         })
     }
@@ -251,11 +254,13 @@ impl Key {
 
     fn in_words(&self, answer: &Answer) -> String {
         match (answer, &self.findings.unavailability) {
-            (Answer::State(state), _) if self.form.yes_no => said(&yes_or_no(state), self.language),
+            (Answer::State(state), _) if self.form.yes_no => {
+                localised(&yes_or_no(state), self.language)
+            }
             (Answer::Nines(nines), Some((down, _))) if !nines.is_finite() => {
                 let (low, _) = bounds(down);
                 match low.is_finite() {
-                    true => said(
+                    true => localised(
                         &message("exercise-at-least-nines").value("nines", low),
                         self.language,
                     ),
@@ -284,7 +289,7 @@ impl Key {
             Some(Flaw::AlreadyDown) => message("exercise-or-any-node"),
             None => return answers,
         };
-        said(&text.value("answer", answers), self.language)
+        localised(&text.value("answer", answers), self.language)
     }
 
     /// Sentences on how the answer was found, and on how `text` was graded.
@@ -311,7 +316,7 @@ impl Key {
             let mistakes = Vec::from_iter(self.mistakes.iter().map(f64::to_string));
             notes.push(message("exercise-misconception").value("mistake", mistakes));
         }
-        let sentence = |note: &Diagnostic| said(note, self.language);
+        let sentence = |note: &Diagnostic| localised(note, self.language);
         let mut notes: Vec<String> = notes.iter().map(sentence).collect();
         if let Some((down, cause)) = &self.findings.unavailability {
             notes.extend(

@@ -9,7 +9,7 @@ use quorate_analysis::report::files::csv::Rows;
 use quorate_analysis::report::text::layout::folded;
 use quorate_core::diagnostic::Wording;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
-use quorate_runner::experiment::replay::text::{node_list, said, state};
+use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use std::collections::BTreeSet;
 use std::fmt::Write;
 
@@ -27,7 +27,7 @@ pub fn list<'a>(exercises: impl Iterator<Item = (&'a str, String)>) -> String {
 
 pub(crate) fn list_heading(language: Language) -> String {
     let heading = message("exercise-list").value("command", "quorate exercise one-server");
-    said(&heading, language) + "\n"
+    localised(&heading, language) + "\n"
 }
 
 pub(crate) fn list_row(name: &str, title: &str) -> String {
@@ -73,16 +73,18 @@ pub fn reveal(
 /// An answer for people to read.
 pub(super) fn in_words(answer: &Answer, language: Language) -> String {
     match answer {
-        Answer::State(word) => said(&state(word, 1.0), language),
+        Answer::State(word) => localised(&state(word, 1.0), language),
         Answer::Next(all) if all.len() > 1 => {
-            said(&message("exercise-any-of").value("answers", all), language)
+            localised(&message("exercise-any-of").value("answers", all), language)
         }
         Answer::Nodes(all) | Answer::Next(all) => {
             node_list(&Vec::from_iter(all.iter().cloned()), language)
         }
-        Answer::Seconds { low, high } => said(&seconds(*low, *high), language),
+        Answer::Seconds { low, high } => localised(&seconds(*low, *high), language),
         Answer::Number(number) => number.to_string(),
-        Answer::Nines(nines) => said(&message("exercise-nines").value("nines", nines), language),
+        Answer::Nines(nines) => {
+            localised(&message("exercise-nines").value("nines", nines), language)
+        }
     }
 }
 
@@ -99,15 +101,15 @@ pub(crate) fn verdict(
         true => message("exercise-correct"),
         false => message("exercise-incorrect"),
     };
-    let mut text = said(&verdict.value("answer", answer), language) + "\n";
+    let mut text = localised(&verdict.value("answer", answer), language) + "\n";
     for note in notes {
         text += &folded(&format!("{}\n", terminal(note)));
     }
     if !timeline.is_empty() {
-        let heading = said(&message("exercise-timeline"), language);
+        let heading = localised(&message("exercise-timeline"), language);
         let _ = write!(text, "\n{heading}:\n{timeline}");
     }
-    let rule = said(
+    let rule = localised(
         &message("exercise-rule").value("rule", terminal(&task.rule)),
         language,
     );

@@ -11,7 +11,7 @@ use quorate_analysis::report::text::summary::scores::{Measure, Scores, Setting, 
 use quorate_analysis::report::text::summary::timeline::{Labels, at_most};
 use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
 use quorate_analysis::report::text::survey;
-use quorate_analysis::report::text::sweep::told_apart;
+use quorate_analysis::report::text::sweep::distinct_labels;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::scenario::study::{FAULTS, PROFILE, SCENARIO};
 use quorate_core::sort::Sort;
@@ -447,7 +447,7 @@ fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Co
         let is_file = [SCENARIO, PROFILE, FAULTS].contains(&path.as_str());
         let by_name = is_file && count(&mut whole().map(file_name)) == count(&mut whole());
         let values = || whole().map(|value| if by_name { file_name(value) } else { value });
-        let shown = told_apart(&Vec::from_iter(BTreeSet::from_iter(values())));
+        let shown = distinct_labels(&Vec::from_iter(BTreeSet::from_iter(values())));
         let title = if is_short {
             unique_end(path, paths)
         } else {

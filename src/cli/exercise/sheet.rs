@@ -11,7 +11,7 @@ use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::DiskFiles;
-use quorate_runner::experiment::replay::text::said;
+use quorate_runner::experiment::replay::text::localised;
 use serde::Serialize;
 use std::path::Path;
 
@@ -143,7 +143,7 @@ impl Writer {
     fn add(&mut self, prefix: &str, text: &Diagnostic) {
         self.blocks.push(format!(
             "{prefix}{}\n",
-            markdown_cell(&said(text, self.language))
+            markdown_cell(&localised(text, self.language))
         ));
     }
 

@@ -2,7 +2,7 @@
 
 use crate::analysis::replay::Replay;
 use crate::diagnostic::{Language, message};
-use crate::experiment::replay::text::said;
+use crate::experiment::replay::text::localised;
 use crate::experiment::replay::{Event, Timeline};
 use crate::report::files::csv::Rows;
 use crate::report::text::replay_load::{self, Moment};
@@ -16,7 +16,7 @@ pub fn report(replay: &Replay) -> String {
 /// [`report`] in a language.
 pub fn report_in(replay: &Replay, language: Language) -> String {
     let title = message("timeline-title").value("script", &replay.script);
-    let title = said(&title.value("scenario", &replay.scenario), language);
+    let title = localised(&title.value("scenario", &replay.scenario), language);
     let signals = (!replay.all_signals).then_some(replay.signals.as_slice());
     human_in(
         &title,
@@ -54,17 +54,17 @@ fn human_in(
 ) -> String {
     let mut more = String::new();
     if (timelines.iter()).any(|run| run.rules(services).next().is_some()) {
-        more += &said(&message("timeline-key-reasons"), language);
+        more += &localised(&message("timeline-key-reasons"), language);
     }
     if timelines.iter().any(|run| !run.incidents().is_empty()) {
-        more += &said(&message("timeline-key-incidents"), language);
+        more += &localised(&message("timeline-key-incidents"), language);
     }
-    let key = said(&message("timeline-key").value("more", more), language);
+    let key = localised(&message("timeline-key").value("more", more), language);
     let mut text = format!("{title}\n{key}\n");
     for timeline in timelines {
         if timelines.len() > 1 {
             let run = message("timeline-run").value("number", timeline.replication());
-            let _ = writeln!(text, "\n{}", said(&run, language));
+            let _ = writeln!(text, "\n{}", localised(&run, language));
         }
         text.push_str(&timeline.lines_in(services, signals, language));
         let moments = replay_load::moments(timeline, services);
@@ -72,14 +72,14 @@ fn human_in(
             let _ = writeln!(
                 text,
                 "\n{}",
-                said(&message("replay-load-heading"), language)
+                localised(&message("replay-load-heading"), language)
             );
         }
         for Moment {
             service, sample, ..
         } in moments
         {
-            let load = said(&replay_load::sentence(service, sample), language);
+            let load = localised(&replay_load::sentence(service, sample), language);
             let _ = writeln!(text, "{:>10.3} s  {load}", sample.t_s);
         }
     }

@@ -25,7 +25,7 @@ pub fn measured(measure: &str, value: &Estimate) -> (String, String) {
 
 /// The shortest distinct labels for values: cut at the end, or without the prefix that all long
 /// ones share, or whole.
-pub fn told_apart<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
+pub fn distinct_labels<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
     let is_long = |value: &&&str| value.chars().count() > MAX_CHARS;
     let long: Vec<&str> = values.iter().filter(is_long).copied().collect();
     let shared = long
@@ -89,7 +89,7 @@ mod tests {
     use super::*;
 
     fn texts(values: &[&str]) -> Vec<String> {
-        let shown = told_apart(values);
+        let shown = distinct_labels(values);
         values.iter().map(|value| shown[value].clone()).collect()
     }
 

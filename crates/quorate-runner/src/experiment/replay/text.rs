@@ -30,7 +30,7 @@ impl Timeline {
                     format!("   {name} = {}", signal_value(name, nodes, language))
                 }
                 Event::Service(name, word, success) if is_selected(services, name) => {
-                    format!("=> {name}: {}", said(&state(word, *success), language))
+                    format!("=> {name}: {}", localised(&state(word, *success), language))
                 }
                 _ => continue,
             };
@@ -38,7 +38,10 @@ impl Timeline {
         }
         let rules = self.rules(services).filter(|rule| !rule.at_end);
         lines.explain(self.incidents(), rules, language);
-        lines.add(self.until_s(), said(&message("timeline-end"), language));
+        lines.add(
+            self.until_s(),
+            localised(&message("timeline-end"), language),
+        );
         let mut text = lines.text(|t_s| format!("{t_s:>10.3} s"));
         for (part, losses) in self.losses() {
             for loss in losses {
@@ -47,7 +50,7 @@ impl Timeline {
                 let _ = writeln!(
                     text,
                     "{}",
-                    said(&lost.value("at", loss.at.seconds()), language)
+                    localised(&lost.value("at", loss.at.seconds()), language)
                 );
             }
         }
@@ -56,7 +59,7 @@ impl Timeline {
             let names = names.filter(|name| is_selected(services, name));
             let line = message("timeline-still-down").services(names);
             let line = line.value("reason", full_reason(rule, language));
-            let _ = writeln!(text, "{}", said(&line, language));
+            let _ = writeln!(text, "{}", localised(&line, language));
         }
         text
     }
@@ -82,7 +85,7 @@ impl Lines {
         language: Language,
     ) {
         for event in incidents {
-            let kind = said(&incident_kind(event), language);
+            let kind = localised(&incident_kind(event), language);
             let words = format!("!! {kind} - {}", incident(event, language));
             self.lines.push((event.t_s, words, true));
         }
@@ -109,7 +112,7 @@ impl Lines {
 }
 
 /// The text of a message that names no option.
-pub fn said(message: &Diagnostic, language: Language) -> String {
+pub fn localised(message: &Diagnostic, language: Language) -> String {
     message.text(Wording::neutral(language))
 }
 
@@ -126,7 +129,7 @@ pub fn state(word: &str, success: f64) -> Diagnostic {
 
 pub fn node_list(nodes: &[String], language: Language) -> String {
     match nodes {
-        [] => said(&message("timeline-no-nodes"), language),
+        [] => localised(&message("timeline-no-nodes"), language),
         nodes => nodes.join(", "),
     }
 }
@@ -136,7 +139,7 @@ pub fn signal_value(name: &str, nodes: &[String], language: Language) -> String 
     match dependency::of_signal(name) {
         Some(_) => {
             let state = message("timeline-dependency-state").value("is_up", !nodes.is_empty());
-            said(&state, language)
+            localised(&state, language)
         }
         None => node_list(nodes, language),
     }
@@ -151,7 +154,11 @@ pub fn incident_kind(incident: &Incident) -> Diagnostic {
 }
 
 pub fn incident(incident: &Incident, language: Language) -> String {
-    format!("{}: {}", incident.part, said(&incident.sentence, language))
+    format!(
+        "{}: {}",
+        incident.part,
+        localised(&incident.sentence, language)
+    )
 }
 
 /// A reason after the name of its protocol, if it has one, and with the nodes that it does not name.

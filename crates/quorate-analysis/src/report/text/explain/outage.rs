@@ -4,7 +4,7 @@ use crate::analysis::explain::outage::OutageReport;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::experiment::explain::outage::{COMPONENT, OutageWait, RootEvent};
 use crate::experiment::replay::Event;
-use crate::experiment::replay::text::{Lines, node_list, said, signal_value, state};
+use crate::experiment::replay::text::{Lines, localised, node_list, signal_value, state};
 use crate::report::text::numbers;
 use crate::runner::causes::{root_text, wait_text};
 use crate::scenario::dependency;
@@ -42,14 +42,14 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
         .value("run", outage.replication)
         .value("began", outage.began_s)
         .value("lasted", outage.lasted_s);
-    let mut text = format!("{}\n", said(&title, language));
+    let mut text = format!("{}\n", localised(&title, language));
     let mut lines = Lines::default();
     if let Some(root) = &report.root_cause {
         let line = match root.t_s < 0.0 {
             true => message("outage-earlier-root").value("earlier", -root.t_s),
             false => message("outage-root"),
         };
-        let line = said(&line.value("cause", root_cause(root, language)), language);
+        let line = localised(&line.value("cause", root_cause(root, language)), language);
         lines.add(just_before(root), format!("** {line}"));
     }
     let mut before: BTreeMap<&str, &[String]> = BTreeMap::new();
@@ -63,7 +63,7 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
                 }
             }
             Event::Service(name, word, _) if *name == report.service => {
-                format!("=> {name}: {}", said(&state(word, 1.0), language))
+                format!("=> {name}: {}", localised(&state(word, 1.0), language))
             }
             Event::Fault(fault) => fault.clone(),
             _ => continue,
@@ -73,7 +73,11 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
     lines.explain(report.timeline.incidents(), report.reasons.iter(), language);
     text += &lines.text(|t_s| format!("{:>15}", clock(t_s)));
     if !outage.waited_for.is_empty() {
-        let _ = writeln!(text, "{}", said(&message("outage-critical-path"), language));
+        let _ = writeln!(
+            text,
+            "{}",
+            localised(&message("outage-critical-path"), language)
+        );
     }
     for step in &outage.waited_for {
         let lasted = numbers::length(step.lasted_s);
@@ -144,10 +148,10 @@ pub(in crate::report::text) fn hardware_change(
     };
     if let Some(name) = dependency::of_signal(signal) {
         let what = what.value("component", message("dependency-named").value("name", name));
-        return Some((message("timeline-dependency"), said(&what, language)));
+        return Some((message("timeline-dependency"), localised(&what, language)));
     }
     if let Some(component) = signal.strip_prefix(COMPONENT) {
-        let text = said(&what.value("component", component), language);
+        let text = localised(&what.value("component", component), language);
         return Some((message("timeline-component"), text));
     }
     let sentences = [message("outage-nodes-down"), message("outage-nodes-up")];
@@ -164,7 +168,7 @@ fn about_nodes(
     let pairs = sentences.into_iter().zip(nodes);
     let pairs = pairs.filter(|(_, nodes)| !nodes.is_empty());
     pairs
-        .map(|(sentence, nodes)| said(&sentence.value("nodes", nodes), language))
+        .map(|(sentence, nodes)| localised(&sentence.value("nodes", nodes), language))
         .collect()
 }
 

@@ -8,7 +8,7 @@ use crate::analysis::explore::harm::{HarmFinding, HarmKind, HarmSearch};
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{CutSequence, DeadEnd, Return};
-use crate::experiment::replay::text::{reason, said};
+use crate::experiment::replay::text::{localised, reason};
 use crate::model::measure::Condition;
 use crate::report::text::explore::late_losses;
 use crate::report::text::explore::{select, sets};
@@ -365,13 +365,13 @@ impl View<'_> {
         };
         let earlier =
             after.map(|after| message("explore-node-returned").value("node", &after.lost));
-        let earlier = earlier.map(|earlier| said(&earlier, self.language));
+        let earlier = earlier.map(|earlier| localised(&earlier, self.language));
         let stages = earlier
             .into_iter()
             .chain(cut.stages.iter().zip(&cut.kinds).map(stage));
         let then = |first: String, second: String| {
             let both = message("explore-then").value("first", first);
-            said(&both.value("second", second), self.language)
+            localised(&both.value("second", second), self.language)
         };
         stages.reduce(then).unwrap_or_default()
     }
@@ -390,7 +390,7 @@ impl View<'_> {
             (_, Some((component, "failure"))) => return component.to_owned(),
             _ => return name.to_owned(),
         };
-        said(&words, self.language)
+        localised(&words, self.language)
     }
 
     /// The smallest cut and its reason. Where the search for cuts has missed the smallest loss of
@@ -418,7 +418,7 @@ impl View<'_> {
             }
             (None, Some(loss)) => [loss.lost.join(" + "), "-".to_owned()],
             (None, None) => [
-                said(&message("explore-no-cut"), self.language),
+                localised(&message("explore-no-cut"), self.language),
                 "-".to_owned(),
             ],
         }

@@ -8,7 +8,7 @@ use crate::analysis::replay::Replay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::engine::load::dynamics::OUTAGE_SHARE;
 use crate::experiment::load::state::exceeds;
-use crate::experiment::replay::text::{reason, said};
+use crate::experiment::replay::text::{localised, reason};
 use crate::experiment::replay::{Course, Event, RuleLine, Timeline, is_selected};
 use crate::report::text::replay_load::{self, Moment};
 use crate::report::text::{assumptions, numbers};
@@ -136,7 +136,7 @@ impl View<'_> {
                 false => Rank::Detail,
             },
             kind: moment.kind.clone(),
-            text: said(
+            text: localised(
                 &replay_load::sentence(&(self.labels)(moment.service), moment.sample),
                 self.language,
             ),
@@ -225,7 +225,7 @@ impl View<'_> {
                 .value("failed", failed.round() as u64)
                 .value("total", total.round() as u64)
                 .value("share", failed / total);
-            (failed >= 1.0).then(|| said(&item, self.language))
+            (failed >= 1.0).then(|| localised(&item, self.language))
         };
         self.services.iter().filter_map(item).collect()
     }
@@ -282,7 +282,7 @@ impl View<'_> {
                 false => message("replay-time-of-service"),
             };
             let time = length(course);
-            said(
+            localised(
                 &item.value("service", label).value("time", time),
                 self.language,
             )

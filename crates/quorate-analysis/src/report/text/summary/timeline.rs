@@ -3,7 +3,7 @@
 use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::engine::chronicle::{Incident, IncidentKind};
-use crate::experiment::replay::text::{incident, incident_kind, reason, said, state};
+use crate::experiment::replay::text::{incident, incident_kind, localised, reason, state};
 use crate::experiment::replay::{ServiceChange, Timeline};
 use crate::report::text::layout::display_width;
 use crate::sort::Sort;
@@ -103,7 +103,7 @@ fn service_entries(
     changes.order_by(|a, b| a.t_s.total_cmp(&b.t_s).then(a.state.cmp(b.state)));
     let of_state = |group: &[ServiceChange<'_>]| {
         let names = group.iter().map(|change| labels(change.service)).collect();
-        let state = said(&state(group[0].state, group[0].success), language);
+        let state = localised(&state(group[0].state, group[0].success), language);
         format!("{}: {state}", at_most(names, language).join(", "))
     };
     let entry = |instant: &[ServiceChange<'_>]| {
@@ -125,7 +125,7 @@ fn service_entries(
 pub fn at_most(mut items: Vec<String>, language: Language) -> Vec<String> {
     if items.len() > NAMED {
         let more = items.split_off(NAMED - 1).len();
-        items.push(said(
+        items.push(localised(
             &message("timeline-more-names").value("count", more),
             language,
         ));
@@ -156,7 +156,7 @@ pub(super) fn add_fencing(summary: &mut Summary, incidents: &[Incident], languag
     if total > 1 {
         let items = counts.into_iter().map(|(node, count)| {
             let item = message("replay-fencings-of-node").value("node", node);
-            said(&item.value("count", count), language)
+            localised(&item.value("count", count), language)
         });
         let sentence = message("replay-repeated-fencing").value("count", total);
         let list = at_most(items.collect(), language);
