@@ -5,7 +5,7 @@ mod budget;
 
 use quorate_analysis::analysis;
 use quorate_analysis::analysis::explore::Exploration;
-use quorate_analysis::report::text::explore as report;
+
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::explore::Limits;
 use quorate_model::model::measure::Condition;
@@ -170,7 +170,8 @@ fn orders_that_lead_elsewhere_are_named() {
         end.expect("an end").orders.clone()
     };
     assert!(
-        report::human(&found)
+        found
+            .to_string()
             .lines()
             .all(|line| line.chars().count() <= 100)
     );
@@ -291,7 +292,7 @@ fn after_a_failover_redis_does_not_survive_what_it_did() {
         let after = further.after.as_ref();
         after.is_some_and(|after| after.lost == "n1") && further.cut.stages == [["n2"]]
     }));
-    let text = report::human(&found);
+    let text = found.to_string();
     assert!(
         text.contains("after n1 has failed and returned, the loss of"),
         "{text}"
@@ -351,7 +352,7 @@ fn a_process_without_a_failure_rate_can_be_killed() {
             .collect::<Vec<_>>()
     };
     assert_eq!(killed(&found), ["nginx on n1"]);
-    let text = report::human(&found);
+    let text = found.to_string();
     assert!(text.contains("nginx on n1 is killed"), "{text}");
     // A check that only lowers the priority moves nothing where nobody preempts.
     let check =

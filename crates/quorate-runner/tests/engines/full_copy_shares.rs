@@ -5,7 +5,8 @@
 
 use crate::support::cases::{alone, effort, load, run_with, run_with_profile};
 use quorate_analysis::report::text::comparison::Comparison;
-use quorate_analysis::report::text::sentence;
+use quorate_analysis::report::text::details::conclusions::more_is_worse;
+use quorate_core::diagnostic::Wording;
 use quorate_runner::runner::outcome::ServiceOutcome;
 use quorate_runner::runner::part::Read;
 use quorate_runner::runner::{self, RunConfig, RunOutcome};
@@ -130,11 +131,11 @@ fn the_operator_decides_how_long_the_database_is_down() {
 fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
     let designs = vec![THREE_NODES.clone(), FOUR_NODES.clone()];
     let comparison = Comparison::new(designs);
-    let [sentence] = &sentence::more_is_worse(&comparison)[..] else {
+    let [sentence] = &more_is_worse(&comparison, Wording::NEUTRAL)[..] else {
         panic!("one pair, one sentence");
     };
     assert!(
-        sentence.starts_with("The fourth server makes "),
+        sentence.starts_with("Going from 3 to 4 servers "),
         "{sentence}"
     );
     assert!(sentence.contains("sessions"), "{sentence}");
@@ -146,7 +147,7 @@ fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
     // Another order: nothing has more servers than the one before it.
     let mut designs = comparison.designs;
     designs.reverse();
-    assert!(sentence::more_is_worse(&Comparison::new(designs)).is_empty());
+    assert!(more_is_worse(&Comparison::new(designs), Wording::NEUTRAL).is_empty());
 }
 
 /// Most of the time in which sessions are gone a single server is down.

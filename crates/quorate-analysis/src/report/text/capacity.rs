@@ -121,11 +121,7 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
         (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
             .value("nodes", nodes(&row.lost_nodes)),
         (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
-        (ShortfallReason::NoGrowth, _)
-            if plan
-                .growth_per_year
-                .is_some_and(|rate| rate < 0.0) =>
-        {
+        (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|rate| rate < 0.0) => {
             message("capacity-verdict-falls")
         }
         (ShortfallReason::NoGrowth, _) => message("capacity-verdict-no-growth"),

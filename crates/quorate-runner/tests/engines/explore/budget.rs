@@ -4,7 +4,8 @@ use super::{Nobody, scenario};
 use quorate_analysis::analysis;
 use quorate_analysis::analysis::explore::Exploration;
 use quorate_analysis::analysis::verify;
-use quorate_analysis::report::text::{explore as report, table};
+use quorate_analysis::report::document::Document;
+use quorate_core::diagnostic::Wording;
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::engine::solve::Limits;
 use quorate_runner::experiment::explore::Question;
@@ -59,7 +60,7 @@ fn answers(profile: &str, count: usize, question: &Question) {
             "{case}: {down:?}"
         );
         assert!(down.high > 0.0, "{case}: {down:?}");
-        let text = table::run(&outcome);
+        let text = Document::of(&outcome, Wording::NEUTRAL).terminal();
         // No availability is rounded to 100%, but 50 servers of 99% do have 100.0 nines.
         let is_rounded = |word: &str| word.contains("100.0") && word.contains('%');
         assert!(
@@ -142,7 +143,7 @@ fn a_small_budget_drops_large_losses_and_says_so() {
                 .iter()
                 .all(|row| whole.survivability.contains(row))
         );
-        let text = report::human(&part);
+        let text = part.to_string();
         assert!(!text.contains("every loss of up to 3"), "{text}");
         if part.survivability.len() < 5 * 12 {
             partial_tables += 1;
@@ -177,7 +178,7 @@ fn what_a_float_cannot_hold_is_an_upper_bound() {
         for found in [service.unavailability, service.outages_per_year] {
             assert_eq!((found.estimate, found.low, found.high), (0.0, 0.0, 1e-300));
         }
-        let text = table::run(&outcome);
+        let text = Document::of(&outcome, Wording::NEUTRAL).terminal();
         assert!(
             text.contains("> 99.9999999999%") && !text.contains("unknown"),
             "{text}"
@@ -230,5 +231,9 @@ fn a_run_that_is_stopped_while_it_is_refined_is_marked() {
         (outcome.replications, outcome.interrupted),
         (SIMULATED, true)
     );
-    assert!(table::run(&outcome).contains("interrupted"));
+    assert!(
+        Document::of(&outcome, Wording::NEUTRAL)
+            .terminal()
+            .contains("interrupted")
+    );
 }
