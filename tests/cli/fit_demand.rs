@@ -367,3 +367,21 @@ fn the_ranges_hold_the_truth() {
         }
     }
 }
+
+#[test]
+fn the_suggested_series_keeps_the_selection() {
+    let rows: String = STEADY
+        .points()
+        .iter()
+        .map(|(time, rate)| format!("{time},eu,{rate}\n{time},us,1\n"))
+        .collect();
+    let file = folder("selected-series").join("traffic.csv");
+    std::fs::write(&file, format!("time,region,rps\n{rows}")).unwrap();
+    let text = succeeds(&[
+        "fit",
+        file.to_str().unwrap(),
+        "--demand",
+        "--select=region=eu",
+    ]);
+    assert!(text.contains("\"region=eu\""), "{text}");
+}

@@ -579,3 +579,17 @@ fn help_texts() {
         insta::assert_snapshot!(format!("help-{name}"), text);
     }
 }
+
+#[test]
+fn a_trace_replaces_an_earlier_trace_but_no_input() {
+    use crate::support::program;
+    let folder = program::folder("trace-over-input");
+    let [script, trace] =
+        ["faults.toml", "trace"].map(|name| folder.join(name).display().to_string());
+    let text = "[[fault]]\nat = '1s'\ndo = 'crash'\nnodes = ['server1']\n";
+    std::fs::write(&script, text).unwrap();
+    let codes = [&trace, &trace, &script]
+        .map(|path| program::run(&["replay", TWO, &script, "--trace", path]).code);
+    assert_eq!(codes, [Some(0), Some(0), Some(2)]);
+    assert_eq!(std::fs::read_to_string(&script).unwrap(), text);
+}
