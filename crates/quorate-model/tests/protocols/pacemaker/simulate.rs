@@ -9,7 +9,9 @@
 use crate::support::tools;
 use quorate_core::automaton::{Node, NodeSet};
 use quorate_model::protocol::pacemaker::constraint::{INFINITY, Score};
-use quorate_model::protocol::pacemaker::schedule::{Known, Policy, Primitive, Sequence, Together};
+use quorate_model::protocol::pacemaker::schedule::{
+    ColocationRule, OrderingRule, Policy, Primitive, ResourceStatus,
+};
 use std::fmt::Write as _;
 use std::process::Command;
 
@@ -44,7 +46,7 @@ struct Cluster {
     off: Nodes,
     standby: Nodes,
     policy: Policy,
-    known: Vec<Known<1>>,
+    known: Vec<ResourceStatus<1>>,
     /// The text of `<resources>` and `<constraints>`.
     resources: String,
     constraints: String,
@@ -87,7 +89,7 @@ impl Cluster {
             let at = Node(dice.roll(nodes) as u16);
             let runs = dice.roll(3) > 0 && !off.contains(at);
             let banned = Node(dice.roll(nodes) as u16);
-            known.push(Known {
+            known.push(ResourceStatus {
                 located: if runs {
                     NodeSet::single(at)
                 } else {
@@ -97,7 +99,7 @@ impl Cluster {
                     0 if !off.contains(banned) => NodeSet::single(banned),
                     _ => NodeSet::EMPTY,
                 },
-                ..Known::default()
+                ..ResourceStatus::default()
             });
         }
         let mut cluster = Cluster {
@@ -181,7 +183,7 @@ impl Cluster {
                 continue;
             }
             let value = dice.of(&[INFINITY, INFINITY, -INFINITY, 30, -30]);
-            self.policy.together.push(Together {
+            self.policy.together.push(ColocationRule {
                 dependent,
                 dependent_promoted: false,
                 with,
@@ -201,7 +203,7 @@ impl Cluster {
             if first < grouped || dice.roll(4) > 0 {
                 continue;
             }
-            self.policy.sequences.push(Sequence {
+            self.policy.sequences.push(OrderingRule {
                 first,
                 first_promoted: false,
                 then,
