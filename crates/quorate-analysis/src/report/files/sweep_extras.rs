@@ -195,13 +195,13 @@ impl Extra {
 
 /// A set of groups.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Extras(u16);
+pub struct Extras(u32);
 
 impl Extras {
     pub fn those(is_wanted: impl Fn(Extra) -> bool) -> Extras {
         Extras(
             ALL.into_iter()
-                .map(|extra| u16::from(is_wanted(extra)) << extra as u8)
+                .map(|extra| u32::from(is_wanted(extra)) << extra as u8)
                 .sum(),
         )
     }
