@@ -29,7 +29,8 @@ pub(crate) fn with_demands_only(scenario: &Scenario) -> Scenario {
     part
 }
 
-/// The part of a design that a target of this service reads.
+/// The results that a run must compute to check this service's target: downtime alone, unless
+/// the service has a demand.
 pub(crate) fn read_by_target(scenario: &Scenario, service: &str) -> Read {
     if has_demand(scenario, service) {
         Read::default()
@@ -38,8 +39,9 @@ pub(crate) fn read_by_target(scenario: &Scenario, service: &str) -> Read {
     }
 }
 
-/// One bad share for the availability target and the latency objective, at the central values.
-pub(crate) fn judged(service: &ServiceOutcome, allowed: f64) -> Estimate {
+/// The unavailability to compare with `error_budget`, the share of requests or time that may fail.
+/// It is within the budget only if the latency objective is met too. Uses the central values.
+pub(crate) fn judged(service: &ServiceOutcome, error_budget: f64) -> Estimate {
     let failed = failed_share(service).unwrap_or(service.unavailability);
-    latency_target::joint(failed, allowed, Missed::of(service))
+    latency_target::joint(failed, error_budget, Missed::of(service))
 }

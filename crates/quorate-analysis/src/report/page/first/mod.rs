@@ -28,6 +28,15 @@ const MAX_RESULTS: usize = 3;
 const MAX_DESIGNS: usize = 6;
 const MAX_CAUTIONS: usize = 4;
 
+/// The kinds of result that answer a target, in the order of their answers.
+const TARGET_KINDS: [&str; 5] = ["capacity", "plan", "solve-for", "load", "slo"];
+
+#[derive(Clone, Copy, PartialEq)]
+enum Remarks {
+    Warnings,
+    Notes,
+}
+
 /// What the parts of the first page share.
 pub struct Composer<'a> {
     pub results: &'a Results,
@@ -42,8 +51,6 @@ impl<'a> Composer<'a> {
     pub fn sheet(&self) -> Sheet {
         let mut sheet = Sheet::default();
         let designs = Designs::new(self);
-        // One design is not a recommendation, so the answer to a target comes before it.
-        let compares = designs.all.len() > 1;
         if let Some(decision) = &designs.decision {
             sheet.tables.push(decision::table(self, &designs, decision));
             sheet.appendix.extend(designs.table(self));
@@ -58,32 +65,11 @@ impl<'a> Composer<'a> {
         } else {
             sheet.tables.extend(designs.table(self));
         }
-        if compares {
-            decision::add_verdict(&mut sheet, self, &designs);
-        }
-        for kind in ["capacity", "plan", "solve-for", "load", "slo"] {
-            summaries::add(&mut sheet, self, kind);
-        }
-        if !compares {
-            decision::add_verdict(&mut sheet, self, &designs);
-        }
-        summaries::add(&mut sheet, self, "advise");
-        latency::add(&mut sheet, self, &designs);
-        claims::add(&mut sheet, self);
-        findings::add(&mut sheet, self, &designs);
-        forecasts::add(&mut sheet, self, &designs);
+        self.add_answers(&mut sheet, &designs);
         sheet.doubts = designs
             .decision
             .as_ref()
             .and_then(|decision| decision::doubts(self, decision));
-        if sheet.answers.is_empty() {
-            let none = message("report-no-estimate");
-            sheet.answers.push(self.words.answer(Tone::Plain, none));
-        }
-        if (self.results.all()).any(|(_, result)| result.interrupted) {
-            let partial = message("report-interrupted").value("answer", &sheet.answers[0].text);
-            sheet.answers[0] = self.words.answer(Tone::Open, partial);
-        }
         let subjects = self.subjects(&designs);
         if sheet.diagrams.is_empty() || !designs.all.is_empty() {
             let drawn = subjects.iter().filter_map(|(name, result)| {
@@ -93,16 +79,46 @@ impl<'a> Composer<'a> {
         }
         sheet.diagrams.truncate(MAX_DESIGNS);
         assumptions::add(&mut sheet, self, &designs, &subjects);
+        // The list is capped here, so every part must have added its cautions by now.
         sheet.cautions = self.cautions(std::mem::take(&mut sheet.cautions));
         if let Some(warning) = self.results.earlier_model_warning() {
             sheet.cautions.insert(0, self.words.sentence(warning));
         }
-        sheet.notes = [false, true]
-            .map(|notes| self.remarks(notes, &|_| true))
+        sheet.notes = [Remarks::Warnings, Remarks::Notes]
+            .map(|kind| self.remarks(kind, &|_| true))
             .concat();
         sheet.labels = self.labels();
         sheet.service = designs.focus(self).map(|(_, service)| service.to_owned());
         sheet
+    }
+
+    /// Adds the answers in reading order, with their tables and cautions.
+    fn add_answers(&self, sheet: &mut Sheet, designs: &Designs<'a>) {
+        // One design is not a recommendation, so the answer to a target comes before it.
+        let compares = designs.all.len() > 1;
+        if compares {
+            decision::add_verdict(sheet, self, designs);
+        }
+        for kind in TARGET_KINDS {
+            summaries::add(sheet, self, kind);
+        }
+        if !compares {
+            decision::add_verdict(sheet, self, designs);
+        }
+        summaries::add(sheet, self, "advise");
+        latency::add(sheet, self, designs);
+        claims::add(sheet, self);
+        findings::add(sheet, self, designs);
+        forecasts::add(sheet, self, designs);
+        // These come last, since they depend on the answers above.
+        if sheet.answers.is_empty() {
+            let none = message("report-no-estimate");
+            sheet.answers.push(self.words.answer(Tone::Plain, none));
+        }
+        if (self.results.all()).any(|(_, result)| result.interrupted) {
+            let partial = message("report-interrupted").value("answer", &sheet.answers[0].text);
+            sheet.answers[0] = self.words.answer(Tone::Open, partial);
+        }
     }
 
     /// The display names of services, as far as any result has them.
@@ -199,7 +215,8 @@ impl<'a> Composer<'a> {
 
     /// The notes or the warnings of all results, as far as they are `shown`. One that several designs
     /// share appears once.
-    fn remarks(&self, notes: bool, shown: &dyn Fn(&Diagnostic) -> bool) -> Vec<String> {
+    fn remarks(&self, kind: Remarks, shown: &dyn Fn(&Diagnostic) -> bool) -> Vec<String> {
+        let notes = kind == Remarks::Notes;
         let mut remarks: Vec<(String, Vec<String>)> = Vec::new();
         for (name, result) in self.results.all() {
             let texts: Vec<String> = match &result.diagnostics {
@@ -245,7 +262,7 @@ impl<'a> Composer<'a> {
             Some(_) => true,
             None => note.is_about_input(),
         };
-        for warning in self.remarks(false, &is_left_out) {
+        for warning in self.remarks(Remarks::Warnings, &is_left_out) {
             if !all.contains(&warning) {
                 all.push(warning);
             }

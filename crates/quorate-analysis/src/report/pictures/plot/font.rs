@@ -116,8 +116,10 @@ pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<Strin
     let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
     let fits = |line: &str| width(line, px, bold) <= max_width;
     for word in text.split(' ') {
+        // One em per byte is a generous estimate, which saves shaping short words.
+        let is_short = word.len() as f64 * px <= max_width;
         // A setting that is too long for any line breaks after its punctuation.
-        let pieces = match word.len() as f64 * px <= max_width || fits(word) {
+        let pieces = match is_short || fits(word) {
             true => vec![word],
             false => words(word),
         };

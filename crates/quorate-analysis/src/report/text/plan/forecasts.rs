@@ -1,4 +1,6 @@
 //! The forecasts in a plan: which designs get one, and how they are shown.
+//!
+//! Forecasts are added to the finished report, because its shortlist decides which are needed.
 
 use super::{DesignReport, Meaning, PlanReport, shortlist};
 use crate::analysis::modification::group_sizes;
@@ -15,17 +17,19 @@ impl PlanReport {
     /// ranges but no forecast. If any is slow to simulate, only the featured design.
     #[doc(hidden)]
     pub fn to_forecast(&self, scenario: &Scenario) -> Vec<(usize, Arc<CentralRun>)> {
-        let (shown, sizes) = (shortlist::of(self), group_sizes(scenario));
+        let (shown, sizes) = (shortlist::indices_of(self), group_sizes(scenario));
         let is_slow =
             |design: &DesignReport| design.central.as_ref().is_some_and(|run| run.is_slow());
-        let only = self.featured().filter(|_| self.designs.iter().any(is_slow));
-        let is_wanted = |(_, design): &(usize, &DesignReport)| {
+        let only = shortlist::featured_index(self).filter(|_| self.designs.iter().any(is_slow));
+        let needs_forecast = |&(index, design): &(usize, &DesignReport)| {
             let is_current = design.changes.is_empty() && design.groups == sizes;
-            let is_this = |other: &DesignReport| std::ptr::eq(other, *design);
-            let is_shown = is_current || shown.iter().copied().any(is_this);
-            design.forecast.is_none() && only.map_or(is_shown, is_this)
+            let is_wanted = match only {
+                Some(featured) => index == featured,
+                None => is_current || shown.contains(&index),
+            };
+            is_wanted && design.forecast.is_none()
         };
-        let wanted = self.designs.iter().enumerate().filter(is_wanted);
+        let wanted = self.designs.iter().enumerate().filter(needs_forecast);
         let runs = wanted.filter_map(|(index, design)| Some((index, design.central.clone()?)));
         runs.collect()
     }
