@@ -1,7 +1,7 @@
 //! A client's log: the time of each probe, and whether it succeeded.
 
 use super::time::{DAY_S, Zone, duration, number, time_of_day_s};
-use super::{ReadOptions, read};
+use super::{ReadOptions, read::excerpt};
 use crate::diagnostic::Diagnostic;
 use crate::sort::sort_numbers;
 
@@ -22,7 +22,7 @@ pub enum Clock {
 /// The probes of one client.
 pub struct ProbeLog {
     pub file: String,
-    /// Seconds on its clock and success, in the order of time, at two or more times.
+    /// `(time_s, is_success)` on the log's clock, sorted, with at least two distinct times.
     pub probes: Vec<(f64, bool)>,
     pub clock: Clock,
     pub diagnostics: Vec<Diagnostic>,
@@ -39,36 +39,37 @@ impl ProbeLog {
     /// spacing.
     pub fn interval_s(&self) -> f64 {
         let usual = |only_successes: bool| {
-            let pairs = self.probes.windows(2);
-            let pairs = pairs.filter(|pair| !only_successes || (pair[0].1 && pair[1].1));
-            let gaps = pairs.map(|pair| pair[1].0 - pair[0].0);
+            let gaps = self.probes.windows(2).filter_map(|pair| {
+                let ((from_s, from_ok), (to_s, to_ok)) = (pair[0], pair[1]);
+                (!only_successes || (from_ok && to_ok)).then_some(to_s - from_s)
+            });
             usual_gap(gaps.filter(|gap_s| *gap_s > 0.0).collect())
         };
         usual(true).or_else(|| usual(false)).unwrap_or_default()
     }
 
     /// The time on its clock that the value of an option names.
-    pub fn time(&self, option: &str, text: &str, read: &ReadOptions) -> Result<f64, Diagnostic> {
-        let (first_s, number) = (self.span().0, number::any(text));
+    pub fn time(&self, option: &str, text: &str, options: &ReadOptions) -> Result<f64, Diagnostic> {
+        let (first_s, numeric) = (self.span().0, number::any(text));
         let time_s = match &self.clock {
             Clock::Elapsed(unit_s) => {
-                (number.map(|count| count * unit_s)).or_else(|| duration::seconds(text))
+                (numeric.map(|count| count * unit_s)).or_else(|| duration::seconds(text))
             }
             Clock::TimeOfDay => time_of_day_s(text).map(|time_s| nearest_day(time_s, first_s)),
-            Clock::Instant(_) if number.is_some() => {
-                number.and_then(|count| Some(count * read.numbers_in_unit(count, None)?.1))
+            Clock::Instant(_) if numeric.is_some() => {
+                numeric.and_then(|count| Some(count * options.numbers_in_unit(count, None)?.1))
             }
             Clock::Instant(stated) => {
-                let mut read = read.clone();
-                if let Some(zone) = stated.as_ref().filter(|_| !read.has_zone) {
-                    read.zone = zone.clone();
+                let mut options = options.clone();
+                if let Some(zone) = stated.as_ref().filter(|_| !options.has_zone) {
+                    options.zone = zone.clone();
                 }
-                read.time(text)
+                options.time(text)
             }
         };
         time_s.ok_or_else(|| {
             let error = Diagnostic::error("probes-option-not-a-time").value("option", option);
-            (error.value("value", read::excerpt(text)))
+            (error.value("value", excerpt(text)))
                 .value("file", &self.file)
                 .value("example", self.written(first_s))
         })
@@ -94,8 +95,9 @@ pub(super) fn nearest_day(time_s: f64, other_s: f64) -> f64 {
 fn usual_gap(mut gaps: Vec<f64>) -> Option<f64> {
     sort_numbers(&mut gaps);
     let median = gaps[gaps.len().checked_sub(1)? / 2];
-    // The longest may be outages.
+    // The longest gaps may be outages. Drop at most a quarter, so that a short log keeps most.
     gaps.truncate(gaps.len() - (gaps.len() / 4).min(MAX_OUTAGES));
+    // The lower quartile, weighted by time: it skips the many tiny gaps within bursts.
     let mut left_s = 0.25 * gaps.iter().sum::<f64>();
     let by_time = gaps.into_iter().find(|gap_s| {
         left_s -= gap_s;

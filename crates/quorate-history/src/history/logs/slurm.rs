@@ -12,17 +12,47 @@ use std::ops::Range;
 const DEFAULT: [(&str, usize); 7] = [
     ("cluster", 10),
     ("nodename", 15),
-    ("start", 19),
-    ("end", 19),
+    ("start", TIMESTAMP_LEN),
+    ("end", TIMESTAMP_LEN),
     ("state", 6),
     ("reason", 30),
     ("user", 10),
 ];
 /// Parts of the reasons with which Slurm, health checks and operators drain a faulty node. Slurm's
 /// are those of the callers of `drain_nodes`, `set_node_down` and `stepd_drain_node` in its source.
-const FAULTS: &str = "not responding,unexpected,fail,error,fault,nhc,health,low ,bad ,broken,dead,\
-    crash,panic,hung,ecc,xid,reported lower,too low,duplicate jobid,is full,timed out,\
-    resumetimeout,corespec differ,could not unpack,not a superset,restrictedcorespergpu";
+/// Each matches at the start of a word; a trailing space keeps `low ` from matching `lower`.
+const FAULTS: &[&str] = &[
+    "not responding",
+    "unexpected",
+    "fail",
+    "error",
+    "fault",
+    "nhc",
+    "health",
+    "low ",
+    "bad ",
+    "broken",
+    "dead",
+    "crash",
+    "panic",
+    "hung",
+    "ecc",
+    "xid",
+    "reported lower",
+    "too low",
+    "duplicate jobid",
+    "is full",
+    "timed out",
+    "resumetimeout",
+    "corespec differ",
+    "could not unpack",
+    "not a superset",
+    "restrictedcorespergpu",
+];
+/// Lines at the start of a file that are searched for the header.
+const MAX_HEADER_LINES: usize = 10;
+const DATE_LEN: usize = "YYYY-MM-DD".len();
+const TIMESTAMP_LEN: usize = "YYYY-MM-DDThh:mm:ss".len();
 
 enum Meaning {
     Failure,
@@ -44,7 +74,7 @@ pub(super) struct Layout {
 
 impl Layout {
     pub fn of(text: &str) -> Option<Layout> {
-        let lines: Vec<&str> = text.lines().take(10).collect();
+        let lines: Vec<&str> = text.lines().take(MAX_HEADER_LINES).collect();
         let with_header = (0..lines.len()).find_map(|at| Layout::with_header(&lines, at));
         with_header.or_else(|| Layout::without_header(lines.first()?))
     }
@@ -67,7 +97,7 @@ impl Layout {
 
     /// With `-n`, only the default columns can be known.
     fn without_header(line: &str) -> Option<Layout> {
-        let is_time = |cell: &str| cell.len() == 19 && cell.as_bytes()[10] == b'T';
+        let is_time = |cell: &str| cell.len() == TIMESTAMP_LEN && cell.as_bytes()[DATE_LEN] == b'T';
         let fixed = columns(DEFAULT.iter().map(|(_, width)| *width));
         let layouts = [None, Some(fixed)].map(|columns| Layout {
             names: DEFAULT.iter().map(|(name, _)| (*name).to_owned()).collect(),
@@ -150,7 +180,7 @@ fn meaning(state: &str) -> Meaning {
 fn names_fault(reason: &str) -> bool {
     let reason = reason.to_lowercase();
     let begins_word = |(at, _): (usize, &str)| !reason[..at].ends_with(char::is_alphabetic);
-    (FAULTS.split(',')).any(|fault| reason.match_indices(fault).any(begins_word))
+    (FAULTS.iter()).any(|fault| reason.match_indices(fault).any(begins_word))
 }
 
 pub(super) fn read(
