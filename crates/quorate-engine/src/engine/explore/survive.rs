@@ -85,7 +85,7 @@ pub struct Loss {
     pub left: Outcomes,
     /// Quiescent conditions after the loss is reversed, without operator action.
     pub repaired: Outcomes,
-    /// Whether all offset combinations were enumerated.
+    /// Whether the search was exhaustive: it tried every combination of timer offsets.
     pub every: bool,
     /// Longest time to quiescence after the last loss.
     pub after: Nanos,
@@ -113,7 +113,7 @@ pub fn lose_and_return<const W: usize>(
     loss(explorer, &states, how, lost.iter().collect())
 }
 
-/// One loss without repair.
+/// What is left of the services after one loss, without repair.
 #[derive(Clone, Debug)]
 pub struct Left {
     /// The nodes, in the order in which they were lost.
@@ -124,8 +124,10 @@ pub struct Left {
     pub outcomes: Outcomes,
 }
 
-/// Explores the loss of each of `sets`, without repair. If the order matters for `how`, it ignores
-/// `sets` and explores all sequences of up to `max_nodes` nodes.
+/// Explores how the cluster runs without some nodes, which are not repaired.
+///
+/// - If [`LossOrder::in_order`], it loses every sequence of up to `max_nodes`, and ignores `sets`.
+/// - Otherwise it loses each of `sets` at once, and ignores `max_nodes`.
 pub fn without<const W: usize>(
     explorer: &mut Explorer<'_, W>,
     from: &QuiescentStates<W>,
@@ -135,15 +137,8 @@ pub fn without<const W: usize>(
 ) -> Result<Vec<Left>, ExploreError> {
     let mut result = Vec::new();
     if how.in_order() {
-        let (mut order, mut after) = (Vec::new(), Vec::new());
-        one_by_one(
-            explorer,
-            from,
-            how,
-            (&mut order, &mut after),
-            max_nodes,
-            &mut result,
-        )?;
+        let mut prefix = Prefix::default();
+        one_by_one(explorer, from, how, &mut prefix, max_nodes, &mut result)?;
         return Ok(result);
     }
     let all = explorer.model().blueprint().machines();
@@ -158,34 +153,42 @@ pub fn without<const W: usize>(
     Ok(result)
 }
 
+/// The nodes lost so far, and the time to quiescence after each.
+#[derive(Default)]
+struct Prefix {
+    order: Vec<Node>,
+    after: Vec<Nanos>,
+}
+
+/// Adds every sequence that extends `prefix`, depth first.
 fn one_by_one<const W: usize>(
     explorer: &mut Explorer<'_, W>,
     from: &QuiescentStates<W>,
     how: LossOrder,
-    (order, after): (&mut Vec<Node>, &mut Vec<Nanos>),
+    prefix: &mut Prefix,
     max_nodes: usize,
     result: &mut Vec<Left>,
 ) -> Result<(), ExploreError> {
-    if order.len() == max_nodes {
+    if prefix.order.len() == max_nodes {
         return Ok(());
     }
     let all = explorer.model().blueprint().machines();
     for node in all {
-        if order.contains(&node) {
+        if prefix.order.contains(&node) {
             continue;
         }
         let command = how.command(NodeSet::single(node), all);
         let states = explorer.after(from, &[Act::Order(command)])?;
-        order.push(node);
-        after.push(states.after);
+        prefix.order.push(node);
+        prefix.after.push(states.after);
         result.push(Left {
-            order: order.clone(),
-            after: after.clone(),
+            order: prefix.order.clone(),
+            after: prefix.after.clone(),
             outcomes: states.outcomes.clone(),
         });
-        one_by_one(explorer, &states, how, (order, after), max_nodes, result)?;
-        order.pop();
-        after.pop();
+        one_by_one(explorer, &states, how, prefix, max_nodes, result)?;
+        prefix.order.pop();
+        prefix.after.pop();
     }
     Ok(())
 }

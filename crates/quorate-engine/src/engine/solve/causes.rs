@@ -20,7 +20,7 @@ use std::sync::atomic::AtomicBool;
 /// Maximum number of states for cause attribution, which solves the chain without lumping.
 pub const MAX_STATES: usize = 20_000;
 /// Maximum number of transitions for cause attribution.
-const MAX_STEPS: usize = 1_000_000;
+const MAX_TRANSITIONS: usize = 1_000_000;
 /// Maximum number of sweeps per distribution.
 const MAX_SWEEPS: usize = 2_000;
 /// Maximum number of multiplications per distribution.
@@ -34,26 +34,28 @@ const POLL_CYCLE: usize = 4;
 pub(super) struct Edge {
     pub to: u32,
     pub probability: f64,
-    /// Representative timer of the row.
+    /// The timer that stands for this one's row: its per-node instances share one label.
     timer: Timer,
     /// False if only one of the timer's phases ends.
     fires: bool,
     origin: Option<Origin>,
     /// Whether this is a failure that may stop nodes.
-    is_accident: bool,
-    /// Rows of the timers that the transition arms.
+    is_node_fault: bool,
+    /// Representatives of the timers that the transition arms.
     armed: Vec<Timer>,
 }
 
 impl Edge {
-    /// Labels the transition of a timer. The caller fills in `to` and `probability`.
+    /// Labels the transition of a timer. The caller sets `to` afterwards, because numbering the
+    /// target state consumes `next`.
     pub fn new<const W: usize>(
         sources: &Sources<W>,
         from: &TimedState<W>,
         timer: Timer,
         next: &Successor<W>,
+        probability: f64,
     ) -> Edge {
-        let (step, after) = (&next.disturbance, &next.situation);
+        let (disturbance, after) = (&next.disturbance, &next.situation);
         let wait = |state: &TimedState<W>, timer: Timer| {
             let result = state.pending.iter().find(|entry| entry.timer == timer);
             result.map(|entry| entry.wait)
@@ -72,16 +74,17 @@ impl Edge {
         let is_changed = from.state != after.state;
         let is_origin = match sources.kind(timer) {
             Kind::Load | Kind::Transition => is_changed,
-            _ => sources.is_external(timer, step),
+            _ => sources.is_external(timer, disturbance),
         };
         let origin = || sources.origin(timer, &from.state);
         Edge {
             to: 0,
-            probability: 0.0,
+            probability,
             timer: sources.row(timer),
             fires,
-            origin: is_origin.then(|| sources.complete(origin(), step.fault(), &after.state)),
-            is_accident: step.fault() && sources.may_stop_nodes(timer, &from.state),
+            origin: is_origin
+                .then(|| sources.complete(origin(), disturbance.fault(), &after.state)),
+            is_node_fault: disturbance.fault() && sources.may_stop_nodes(timer, &from.state),
             armed: armed.map(|timer| sources.row(timer)).collect(),
         }
     }
@@ -92,8 +95,8 @@ pub struct Trace<const W: usize> {
     pub sources: Arc<Sources<W>>,
     /// Outgoing transitions of each state; empty if it was not expanded.
     pub(super) edges: Vec<Vec<Edge>>,
-    pub(super) steps: usize,
-    pub(super) situations: Vec<Arc<TimedState<W>>>,
+    pub(super) transitions: usize,
+    pub(super) timed_states: Vec<Arc<TimedState<W>>>,
 }
 
 /// State occupancy of a chain.
@@ -132,18 +135,18 @@ impl<L: Ord + Copy> LabelDistributions<L> {
         &self.of_states[state * self.labels.len()..][..self.labels.len()]
     }
 
-    /// Gauss-Seidel iteration over `states`, which have `steps` transitions. `update` adds up the
+    /// Gauss-Seidel iteration over `states`, which have this many `transitions`. `update` sums the
     /// label weights of one state.
     fn sweep(
         &mut self,
         states: &[usize],
-        steps: usize,
+        transitions: usize,
         stop: &AtomicBool,
         update: impl Fn(&Self, usize, &mut [f64]),
     ) -> Result<(), Stopped> {
         let width = self.labels.len();
         let mut weights = vec![0.0; width];
-        for _ in 0..MAX_SWEEPS.min(1 + MAX_WORK / (steps * width).max(1)) {
+        for _ in 0..MAX_SWEEPS.min(1 + MAX_WORK / (transitions * width).max(1)) {
             heed(stop)?;
             let mut change = 0.0f64;
             for &state in states {
@@ -171,13 +174,13 @@ impl<const W: usize> Trace<W> {
         Trace {
             sources,
             edges: Vec::new(),
-            steps: 0,
-            situations: Vec::new(),
+            transitions: 0,
+            timed_states: Vec::new(),
         }
     }
 
     pub(super) fn is_too_large(&self) -> bool {
-        self.edges.len() > MAX_STATES || self.steps > MAX_STEPS
+        self.edges.len() > MAX_STATES || self.transitions > MAX_TRANSITIONS
     }
 
     /// Unavailability of a service by root cause and mechanism. `chain` must be the unlumped chain
@@ -234,12 +237,12 @@ impl<const W: usize> Trace<W> {
     ) -> Vec<Option<Mechanism>> {
         let rules = RuleFinder::new(model);
         let mut scratch = model.blueprint().blank_state();
-        let of_state = |(situation, down): (&Arc<TimedState<W>>, &bool)| {
-            down.then(|| scratch.copy_from(&situation.state))?;
+        let of_state = |(timed, down): (&Arc<TimedState<W>>, &bool)| {
+            down.then(|| scratch.copy_from(&timed.state))?;
             let timer = rules.waits_in_vain(model, service, &mut scratch)?;
             Some(Mechanism::Timer(self.sources.row(timer)))
         };
-        self.situations.iter().zip(down).map(of_state).collect()
+        self.timed_states.iter().zip(down).map(of_state).collect()
     }
 
     /// Outgoing transitions without self-loops.
@@ -324,7 +327,7 @@ impl<const W: usize> Trace<W> {
                         }
                         _ => false,
                     };
-                    let waited = match (follows, edge.is_accident) {
+                    let waited = match (follows, edge.is_node_fault) {
                         (false, _) => next,
                         (true, false) => label,
                         (true, true) => stalled_on[state].map_or(next, |stall| waits.index(stall)),
@@ -339,7 +342,7 @@ impl<const W: usize> Trace<W> {
     /// Timers that poll without effect in a down state: a health check, or an operator who cannot
     /// help yet.
     fn idle_polls(&self, state: usize, down: &[bool]) -> Vec<Timer> {
-        let state_of = |number: usize| -> &State<W> { &self.situations[number].state };
+        let state_of = |number: usize| -> &State<W> { &self.timed_states[number].state };
         let is_idle = |timer: &Timer| {
             let (mut at, mut has_fired) = (state, false);
             for _ in 0..POLL_CYCLE {

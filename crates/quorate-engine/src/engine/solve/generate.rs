@@ -163,7 +163,7 @@ pub fn generate_traced<const W: usize>(
     }
     let mut trace = builder.trace.take();
     if let Some(trace) = &mut trace {
-        trace.situations.clone_from(&builder.situations);
+        trace.timed_states.clone_from(&builder.situations);
     }
     Ok(Generated {
         approximations: builder.approximations(),
@@ -446,13 +446,13 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         }
         let weight = self.weights[from as usize] * probability;
         let before = &self.situations[from as usize];
-        let edge =
-            (self.trace.as_ref()).map(|trace| Edge::new(&trace.sources, before, timer, &successor));
+        let edge = (self.trace.as_ref())
+            .map(|trace| Edge::new(&trace.sources, before, timer, &successor, probability));
         let to = self.intern(successor.situation, weight);
         if let (Some(trace), Some(mut edge)) = (&mut self.trace, edge) {
-            (edge.to, edge.probability) = (to, probability);
+            edge.to = to;
             trace.edges[from as usize].push(edge);
-            trace.steps += 1;
+            trace.transitions += 1;
         }
         self.trace.take_if(|trace| trace.is_too_large());
         let index = &mut self.row_positions[to as usize];
