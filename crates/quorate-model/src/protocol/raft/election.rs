@@ -1,12 +1,23 @@
 //! Following a leader, missing it, and electing another.
+//!
+//! A member whose elections could change nothing is *parked*: its election timer stays unarmed
+//! until it could win or disturb another member.
 
 use super::Raft;
 use super::settings::System;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
-/// Encodes a node for a counter, in which 0 means none.
+/// The value of a counter that holds no node.
+const NO_NODE: u64 = 0;
+
+/// Encodes a node for a counter, avoiding [`NO_NODE`].
 pub(super) fn code(node: Node) -> u64 {
     u64::from(node.0) + 1
+}
+
+/// The inverse of [`code`].
+fn decode(count: u64) -> Option<Node> {
+    count.checked_sub(1).map(|index| Node(index as u16))
 }
 
 impl<const W: usize> Raft<W> {
@@ -14,9 +25,10 @@ impl<const W: usize> Raft<W> {
     pub(super) fn follow_processes(&self, step: &mut Step<'_, W>) -> bool {
         let (before, now) = (step.get(self.vars.live), self.working(step));
         let frozen = step.get(self.process.frozen) | step.get(self.world.frozen);
-        let dormant = step.get(self.vars.hung_leaders);
+        // A frozen leader keeps its memory, so it resumes as a leader when it thaws.
+        let hung_before = step.get(self.vars.hung_leaders);
         let hung_leaders = (step.get(self.signals.leader) - step.get(self.vars.syncing)) & frozen;
-        step.put_private(self.vars.hung_leaders, dormant & frozen | hung_leaders);
+        step.put_private(self.vars.hung_leaders, hung_before & frozen | hung_leaders);
         if before == now {
             return false;
         }
@@ -41,7 +53,7 @@ impl<const W: usize> Raft<W> {
         }
         let electors = self.electors(step);
         for node in (now - before) & electors {
-            if dormant.contains(node) {
+            if hung_before.contains(node) {
                 step.insert(self.signals.leader, node);
             } else {
                 self.arm_first_timeout(node, step);
@@ -62,7 +74,8 @@ impl<const W: usize> Raft<W> {
         step.arm(timer, first.plus(self.timing.startup));
     }
 
-    /// The servers that consider themselves voters.
+    /// The servers that consider themselves voters, including those that a forced new cluster
+    /// has left behind (`abandoned`).
     fn electors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.signals.voter) | step.get(self.vars.abandoned)
     }
@@ -76,8 +89,8 @@ impl<const W: usize> Raft<W> {
 
     /// Makes a node forget its leader, before it gets a new timeout.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.vars.known_leader.at(node), 0);
-        step.set_count(self.vars.slot.at(node), 0);
+        step.set_count(self.vars.known_leader.at(node), NO_NODE);
+        step.set_count(self.vars.slot.at(node), NO_NODE);
         step.remove_private(self.vars.awaiting, node);
         step.remove_private(self.vars.parked, node);
     }
@@ -104,7 +117,7 @@ impl<const W: usize> Raft<W> {
     fn adopt_term(&self, node: Node, other: Node, step: &mut Step<'_, W>) -> bool {
         let is_higher = self.vars.terms.follow(node, other, step);
         if is_higher {
-            step.set_count(self.vars.vote.at(node), 0);
+            step.set_count(self.vars.vote.at(node), NO_NODE);
         }
         is_higher
     }
@@ -116,7 +129,7 @@ impl<const W: usize> Raft<W> {
                 self.lead(leader, step);
             }
         }
-        step.put_private(self.vars.stirred, NodeSet::EMPTY);
+        step.put_private(self.vars.in_election, NodeSet::EMPTY);
         self.publish(step);
     }
 
@@ -136,9 +149,11 @@ impl<const W: usize> Raft<W> {
             );
         }
         let before = step.get(self.vars.followers.at(leader));
+        // Peers in a higher term, and rival leaders in this term, do not follow.
         let now = peers - newer - (same & step.get(self.signals.leader));
         step.put_private(self.vars.followers.at(leader), now);
-        let joining = now - (before - step.get(self.vars.stirred));
+        // A follower that took part in an election has to accept the leader again.
+        let joining = now - (before - step.get(self.vars.in_election));
         for node in joining | self.listeners(leader, step) {
             self.adopt_term(node, leader, step);
             self.reset(node, step);
@@ -184,17 +199,17 @@ impl<const W: usize> Raft<W> {
                 step.arm(timer, self.timing.rest_of_wait.plus(startup));
             }
         }
+        // Followers that lose one leader together share a heartbeat timer.
         let mut batch = None;
         for node in (step.get(self.vars.live) & self.electors(step)) - led - parked {
             let timer = self.timers.election.at(node);
             if step.is_armed(timer) {
                 continue;
             }
-            let Some(leader) = step.count(self.vars.known_leader.at(node)).checked_sub(1) else {
+            let Some(leader) = decode(step.count(self.vars.known_leader.at(node))) else {
                 step.arm(timer, self.timing.wait);
                 continue;
             };
-            let leader = Node(leader as u16);
             if let Some(wait) = self.after_close(leader, node, step) {
                 self.forget(node, step);
                 step.arm(timer, wait);
@@ -254,7 +269,8 @@ impl<const W: usize> Raft<W> {
     /// The peers that would vote for a node, except for `deaf` ones.
     fn supporters(&self, node: Node, deaf: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let peers = self.peers(node, step) - deaf - self.stalled(step);
-        peers - self.vars.logs.against(node, peers, step).0
+        let (with_newer_log, _) = self.vars.logs.against(node, peers, step);
+        peers - with_newer_log
     }
 
     pub(super) fn can_win(&self, node: Node, deaf: NodeSet<W>, step: &Step<'_, W>) -> bool {
@@ -270,6 +286,7 @@ impl<const W: usize> Raft<W> {
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
         let nodes = nodes - self.abstaining(nodes, step);
+        // The members that would ignore a request for their vote.
         let deaf = match self.settings.is_sticky {
             true => led,
             false => step.get(self.signals.leader).when(self.settings.pre_vote),
@@ -292,7 +309,7 @@ impl<const W: usize> Raft<W> {
         let believed = step.count(self.vars.known_leader.at(member));
         self.settings.is_sticky
             && (step.has(self.signals.leader, member)
-                || believed != 0 && believed != code(candidate))
+                || believed != NO_NODE && believed != code(candidate))
     }
 
     /// The election timeout of a node has expired.
@@ -305,6 +322,7 @@ impl<const W: usize> Raft<W> {
         {
             self.step_down(node, step);
             step.insert_private(self.vars.parked, node);
+            // Without pre-vote, each futile election raises the term. One jump stands for all.
             if !self.settings.pre_vote && self.abstaining(alone, step).is_empty() {
                 self.vars.terms.renew(alone, self.servers, step);
                 step.set_count(self.vars.vote.at(node), code(node));
@@ -325,8 +343,9 @@ impl<const W: usize> Raft<W> {
 
     /// A node requests votes in a new term.
     fn campaign(&self, node: Node, step: &mut Step<'_, W>) {
-        step.insert_private(self.vars.stirred, node);
+        step.insert_private(self.vars.in_election, node);
         self.vars.terms.advance(node, self.servers, step);
+        // Unreachable members kept raising their terms while parked, so they stay ahead.
         let ahead = step.get(self.vars.inflated) - self.peers(node, step).with(node);
         step.put_private(self.vars.inflated, ahead);
         if !ahead.is_empty() {
@@ -352,15 +371,15 @@ impl<const W: usize> Raft<W> {
                 // becomeFollower of etcd resets the timer, even if the vote is then refused.
                 restarts_wait = self.settings.system == System::Etcd
                     || !step.is_armed(timer)
-                    || step.count(self.vars.known_leader.at(peer)) != 0;
+                    || step.count(self.vars.known_leader.at(peer)) != NO_NODE;
                 self.step_down(peer, step);
             }
-            if step.count(self.vars.vote.at(peer)) == 0 && !logs.is_newer(peer, node, step) {
+            if step.count(self.vars.vote.at(peer)) == NO_NODE && !logs.is_newer(peer, node, step) {
                 step.set_count(self.vars.vote.at(peer), code(node));
                 restarts_wait = true;
             }
             if restarts_wait {
-                step.insert_private(self.vars.stirred, peer);
+                step.insert_private(self.vars.in_election, peer);
                 self.forget(peer, step);
                 step.arm(timer, self.timing.wait);
             }

@@ -194,7 +194,7 @@ variables! {
         terms: Generations,
         logs: Generations,
         /// Members that have sent or received a vote request since the last reaction.
-        stirred: SetId,
+        in_election: SetId = "stirred",
         /// For whom a node has voted in its term, plus one.
         vote: Counters,
         /// The leader that a node still believes in, plus one.

@@ -93,7 +93,7 @@ impl<const W: usize> RedisSentinel<W> {
         let eligible =
             running.without(claimed(self.config(sentinel, step))) - too_old - self.never_promoted;
         let replicas = eligible - step.get(vars.masters);
-        let intact = replicas - step.get(vars.full);
+        let intact = replicas - step.get(vars.needs_resync);
         let following = intact & step.get(vars.following);
         // The higher offset wins (S compareSlavesForPromotion).
         let tiers = [
@@ -171,7 +171,7 @@ impl<const W: usize> RedisSentinel<W> {
         step.put(vars.following, followers);
         self.reset_replicas(node, followers, step);
         step.put(vars.synced, NodeSet::EMPTY);
-        step.remove(vars.full, node);
+        step.remove(vars.needs_resync, node);
         for node in self.data {
             step.cancel(self.timers.sync.at(node));
             step.cancel(self.timers.convert.at(node));

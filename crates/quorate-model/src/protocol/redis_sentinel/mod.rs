@@ -178,7 +178,7 @@ variables! {
 /// The replicas that were in sync last, and so have the highest offset.
 freshest: SetId,
         /// Replicas that need a full resynchronisation.
-        full: SetId,
+        needs_resync: SetId = "full",
         /// The master that each sentinel believes in, with the epoch of that claim.
         config: Counters,
         /// The replica that each leader is about to promote, plus one.
@@ -307,7 +307,7 @@ impl<const W: usize> RedisSentinel<W> {
             self.last_writes.record(master, step.get(vars.synced), step);
         }
         let ended = (was_redis - redis) - step.get(self.redis.present);
-        step.put(vars.full, step.get(vars.full) | ended);
+        step.put(vars.needs_resync, step.get(vars.needs_resync) | ended);
         for node in was_sentinel - sentinel {
             self.forget_master(node, step);
         }
@@ -505,7 +505,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             self.converted(node, step);
         } else if let Some(node) = self.timers.sync.node(timer) {
             step.insert(vars.synced, node);
-            step.remove(vars.full, node);
+            step.remove(vars.needs_resync, node);
         } else if let Some(node) = self.timers.link.node(timer) {
             step.insert(vars.old_links, node);
         } else if let Some(node) = self.timers.lag.node(timer) {

@@ -42,11 +42,11 @@ impl<const W: usize> RedisSentinel<W> {
             step.cancel(sync);
             step.remove(vars.synced, node);
         } else if !step.has(vars.synced, node) && !step.is_armed(sync) {
-            let full = step.has(vars.full, node);
+            let needs_resync = step.has(vars.needs_resync, node);
             let settings = &self.settings;
             step.arm(
                 sync,
-                if full {
+                if needs_resync {
                     settings.sync_full
                 } else {
                     settings.sync_partial
@@ -60,7 +60,7 @@ impl<const W: usize> RedisSentinel<W> {
         let vars = &self.vars;
         if step.has(vars.masters, node) {
             step.remove(vars.masters, node);
-            step.insert(vars.full, node);
+            step.insert(vars.needs_resync, node);
         }
         step.insert(vars.following, node);
     }
@@ -98,7 +98,7 @@ impl<const W: usize> RedisSentinel<W> {
             let timer = self.timers.link.at(node);
             let connected = reached.contains(node);
             // A restarted replica does not know how long its link has been down.
-            let unknown = !running.contains(node) || step.has(vars.full, node);
+            let unknown = !running.contains(node) || step.has(vars.needs_resync, node);
             if connected || unknown || step.has(vars.masters, node) {
                 step.cancel(timer);
                 step.remove(vars.old_links, node);
@@ -126,20 +126,21 @@ impl<const W: usize> RedisSentinel<W> {
     fn count_replicas(&self, master: Node, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         let reached = step.get(self.reach.at(master));
-        let others = self.data - step.get(vars.masters);
+        let replicas = self.data - step.get(vars.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
         let is_newest = claimed(self.newest(step)) == master;
         let attached = match is_newest {
             true => step.get(vars.synced),
-            false => (others & step.get(vars.redis)) - step.get(vars.following),
+            false => (replicas & step.get(vars.redis)) - step.get(vars.following),
         };
         let linked = (attached & reached).when(step.has(vars.redis, master));
         // A replica closes its connection when it ends, is promoted or follows another master.
         let ended = step.get(self.up) - step.get(self.redis.present);
-        let gone = step.get(vars.masters) | step.get(vars.following).when(!is_newest);
-        let replicas = [linked, reached & (ended | gone)];
-        let refusing = (vars.refusing, self.timers.lag.at(master));
+        let reassigned = step.get(vars.masters) | step.get(vars.following).when(!is_newest);
+        // The master sees the close only if it reaches the replica's host.
+        let closed = reached & (ended | reassigned);
+        let lag_timer = self.timers.lag.at(master);
         self.good_replicas
-            .reconcile(master, replicas, refusing, step);
+            .reconcile(master, [linked, closed], (vars.refusing, lag_timer), step);
     }
 }
