@@ -1,4 +1,6 @@
 //! The names and settings of a design, as written, that the templates of changes can use.
+//!
+//! Templates read the fields by name, and the settings as JSON with the keys of the scenario file.
 
 use crate::scenario::document::{Item, Table, Value};
 use crate::scenario::read::clients;
@@ -26,16 +28,17 @@ pub struct DesignFacts {
     in_two_sites: Vec<NodeGroup>,
     /// The top-level `zones` and `regions`.
     spread: Json,
+    /// The operators' names; `people` has their tables.
     operators: Vec<String>,
     /// The operators with their tables.
-    people: Vec<Named>,
+    people: Vec<NamedTable>,
     /// Components of kind `switch`.
     switches: Vec<String>,
-    components: Vec<Named>,
-    crews: Vec<Named>,
-    coverages: Vec<Named>,
-    maintenances: Vec<Named>,
-    processes: Vec<Named>,
+    components: Vec<NamedTable>,
+    crews: Vec<NamedTable>,
+    coverages: Vec<NamedTable>,
+    maintenances: Vec<NamedTable>,
+    processes: Vec<NamedTable>,
     protocols: Vec<Instance>,
     data: Vec<DataSet>,
     backups: Vec<Backup>,
@@ -54,9 +57,9 @@ struct NodeGroup {
     means: Map<String, Json>,
 }
 
-/// A part of the scenario that has a name, and its table.
+/// The table of an operator, component, crew, coverage, maintenance or process.
 #[derive(Clone, Debug, Serialize)]
-struct Named {
+struct NamedTable {
     name: String,
     settings: Json,
     /// The means of the delays among the settings, in seconds.
@@ -111,7 +114,7 @@ pub struct Instance {
 }
 
 impl DesignFacts {
-    /// The surroundings in a scenario, as one document.
+    /// Collects the facts from a scenario document.
     pub fn of(design: &Item, files: &dyn Files) -> DesignFacts {
         let root = table(design);
         let groups: Vec<NodeGroup> = list(root, "node").map(|item| group(item, files)).collect();
@@ -139,7 +142,7 @@ impl DesignFacts {
                 Json::Null => &settings["nodes"],
                 written => written,
             };
-            Named {
+            NamedTable {
                 name: name.to_owned(),
                 nodes: on(written, &groups).unwrap_or_else(|| nodes.clone()),
                 on: words(written).unwrap_or_else(all),
@@ -149,11 +152,11 @@ impl DesignFacts {
                 settings,
             }
         };
-        let tables = |key: &str| -> Vec<Named> {
+        let tables = |key: &str| -> Vec<NamedTable> {
             let tables = entries(root, key);
             tables.map(|(name, item)| named(name, item)).collect()
         };
-        let lists = |key: &str| -> Vec<Named> {
+        let lists = |key: &str| -> Vec<NamedTable> {
             let name = |item: &Item| json(item)["name"].as_str().map(str::to_owned);
             list(root, key)
                 .filter_map(|item| Some(named(&name(item)?, item)))
@@ -186,25 +189,11 @@ impl DesignFacts {
                 ..instance((&path::instance_name(name), &settings))
             })
         }));
-        let referenced = referenced_names(root);
-        let is_used = |what: &str| referenced.iter().any(|word| *word == what);
-        for process in &mut processes {
-            let runs =
-                |instance: &Instance| instance.process == process.name && is_used(&instance.name);
-            process.serves = is_used(&process.name) || protocols.iter().any(runs);
-        }
+        mark_serving(&mut processes, &protocols, root);
         let is_vm = |group: &&NodeGroup| !group.settings["hosts"].is_null();
         let (vms, servers): (Vec<_>, Vec<_>) = groups.iter().partition(is_vm);
         let spread = SITE_KEYS.map(|key| (key.to_owned(), root.get(key).map_or(Json::Null, json)));
         let spread = Json::Object(spread.into_iter().collect());
-        let mut named = Vec::new();
-        (protocols.iter()).for_each(|protocol| witnesses_in("", &protocol.settings, &mut named));
-        let only_votes = |group: &&&NodeGroup| {
-            let is_named = |name: &String| named.contains(&name.as_str());
-            let names = group.nodes.iter().chain([&group.name]);
-            group.count == 1 && (zones::is_witness_name(&group.name) || names.clone().any(is_named))
-        };
-        let witnesses = servers.iter().filter(only_votes);
         let data_sets = entries(root, "data").map(|entry| data_set(entry, files));
         let (data, backups): (_, Vec<_>) = data_sets.unzip();
         let sites = sites(&spread, &servers);
@@ -214,7 +203,7 @@ impl DesignFacts {
             group.count > 2 && sites.is_some_and(|sites| sites.len() == 2)
         };
         DesignFacts {
-            witnesses: witnesses.map(|group| group.name.clone()).collect(),
+            witnesses: witness_groups(&servers, &protocols),
             two_sites: Vec::from_iter(two_sites),
             site_count: sites.map_or(1, |(_, count)| count),
             in_two_sites: Vec::from_iter(servers.iter().filter(lists_both).copied().cloned()),
@@ -258,6 +247,30 @@ impl DesignFacts {
             .iter()
             .filter(move |instance| kind.split(' ').any(|wanted| instance.kind == wanted))
     }
+}
+
+/// Marks the processes that a service depends on, directly or through a protocol.
+fn mark_serving(processes: &mut [NamedTable], protocols: &[Instance], root: &Table) {
+    let referenced = referenced_names(root);
+    let is_used = |what: &str| referenced.iter().any(|word| *word == what);
+    for process in processes {
+        let runs =
+            |instance: &Instance| instance.process == process.name && is_used(&instance.name);
+        process.serves = is_used(&process.name) || protocols.iter().any(runs);
+    }
+}
+
+/// The single-node groups that are witnesses by their name or by a protocol's settings.
+fn witness_groups(servers: &[&NodeGroup], protocols: &[Instance]) -> Vec<String> {
+    let mut named = Vec::new();
+    (protocols.iter()).for_each(|protocol| witnesses_in("", &protocol.settings, &mut named));
+    let only_votes = |group: &&&NodeGroup| {
+        let is_named = |name: &String| named.contains(&name.as_str());
+        let names = group.nodes.iter().chain([&group.name]);
+        group.count == 1 && (zones::is_witness_name(&group.name) || names.clone().any(is_named))
+    };
+    let witnesses = servers.iter().filter(only_votes);
+    witnesses.map(|group| group.name.clone()).collect()
 }
 
 const SITE_KEYS: [&str; 2] = ["regions", "zones"];
@@ -432,7 +445,7 @@ fn on(written: &Json, groups: &[NodeGroup]) -> Option<Vec<String>> {
     Some(words(written)?.into_iter().flat_map(stands_for).collect())
 }
 
-fn process(written: &Json, kind: &str, processes: &[Named]) -> String {
+fn process(written: &Json, kind: &str, processes: &[NamedTable]) -> String {
     let first = match written {
         Json::String(name) => Some(name.as_str()),
         Json::Array(names) => names.first().and_then(Json::as_str),
