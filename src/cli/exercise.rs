@@ -1,4 +1,6 @@
 //! `quorate exercise`: predict how a cluster behaves, then check the prediction.
+//!
+//! `--lang` applies to the exercise and its timeline. Usage errors and warnings are in English.
 
 pub(super) mod check;
 mod collect;
@@ -87,12 +89,15 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         Some(Action::Pack(arguments)) => return pack::pack(arguments),
         None => {}
     }
-    let language = &arguments.lang;
-    let chosen = Language::from_code(language).unwrap_or_default();
-    let is_json = arguments.format == AnswerFormat::Json;
-    let Some(name) = &arguments.name else {
-        return list(language, is_json);
-    };
+    let language = Language::from_code(&arguments.lang).unwrap_or_default();
+    match &arguments.name {
+        Some(name) => attempt(name, arguments, language),
+        None => list(language, arguments.format == AnswerFormat::Json),
+    }
+}
+
+/// Reads a built-in exercise, or else the file of that name.
+fn load(name: &str) -> Result<Exercise, Failure> {
     let exercise = match exercise::shipped_text(name) {
         Some(text) => Exercise::read(name, text)?,
         None if Path::new(name).exists() => {
@@ -103,7 +108,11 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
             return Err(Failure::Other(message));
         }
     };
-    // Checked before the answer is shown, so that a refusal does not cost the first attempt.
+    Ok(exercise)
+}
+
+/// The student who answers: `--student`, or else the owner of the results file.
+fn student_name(arguments: &ExerciseArguments) -> Result<String, Failure> {
     let mut student = arguments.student.trim().to_owned();
     if let Some(file) = &arguments.save {
         let owner = saved(file, &student)?.student.trim().to_owned();
@@ -116,7 +125,15 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
             student = owner;
         }
     }
-    let student = student.as_str();
+    Ok(student)
+}
+
+/// Asks the question, then grades and saves the answer.
+fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Outcome {
+    let is_json = arguments.format == AnswerFormat::Json;
+    let exercise = load(name)?;
+    // Checked before the answer is shown, so that a refusal does not cost the first attempt.
+    let student = &student_name(arguments)?;
     let assigned = variation_of(student, exercise.variations());
     let variation = arguments
         .variation
@@ -127,7 +144,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
         variation,
         &files,
         &Progress::new(name, true),
-        chosen,
+        language,
     )
     .map_err(|error| Failure::Other(error.to_string()))?;
     let task = &key.task;
@@ -158,7 +175,7 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     if is_json {
         output_json["said"] = answer.as_str().into();
         output_json["correct"] = correct.into();
-        output_json["answer"] = report::right(&solution.answer, language).into();
+        output_json["answer"] = report::right(&solution.answer, language.code()).into();
         output_json["says"] = key.answer_text().into();
         output_json["notes"] = notes.into();
         output_json["timeline"] = timeline.lines().collect::<Vec<_>>().into();
@@ -172,12 +189,12 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
             &notes,
             timeline,
             correct,
-            chosen,
+            language,
         ))?;
     }
     if let Some(file) = &arguments.save {
         let given = Given {
-            exercise: name.clone(),
+            exercise: name.to_owned(),
             variation,
             said: answer,
             correct,
@@ -188,16 +205,15 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
 }
 
 /// Prints the shipped exercises by chapter.
-fn list(language: &str, is_json: bool) -> Outcome {
-    let chosen = Language::from_code(language).unwrap_or_default();
-    let chapters = course::outline(chosen)?;
-    let mut text = report::list_heading(chosen);
+fn list(language: Language, is_json: bool) -> Outcome {
+    let chapters = course::outline(language)?;
+    let mut text = report::list_heading(language);
     let mut all: Vec<Value> = Vec::new();
     for (number, chapter) in (1_usize..).zip(&chapters) {
         text += &format!("\n{number}. {}\n", chapter.title);
         for name in chapter.exercises.iter().chain(&chapter.further) {
             let exercise = exercise::named(name)?;
-            let (title, variations) = (exercise.title(language), exercise.variations());
+            let (title, variations) = (exercise.title(language.code()), exercise.variations());
             text += &report::list_row(name, &title);
             all.push(json!({ "name": name, "title": title, "variations": variations, "chapter": number }));
         }
@@ -210,7 +226,7 @@ fn list(language: &str, is_json: bool) -> Outcome {
 }
 
 /// Prompts until the answer can be understood.
-fn ask(key: &Key, language: &str) -> Result<String, Failure> {
+fn ask(key: &Key, language: Language) -> Result<String, Failure> {
     progress::release();
     let stdin = std::io::stdin();
     loop {
@@ -228,7 +244,7 @@ fn ask(key: &Key, language: &str) -> Result<String, Failure> {
             answer if key.accepts(answer).is_some() || !stdin.is_terminal() => {
                 return Ok(answer.to_owned());
             }
-            _ => say::always(report::not_understood(language)),
+            _ => say::always(report::not_understood(language.code())),
         }
     }
 }
