@@ -253,13 +253,16 @@ impl Summary {
     /// The whole screen. `next` is a command line, which is never wrapped.
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
         let blocks = self.shortened(next).blocks(next);
+        let is_dense = self.spare_rows.is_some() && exceeds_first_look(&blocks);
         let paint = |(style, line): &Line| match has_colour {
             true => format!("{style}{line}{style:#}\n"),
             false => format!("{line}\n"),
         };
         let blocks = blocks.iter().filter(|block| !block.is_empty());
         let blocks = blocks.map(|block| block.iter().map(paint).collect::<String>());
-        blocks.collect::<Vec<_>>().join("\n")
+        blocks
+            .collect::<Vec<_>>()
+            .join(if is_dense { "" } else { "\n" })
     }
 
     /// Cuts a first look until it fits a small terminal. The choice, its reasons and the cautions stay.
@@ -268,14 +271,7 @@ impl Summary {
         let Some(spare_rows) = &self.spare_rows else {
             return shorter;
         };
-        let is_long = |summary: &Summary| {
-            summary
-                .blocks(next)
-                .iter()
-                .map(|block| block.len() + 1)
-                .sum::<usize>()
-                > FIRST_LOOK_LINES + 1
-        };
+        let is_long = |summary: &Summary| exceeds_first_look(&summary.blocks(next));
         for dropped in 1..=spare_rows.len() {
             if is_long(&shorter) {
                 shorter.table = self
@@ -390,6 +386,11 @@ impl Details for Summary {
 
 type Line = (Style, String);
 
+/// Counts a blank line between each two blocks.
+fn exceeds_first_look(blocks: &[Vec<Line>]) -> bool {
+    blocks.iter().map(|block| block.len() + 1).sum::<usize>() > FIRST_LOOK_LINES + 1
+}
+
 /// Paragraphs as wrapped lines.
 fn styled(style: Style, paragraphs: &[String]) -> Vec<Line> {
     let text = folded(&paragraphs.join("\n"));
@@ -420,7 +421,7 @@ mod tests {
 
     #[test]
     fn a_long_first_look_gives_up_its_cause_but_no_caution() {
-        for (rows, has_cause) in [(19, true), (20, false)] {
+        for (rows, has_cause) in [(19, true), (20, false), (22, false)] {
             let mut summary = Summary {
                 max_lines: 40,
                 spare_rows: Some(Vec::new()),
