@@ -32,7 +32,7 @@ pub struct FitArguments {
     /// Profile whose MTBF and MTTR are the weak prior [default: data-centre]
     #[arg(long, value_name = "NAME|FILE")]
     prior: Option<String>,
-    /// Output format: human, json, csv (the fitted values) or md (the details in a code block)
+    /// Output format: human, json, csv (the fitted values) or md (the details)
     #[arg(long, value_enum, default_value = "human", hide_possible_values = true)]
     format: Format,
     /// Folder for the result as JSON and figures (created if missing)

@@ -80,7 +80,7 @@ fn flag_row(flag: &Arg) -> Option<(String, String)> {
                 .map(|value| format!(" [default: {}]", value.display())),
         );
     }
-    Some((format!("`{name}`"), markdown_cell(&help)))
+    Some((markdown_cell(&format!("`{name}`")), markdown_cell(&help)))
 }
 
 fn add_flags(prefix: &str, parent: &Command, all: &mut BTreeMap<String, Vec<(String, String)>>) {
@@ -109,7 +109,10 @@ fn check_flags() {
             return table("option | meaning", &Vec::from_iter(rows));
         }
         let (shared, special): (Vec<_>, Vec<_>) = commands[name].iter().partition(is_shared);
-        let names: Vec<_> = shared.iter().map(|(flag, _)| flag.as_str()).collect();
+        let names: Vec<_> = shared
+            .iter()
+            .map(|(flag, _)| flag.replace("\\|", "|"))
+            .collect();
         let mut text = table(&format!("option of `{name}` | meaning"), &special);
         text.extend(
             (!names.is_empty()).then(|| format!("\nShared options: {}.\n", names.join(", "))),
