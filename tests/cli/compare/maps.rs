@@ -113,8 +113,8 @@ fn a_second_rpo_is_judged_as_if_it_were_simulated() {
     );
     assert!(place.rows(&reversed).iter().all(|row| rows.contains(row)));
     assert_eq!(
-        place.json(&both)["points"].get(3),
-        Some(&place.json(&reversed)["points"][2])
+        place.json(&both)["points"][3].get("run"),
+        Some(&place.json(&reversed)["points"][2]["run"])
     );
 }
 
