@@ -5,7 +5,7 @@ mod reasons;
 
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Verdict};
-use crate::diagnostic::{Diagnostic, Language, Wording};
+use crate::diagnostic::{Diagnostic, Language};
 use crate::estimate::Estimate;
 use crate::experiment::replay::Timeline;
 use crate::report::escape::csv_cell;
@@ -332,7 +332,7 @@ impl ClaimReport {
     #[doc(hidden)]
     pub fn add_gray_warnings(&mut self, warnings: Vec<Diagnostic>) {
         use crate::analysis::claims::is_missing_rule;
-        use crate::diagnostic::message;
+        use crate::diagnostic::{Wording, message};
 
         for warning in warnings {
             if !self.diagnostics.contains(&warning) {

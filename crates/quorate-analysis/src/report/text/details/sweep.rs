@@ -1,10 +1,9 @@
 //! The details of a sweep or study: a row for each point and service.
 
-use super::{forecasts, unknown};
+use super::unknown;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::files::sweep::{Columns, Row};
-use crate::report::text::forecast::Spread;
 use crate::report::text::numbers;
 use crate::report::text::sweep::measured;
 
@@ -119,7 +118,11 @@ pub fn add_requests(document: &mut Document, columns: &Columns, rows: &[(&Row, O
     );
 }
 
+#[cfg(feature = "studies")]
 pub fn add_forecasts(document: &mut Document, columns: &Columns, rows: &[Row]) {
+    use super::forecasts;
+    use crate::report::text::forecast::Spread;
+
     let mut table = Vec::new();
     for row in rows {
         let Some(time) = row.forecast(false).map(Spread::from) else {
