@@ -19,7 +19,7 @@ fn json(arguments: &[&str]) -> Value {
 fn text(arguments: &[&str]) -> String {
     let text = succeeds(&[arguments, &["--replications", "20"]].concat());
     assert!(
-        text.starts_with('|') || text.lines().all(|line| line.chars().count() <= 100),
+        arguments.contains(&"md") || text.lines().all(|line| line.chars().count() <= 100),
         "{text}"
     );
     text.split_whitespace().collect::<Vec<_>>().join(" ")
