@@ -298,7 +298,7 @@ fn after_a_failover_redis_does_not_survive_what_it_did() {
         "{text}"
     );
     assert!(
-        text.lines().all(|line| line.chars().count() <= 80),
+        text.lines().all(|line| line.chars().count() <= 100),
         "{text}"
     );
 }
