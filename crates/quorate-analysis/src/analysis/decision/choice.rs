@@ -70,14 +70,28 @@ impl Decision {
                 .iter()
                 .chain(self.close_rival.as_ref().and(self.recommended.as_ref())),
         );
-        let chosen = self.recommended.as_ref().and_then(|name| self.design(name));
         let is_in_doubt = |index: &usize| {
             let design = &self.designs[*index];
-            close.contains(&&design.name)
-                || design.targets == Some(TargetStatus::Undecided)
-                    && chosen.is_none_or(|chosen| design.cost_per_year < chosen.cost_per_year)
+            close.contains(&&design.name) || self.wins_if_targets_are_met(design)
         };
         (0..self.designs.len()).filter(is_in_doubt).collect()
+    }
+
+    /// Whether only its undecided targets may keep a design from being recommended.
+    pub(crate) fn wins_if_targets_are_met(&self, design: &DesignFigures) -> bool {
+        let is_preferred_to = |chosen: &DesignFigures| match self.rule {
+            DecisionRule::TotalCost => design.total_cost_per_year < chosen.total_cost_per_year,
+            DecisionRule::Targets => design.cost_per_year < chosen.cost_per_year,
+            DecisionRule::Value => {
+                let share = |design: &DesignFigures| design.judged_s() / Nanos::SECONDS_PER_YEAR;
+                design.cost_per_year < chosen.cost_per_year
+                    && !is_materially_worse(share(design), share(chosen))
+            }
+        };
+        let chosen = self.recommended.as_ref().and_then(|name| self.design(name));
+        design.targets == Some(TargetStatus::Undecided)
+            && !design.is_overloaded()
+            && chosen.is_none_or(|chosen| design.is_sound() && is_preferred_to(chosen))
     }
 
     /// Unpriced parts that all designs have do not affect the choice. Any other makes a cost unknown.
@@ -330,5 +344,31 @@ impl Decision {
             failover_s: downtimes.failover_times(),
             downtime_s_per_year: (0..self.designs.len()).map(yearly).collect(),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_undecided_target_is_no_doubt_if_the_design_is_overloaded() {
+        let in_doubt = |utilisation| {
+            let design = |name: &str, cost, targets, utilisation| DesignFigures {
+                name: name.to_owned(),
+                cost_per_year: Some(cost),
+                targets: Some(targets),
+                utilisation: Some(utilisation),
+                ..DesignFigures::default()
+            };
+            let designs = vec![
+                design("small", 1.0, TargetStatus::Undecided, utilisation),
+                design("large", 2.0, TargetStatus::Met, 0.5),
+            ];
+            let mut decision = Decision::open(designs, None, true);
+            decision.recommended = Some("large".to_owned());
+            decision.in_doubt()
+        };
+        assert_eq!([0.9, 1.1].map(in_doubt), [vec![0], vec![]]);
     }
 }

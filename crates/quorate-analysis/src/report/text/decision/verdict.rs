@@ -29,7 +29,7 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
                 ),
                 None => message("decision-choose"),
             };
-            let doubts = Vec::from_iter(disagreement.into_iter().chain(doubts(decision, chosen)));
+            let doubts = Vec::from_iter(disagreement.into_iter().chain(doubts(decision)));
             let standing = match doubts.is_empty()
                 && !chosen
                     .utilisation_one_lost
@@ -157,15 +157,10 @@ fn disagreement(decision: &Decision, language: Language) -> Option<Diagnostic> {
 }
 
 /// Why the chosen design may not be the right one.
-fn doubts(decision: &Decision, chosen: &DesignFigures) -> impl Iterator<Item = Diagnostic> {
+fn doubts(decision: &Decision) -> impl Iterator<Item = Diagnostic> {
     let rival = (decision.close_rival.as_ref()).and_then(|rival| decision.design(rival));
     let close = |rival| message("decision-close-call").value("design", name(rival));
-    let cost = |design: &DesignFigures| design.total_cost_per_year.or(design.cost_per_year);
-    let may_do = |design: &&DesignFigures| {
-        design.targets == Some(TargetStatus::Undecided)
-            && cost(design) < cost(chosen)
-            && design.data_risks.is_empty()
-    };
+    let may_do = |design: &&DesignFigures| decision.wins_if_targets_are_met(design);
     let undecided = (decision.designs.iter().find(may_do))
         .map(|design| message("decision-cheaper-undecided").value("design", name(design)));
     rival.map(close).into_iter().chain(undecided)
