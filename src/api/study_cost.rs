@@ -32,15 +32,18 @@ pub fn study_cost(
     options: &StudyOptions,
     progress: &dyn Progress,
 ) -> Result<StudyCost, Error> {
+    let start = ProcessTime::now();
     let opened = study::open(source, options)?;
     let progress = &Silent(progress);
     let mut batch = opened.batch();
     let plans = batch.check(progress)?;
-    let (study, count, start) = (&opened.study, plans.len(), ProcessTime::now());
+    let (study, count) = (&opened.study, plans.len());
+    // Every point is validated, even one that needs no simulation of its own.
+    let validation = start.elapsed();
     let simulated = Twins::of_plans(study, &plans).first;
     let (mut tried, mut cpu_s, mut bytes) = (0, 0.0, 0.0);
     while tried < MAX_SAMPLES.min(simulated.len())
-        && (tried < MIN_SAMPLES || start.elapsed() < TIME_LIMIT)
+        && (tried < MIN_SAMPLES || start.elapsed() < validation + TIME_LIMIT)
     {
         let index = simulated
             [((0.5 + tried as f64 * GOLDEN_RATIO).fract() * simulated.len() as f64) as usize];
@@ -57,7 +60,7 @@ pub fn study_cost(
         study: study.name.clone(),
         points: count,
         rows: plans.iter().map(|plan| plan.services.len()).sum(),
-        cpu_s: cpu_s * simulated.len() as f64 / tried as f64,
+        cpu_s: validation.as_secs_f64() + cpu_s * simulated.len() as f64 / tried as f64,
         csv_bytes: (bytes * count as f64 / tried as f64).round(),
         points_tried: tried,
         paths: (paths.map(|(path, values)| (path.to_owned(), values.len()))).collect(),

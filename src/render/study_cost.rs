@@ -17,7 +17,7 @@ pub struct StudyCost {
     pub points: usize,
     /// The number of rows: one for each point and service.
     pub rows: usize,
-    /// Estimated CPU time in seconds.
+    /// Estimated CPU time in seconds, without drawing.
     pub cpu_s: f64,
     /// Estimated size of `sweep.csv`.
     pub csv_bytes: f64,
@@ -44,7 +44,8 @@ pub(crate) fn human(cost: &StudyCost) -> String {
     }
     let _ = writeln!(
         text,
-        "\nabout {} of CPU time, {} on {}, and {} of CSV (estimated from {})",
+        "\nabout {} of CPU time, {} on {}, and {} of CSV (estimated from {})\n\
+         Drawing is not included: each figure takes one to a few seconds.",
         length(cost.cpu_s),
         length(cost.cpu_s / cost.threads as f64),
         counted(cost.threads, "thread"),
