@@ -87,7 +87,10 @@ pub fn merge_into(
     let (chosen, missing): (Vec<usize>, Vec<usize>) =
         (0..plans.len()).partition(|index| options.complete || store.has(*index));
     let interrupted = points::compute(&batch, &chosen, &mut store, options.parquet, sink, &host)?;
-    let figures = publish::study_assuming(&opened.study, &store, &host, &|| batch.assumed())?;
+    let figures =
+        publish::study_assuming(&opened.study, &store, &host, sink.figure_size(), &|| {
+            batch.assumed()
+        })?;
     if !missing.is_empty() {
         host.tell(&missing_points(&batch, &missing));
     }

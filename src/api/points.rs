@@ -9,6 +9,7 @@ use crate::study::{Host, choice, publish};
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::sweep::remembered;
 use quorate_analysis::report::files::sweep_extras::Extra;
+use quorate_analysis::report::pictures::plot::Size;
 use quorate_runner::runner::Failure;
 use quorate_runner::runner::outcome::SCHEMA;
 use serde::Serialize;
@@ -109,6 +110,12 @@ impl Serialize for SweepPoint {
 ///
 /// `Vec<SweepPoint>` collects all points, and `()` ignores them.
 pub trait PointSink {
+    /// The size of the figures in the folder.
+    #[doc(hidden)]
+    fn figure_size(&self) -> Size {
+        Size::DEFAULT
+    }
+
     /// Whether [`point`](PointSink::point) is called. If so and there is no folder, the points are
     /// not kept for [`end`](PointSink::end).
     fn wants_points(&self) -> bool {

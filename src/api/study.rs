@@ -125,7 +125,9 @@ fn compute(
     }
     let interrupted = points::compute(&batch, &chosen, &mut store, options.parquet, sink, &host)?;
     let figures = match options.shard {
-        None => publish::study_assuming(&opened.study, &store, &host, &|| batch.assumed())?,
+        None => publish::study_assuming(&opened.study, &store, &host, sink.figure_size(), &|| {
+            batch.assumed()
+        })?,
         Some(_) => Vec::new(),
     };
     Ok(Sweep {

@@ -103,7 +103,9 @@ pub fn sweep_into(
     let mut store = Store::open(options.out.as_deref(), &batch.columns, &plans, &host)?;
     let interrupted = points::compute(&batch, &chosen, &mut store, options.parquet, sink, &host)?;
     if !interrupted {
-        publish::sweep_assuming(&grid, &store, &host, &|| batch.assumed())?;
+        publish::sweep_assuming(&grid, &store, &host, sink.figure_size(), &|| {
+            batch.assumed()
+        })?;
     }
     let settings = settings::of_sources(&[source.name()], &DesignOptions::default(), options);
     Ok(host.into_sweep(&batch, &store, interrupted, settings))

@@ -37,19 +37,22 @@ fn length(text: &str) -> Result<Length, &'static str> {
     Length::parse(text).ok_or("expected whole pixels, or a length in mm, cm, in or pt, e.g. 85mm")
 }
 
-/// Applies the options. An impossible size is refused before anything is simulated.
-pub(super) fn choose() -> Result<(), Failure> {
-    let mut typed = [WIDTH, HEIGHT, DPI].into_iter();
-    let Some(option) = typed.find(|name| invocation::is_typed(name)) else {
-        return Ok(());
-    };
+/// The size that the options ask for.
+pub(super) fn chosen() -> Result<Size, Failure> {
     let [width, height] =
         [WIDTH, HEIGHT].map(|name| invocation::value(name).and_then(Length::parse));
     let dpi = invocation::value(DPI).and_then(|dpi| dpi.parse().ok());
-    let size = Size::new(width, height, dpi);
-    size.map_err(|refusal| refusal.text(presentation::wording()))?
-        .choose();
-    if !invocation::is_typed("out") {
+    Size::new(width, height, dpi).map_err(|refusal| refusal.text(presentation::wording()).into())
+}
+
+/// Refuses an impossible size before anything is simulated.
+pub(super) fn check() -> Result<(), Failure> {
+    chosen()?;
+    if let Some(option) = [WIDTH, HEIGHT, DPI]
+        .into_iter()
+        .find(|name| invocation::is_typed(name))
+        && !invocation::is_typed("out")
+    {
         say::diagnostic(&Diagnostic::warning("figure-option-unused").value("name", option));
     }
     Ok(())

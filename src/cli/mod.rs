@@ -224,7 +224,7 @@ fn parse_and_run(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
     presentation::warn_of_unused_options();
     progress::catch_interrupt();
     let start = Instant::now();
-    let outcome = figure_size::choose().and_then(|()| dispatch(&arguments.command));
+    let outcome = figure_size::check().and_then(|()| dispatch(&arguments.command));
     say::detail(|| format!("done after {:.2} s", start.elapsed().as_secs_f64()));
     exit_code(outcome)
 }

@@ -2,7 +2,9 @@
 //! renamed, so an interruption leaves the old or the new version.
 
 use super::retention::{self, Destination};
-use super::{Failure, interrupted, invocation, overwrite, presentation, progress, say};
+use super::{
+    Failure, figure_size, interrupted, invocation, overwrite, presentation, progress, say,
+};
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::lock::Lock;
@@ -112,8 +114,8 @@ impl Output {
 
     /// Draws one figure.
     pub fn chart(&self, name: &str, chart: &Chart) -> Result<(), Failure> {
-        let warnings = chart
-            .write_as_chosen(self.open_folder(name, None)?, name)
+        let (_, warnings) = chart
+            .write_at(self.open_folder(name, None)?, name, figure_size::chosen()?)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
         warnings.iter().for_each(say::diagnostic);
         Ok(())

@@ -9,6 +9,7 @@ use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::document::Document;
 use quorate_analysis::report::files::sweep_extras::Extra;
+use quorate_analysis::report::pictures::plot::Size;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};
 use quorate_core::diagnostic::message;
 use std::io::{IsTerminal, stdout};
@@ -86,6 +87,7 @@ impl RowOptions {
             next,
             progress: &progress,
             stream: None,
+            figure_size: super::figure_size::chosen()?,
         };
         let sweep = compute(&mut printer, &progress);
         progress.clear();
@@ -112,6 +114,7 @@ struct Printer<'a> {
     next: &'a Suggest<'a>,
     progress: &'a Progress,
     stream: Option<Stream>,
+    figure_size: Size,
 }
 
 impl Printer<'_> {
@@ -166,6 +169,10 @@ enum Stream {
 }
 
 impl PointSink for Printer<'_> {
+    fn figure_size(&self) -> Size {
+        self.figure_size
+    }
+
     fn wants_points(&self) -> bool {
         self.options.streams() && !matches!(self.stream, Some(Stream::CsvHeader))
     }

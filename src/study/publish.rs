@@ -7,7 +7,7 @@ use super::store::Store;
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::report::files::replace::{replace, replace_with};
 use quorate_analysis::report::page::study::page_assuming;
-use quorate_analysis::report::pictures::plot::Chart;
+use quorate_analysis::report::pictures::plot::{Chart, Size};
 use quorate_analysis::report::pictures::{self, study::Samples, survey};
 use quorate_analysis::report::text::survey::sentences;
 use quorate_core::diagnostic::{Diagnostic, Language};
@@ -99,7 +99,7 @@ fn is_figure(stem: &str, store: &Store<'_>) -> bool {
 
 /// Draws all points of a sweep in the folder, also those of other runs.
 pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<(), Failure> {
-    sweep_assuming(points, store, host, &Assumed::default)
+    sweep_assuming(points, store, host, Size::DEFAULT, &Assumed::default)
 }
 
 /// [`sweep()`] with the assumptions of the points, which are computed only if there is a folder.
@@ -107,6 +107,7 @@ pub(crate) fn sweep_assuming(
     points: &dyn Points,
     store: &Store<'_>,
     host: &dyn Host,
+    size: Size,
     assumed: &dyn Fn() -> Assumed,
 ) -> Result<(), Failure> {
     let Some(folder) = store.folder() else {
@@ -118,12 +119,12 @@ pub(crate) fn sweep_assuming(
     if figures.is_empty() {
         host.tell(&Diagnostic::note("sweep-no-figure"));
     }
-    draw(folder, &figures, host)
+    draw(folder, &figures, size, host)
 }
 
 /// Draws the figures of a study, and a page with all of them. Returns their names.
 pub fn study(study: &Study, store: &Store<'_>, host: &dyn Host) -> Result<Vec<String>, Failure> {
-    study_assuming(study, store, host, &Assumed::default)
+    study_assuming(study, store, host, Size::DEFAULT, &Assumed::default)
 }
 
 /// [`study()`] with the assumptions of the points, which are computed only if there is a folder.
@@ -131,6 +132,7 @@ pub(crate) fn study_assuming(
     study: &Study,
     store: &Store<'_>,
     host: &dyn Host,
+    size: Size,
     assumed: &dyn Fn() -> Assumed,
 ) -> Result<Vec<String>, Failure> {
     let Some(folder) = store.folder() else {
@@ -188,7 +190,7 @@ pub(crate) fn study_assuming(
     }
     let assumed = assumed();
     let figures = pictures::sweep::with_scope(figures, &assumed, host.language());
-    draw(folder, &figures, host)?;
+    draw(folder, &figures, size, host)?;
     let (done, warning) = (store.finished().count(), store.earlier_model_warning());
     let text = page_assuming(&samples, done, &figures, &assumed, warning.as_ref())
         .map_err(|error| error.to_string())?;
@@ -253,10 +255,15 @@ fn default_figures(
     ))
 }
 
-fn draw(folder: &Path, figures: &[(String, Chart)], host: &dyn Host) -> Result<(), Failure> {
+fn draw(
+    folder: &Path,
+    figures: &[(String, Chart)],
+    size: Size,
+    host: &dyn Host,
+) -> Result<(), Failure> {
     for (name, chart) in figures {
-        let warnings = chart
-            .write_as_chosen(folder, name)
+        let (_, warnings) = chart
+            .write_at(folder, name, size)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
         warnings.iter().for_each(|warning| host.tell(warning));
     }

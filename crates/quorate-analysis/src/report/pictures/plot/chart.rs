@@ -105,13 +105,9 @@ impl Chart {
         Ok(self.write_at(dir, stem, Size::DEFAULT)?.0)
     }
 
-    /// Like [`Self::write`], at the size that the user chose. Warns if that could not be met.
+    /// Like [`Self::write`], at a given size. Warns if that could not be met.
     #[doc(hidden)]
-    pub fn write_as_chosen(&self, dir: &Path, stem: &str) -> Result<Vec<Diagnostic>, PlotError> {
-        Ok(self.write_at(dir, stem, Size::chosen())?.1)
-    }
-
-    pub(super) fn write_at(
+    pub fn write_at(
         &self,
         dir: &Path,
         stem: &str,

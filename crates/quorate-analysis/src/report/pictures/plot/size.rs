@@ -3,7 +3,6 @@
 use super::frame::Page;
 use super::scene::TEXT_PX;
 use crate::diagnostic::Diagnostic;
-use std::sync::OnceLock;
 
 const MM_PER_INCH: f64 = 25.4;
 const POINTS_PER_INCH: f64 = 72.0;
@@ -17,8 +16,6 @@ const MIN_TEXT_POINTS: f64 = 6.0;
 const LONGEST_SIDE: f64 = 10_000.0;
 /// Drawing and encoding a PNG takes 8 bytes for each pixel.
 pub(super) const MAX_PIXELS: f64 = 50e6;
-
-static CHOSEN: OnceLock<Size> = OnceLock::new();
 
 /// A width or a height.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -66,7 +63,7 @@ pub struct Size {
 }
 
 impl Size {
-    pub(super) const DEFAULT: Size = Size {
+    pub const DEFAULT: Size = Size {
         page_width: Page::DEFAULT.width,
         page_height: None,
         scale: 1.0,
@@ -121,17 +118,6 @@ impl Size {
             dpi,
             is_physical,
         })
-    }
-
-    /// Sets the size of the figures that commands write, once for the process. It is no option of
-    /// the library, because no result depends on it.
-    #[cfg(feature = "terminal")]
-    pub fn choose(self) {
-        CHOSEN.get_or_init(|| self);
-    }
-
-    pub(super) fn chosen() -> Size {
-        CHOSEN.get().copied().unwrap_or(Size::DEFAULT)
     }
 
     /// A length of the layout as an attribute of an SVG.
