@@ -101,7 +101,7 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     output::print(&match arguments.format {
         AuditFormat::Human => presentation::text(
             super::options::Format::Human,
-            &[&Verbatim(report::human(&audit.report))],
+            &[&Verbatim(|| report::human(&audit.report))],
             &audit.assumed,
             |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
             next(&audit, arguments),

@@ -62,7 +62,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
                 Format::Json => exercises.push(checked),
                 format => output::print(&presentation::in_full(
                     format,
-                    &[&Verbatim(checked.human())],
+                    &[&Verbatim(|| checked.human())],
                 ))?,
             }
             continue;
@@ -75,7 +75,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             Format::Human if !options.signals && !options.parameters => {
                 let text = presentation::text(
                     arguments.format,
-                    &[&Verbatim(human(&check))],
+                    &[&Verbatim(|| human(&check))],
                     &api::Assumed::default(),
                     |wording| check_summary::of(&check, wording),
                     arguments.next(path, &check),
@@ -83,7 +83,10 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
                 // Without blank lines, the findings stay with their file in a list of many.
                 output::print(&text.replace("\n\n", "\n"))?;
             }
-            format => output::print(&presentation::in_full(format, &[&Verbatim(human(&check))]))?,
+            format => output::print(&presentation::in_full(
+                format,
+                &[&Verbatim(|| human(&check))],
+            ))?,
         }
     }
     if arguments.format == Format::Json {

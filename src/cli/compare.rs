@@ -103,7 +103,8 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let decision = compared.decision.as_ref();
     output::print(&match format {
         Format::Human | Format::Md => {
-            let cautions = compared.summary(presentation::wording()).parts().cautions;
+            let summary = compared.summary(presentation::wording());
+            let cautions = summary.parts().cautions;
             let shown = summary::Compared {
                 designs: &comparison.designs,
                 decision,
@@ -112,7 +113,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
                 format,
                 &[&compared.decision, &cautions, &comparison],
                 &compared.assumed,
-                |wording| compared.summary(wording),
+                |_| summary,
                 next(arguments, &designs, &shown),
             )
         }

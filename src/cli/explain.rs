@@ -145,7 +145,7 @@ fn one_outage(
         Format::Human if arguments.all => full(),
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,
-            &[&Verbatim(full())],
+            &[&Verbatim(full)],
             &report.assumed,
             |wording| summary::outage::of(&report, &labels, wording),
             Some(next.option("service", &report.service).keeping(&["lang"])),

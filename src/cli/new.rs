@@ -72,7 +72,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
         let text = || family.and_then(list_family).unwrap_or_else(list);
         output::print(&match arguments.format {
             Format::Json => json::indented(&api::templates()),
-            format => super::presentation::in_full(format, &[&Verbatim(text())]),
+            format => super::presentation::in_full(format, &[&Verbatim(text)]),
         })?;
         return Ok(Ending::Ok);
     }

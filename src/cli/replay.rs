@@ -99,7 +99,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
         Format::Human if arguments.all => full(),
         Format::Human | Format::Md => presentation::text(
             arguments.format,
-            &[&Verbatim(full())],
+            &[&Verbatim(full)],
             &replay.assumed,
             |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),

@@ -3,11 +3,11 @@
 use super::next::Next;
 use super::progress::Progress;
 use super::sweep_json::JsonStream;
-use super::{Ending, Failure, Outcome, output, presentation, say};
+use super::{Ending, Failure, Outcome, options, output, presentation, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
 use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
-use quorate_analysis::report::document::Document;
+
 use quorate_analysis::report::files::sweep_extras::Extra;
 use quorate_analysis::report::pictures::plot::Size;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};
@@ -151,7 +151,7 @@ impl Printer<'_> {
             summary
         };
         Ok(presentation::text(
-            super::options::Format::Human,
+            options::Format::Human,
             &[],
             &rows.assumed(),
             summary,
@@ -219,18 +219,16 @@ impl PointSink for Printer<'_> {
             (format, out) => {
                 let is_cut = format == Format::Human && out.is_some();
                 let table = rows.table(if is_cut { self.limit } else { usize::MAX })?;
-                let mut document = Document::of(&table, presentation::wording());
                 // Saved text must say so too, not only stderr.
-                document.sentences(
-                    rows.earlier_model_warning()
-                        .map(|warning| message("sweep-caution").value("caution", warning)),
-                );
-                let document = document.with(&rows.assumed());
-                if format == Format::Md {
-                    document.markdown()
+                let caution = rows
+                    .earlier_model_warning()
+                    .map(|warning| message("sweep-caution").value("caution", warning));
+                let layout = if format == Format::Md {
+                    options::Format::Md
                 } else {
-                    document.terminal()
-                }
+                    options::Format::Human
+                };
+                presentation::in_full(layout, &[&table, &caution, &rows.assumed()])
             }
         };
         Ok(output::print(&text)?)

@@ -16,12 +16,18 @@ pub trait Details {
     fn add_to(&self, document: &mut Document);
 }
 
-/// Text that is laid out already, such as a timeline.
-pub struct Verbatim(pub String);
+/// Makes text that has a layout of its own, such as a timeline, only if it is shown.
+pub struct Verbatim<F>(pub F);
 
-impl Details for Verbatim {
+impl<F: Fn() -> String> Details for Verbatim<F> {
     fn add_to(&self, document: &mut Document) {
-        document.verbatim(&self.0);
+        document.verbatim(self.0());
+    }
+}
+
+impl Details for Diagnostic {
+    fn add_to(&self, document: &mut Document) {
+        document.sentence(self.clone());
     }
 }
 
