@@ -107,16 +107,26 @@ impl<'a> Screening<'a> {
                 .filter(|offer| !result.points.contains(&offer.design)),
         );
         offers.order_by(|a, b| a.share.total_cmp(&b.share));
+        // Points that differ only in prices are copies. Without them, a search among the others costs far
+        // less than their simulations did.
+        let mut distinct = offers.clone();
+        distinct.dedup_by_key(|offer| {
+            (
+                offer.share,
+                offer.lost.map(|lost| lost.lost_seconds),
+                offer.may_lose,
+            )
+        });
         let before = result.points.len();
         // Stop once the leader is not ruled out: testing all pairs would take quadratic time.
         while let Some(safer) = offers
             .iter()
             .copied()
-            .find(|other| offers[0].yields_among(&offers, other))
+            .find(|other| offers[0].yields_among(&distinct, other))
         {
             let (ruled_out, kept): (Vec<Offer>, _) = offers
                 .iter()
-                .partition(|offer| offer.yields_among(&offers, &safer));
+                .partition(|offer| offer.yields_among(&distinct, &safer));
             result
                 .points
                 .extend(ruled_out.iter().map(|offer| offer.design));
