@@ -1,4 +1,4 @@
-//! Embeds the simulator's files of `models/`, and the shipped scenarios.
+//! Embeds the simulator's files of `models/`, the shipped scenarios and the message catalogue.
 //!
 //! Cargo watches the embedded files of `models/` and not the folder, so that editing an audit rule
 //! does not rebuild this crate. After adding a file there, touch `models/lib.rs`; a test notices if
@@ -13,6 +13,18 @@ fn main() {
     embed(&models);
     generate("templates.rs", &templates(&models));
     generate("scenario_files.rs", &scenario_files());
+    generate("catalogue.rs", &catalogue());
+}
+
+fn catalogue() -> String {
+    let folder = Path::new("assets/diagnostics");
+    println!("cargo::rerun-if-changed={}", folder.display());
+    // A browser reads no outage records, and the lab has a size limit.
+    let is_browser = std::env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32");
+    let mut names = entries(folder);
+    names.retain(|name| name.ends_with(".toml") && !(is_browser && name.starts_with("history-")));
+    let texts = Vec::from_iter(names.iter().map(|name| read(&folder.join(name))));
+    format!("static FILES: &[&str] = &{texts:?};\n")
 }
 
 /// The `.toml` files below `root/folder`, at any depth.

@@ -1,18 +1,16 @@
 //! The texts of all diagnostics: every `*.toml` in `assets/diagnostics/`.
 
 use super::Language;
-use include_dir::{Dir, include_dir};
+
 use serde::Deserialize;
 use std::collections::BTreeMap;
 use std::sync::{LazyLock, OnceLock};
 
-static FOLDER: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets/diagnostics");
+include!(concat!(env!("OUT_DIR"), "/catalogue.rs"));
 
 pub(super) static AREAS: LazyLock<Vec<Area>> = LazyLock::new(|| {
-    let files = FOLDER.files();
-    files
-        .filter(|file| file.path().extension().is_some_and(|ext| ext == "toml"))
-        .filter_map(|file| file.contents_utf8())
+    FILES
+        .iter()
         .map(|text| Area {
             text,
             entries: OnceLock::new(),
@@ -57,4 +55,15 @@ impl Entry {
 pub(super) fn entry(code: &str) -> Option<&'static Entry> {
     let mut candidates = AREAS.iter().filter(|area| area.text.contains(code));
     candidates.find_map(|area| area.entries().get(code))
+}
+
+/// The English and Korean templates of the codes with a prefix, by the rest of the code.
+#[doc(hidden)]
+pub fn templates(prefix: &str) -> impl Iterator<Item = (&str, [&str; 2])> {
+    let areas = AREAS.iter().filter(move |area| area.text.contains(prefix));
+    areas
+        .flat_map(Area::entries)
+        .filter_map(move |(code, entry)| {
+            Some((code.strip_prefix(prefix)?, [&*entry.en, &entry.ko]))
+        })
 }

@@ -22,6 +22,7 @@ mod terms;
 mod tests;
 pub mod wrap;
 
+pub use catalogue::templates;
 pub use lists::{Diagnosed, diagnosed};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -101,8 +101,9 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
             "solve-for-central-values",
         ]
         .contains(&&**code);
-        // A part is looked up by its name.
-        if !is_retired && !code.starts_with("part-") && !source.contains(&format!("\"{code}\"")) {
+        // A part is looked up by its name, and the report's script has a test of its own.
+        let is_indirect = code.starts_with("part-") || code.starts_with("page-");
+        if !is_retired && !is_indirect && !source.contains(&format!("\"{code}\"")) {
             faults.push(format!("{code} is not used"));
         }
     }

@@ -6,7 +6,9 @@ use crate::automaton::{Alike, SetId, State};
 use serde::Serialize;
 
 /// How a service is doing.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, serde::Deserialize,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Condition {
     /// Works for everybody.

@@ -12,7 +12,7 @@ use crate::model::{Model, build, with_width};
 use crate::scenario::error::Result;
 use crate::scenario::faults::FaultScript;
 use crate::scenario::{Files, Scenario};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The time of the first fault.
@@ -26,7 +26,7 @@ const START_EVENTS: u64 = 40;
 const BUILD_EVENTS: u64 = 400;
 
 /// A kind of harm, the most serious first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum HarmKind {
     /// Acknowledged writes are lost.

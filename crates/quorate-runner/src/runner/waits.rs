@@ -5,18 +5,18 @@ use crate::automaton::Timer;
 use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::scenario::waits::WaitWords;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The meaning of a timer, independent of the node that it runs on.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Rule {
     /// The part of the model that owns the timer, e.g. `database`.
     pub part: String,
     /// The kind of that part, e.g. `galera` or `node`.
     pub kind: String,
     /// The subject, if the part has several: a process, a resource, a switch or an operator.
-    #[serde(skip_serializing_if = "String::is_empty")]
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub about: String,
     /// The name of the timer, e.g. `silence`.
     pub timer: String,

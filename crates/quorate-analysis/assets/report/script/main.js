@@ -16,7 +16,8 @@ const draw = (focused) => {
   root.lang = state.language;
   if (sheetTitle() !== data.title) document.title = sheetTitle();
   const first = sheet();
-  const parts = [comparison, why, change, matters, studyFigures, appendix, objectives, claims, survives, outage, method];
+  const parts = [comparison, rootCauses, detailsOf("advise", "changes"), detailsOf("reasons", "matters"), studyFigures, appendix,
+    detailsOf("slo", "objectives"), claims, detailsOf("explore", "survives"), outage, method];
   const details = make("div", { class: "details" }, parts.map((part) => part()));
   document.getElementById("main").replaceChildren(first, details);
   document.getElementById("controls").replaceChildren(...controls());

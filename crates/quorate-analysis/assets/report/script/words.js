@@ -56,7 +56,6 @@ const range = (low, high) => {
   const one = (s) => (s / size).toLocaleString(state.language, { maximumFractionDigits: places });
   return word("unit_" + unit, word("from_to", one(low), one(high)));
 };
-const share = (claimed) => `${Number((100 * claimed).toPrecision(12))}%`;
 // Where no downtime was observed, or the interval is very wide, only its upper end is known.
 const isBound = (u) => u.estimate === 0 ? u.high > 0 : u.high - u.low > 2 * u.estimate;
 const downtime = (u) => (isBound(u) ? `< ${time(u.high * YEAR_S)}` : time(u.estimate * YEAR_S));
@@ -65,5 +64,3 @@ const upTime = (u) => (isBound(u) ? `> ${availability(u.high)}` : availability(u
 const spread = ({ low, high }) => word("from_to", ...[low, high].map((u) => time(u * YEAR_S)));
 // Rounded down, as the availability is.
 const nines = (u) => (u > 1e-12 ? (Math.floor(-10 * Math.log10(u) + 1e-9) / 10).toFixed(1) : "> 12");
-// A share of the plausible cases is never certain, and is rounded towards 50%.
-const likelihood = (p) => (p > 0.99 ? "> 99%" : p < 0.01 ? "< 1%" : `${p > 0.5 ? Math.floor(100 * p + 1e-9) : Math.ceil(100 * p - 1e-9)}%`);

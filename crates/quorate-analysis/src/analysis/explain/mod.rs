@@ -32,9 +32,10 @@ use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::{CauseShare, SCHEMA};
 use crate::runner::part::Read;
 use crate::runner::requests::ExcessFailures;
+use crate::runner::saved;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::sync::atomic::Ordering;
 use uncertainty::{Question, Uncertainty};
@@ -120,16 +121,18 @@ fn cut_sequences(
 }
 
 /// Why a service is down: root causes, component importance and sensitivity to settings.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Explanation {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub version: saved::Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The engine that estimated the downtime.
-    pub engine: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub engine: saved::Word,
     /// The seed of all random streams.
     pub seed: u64,
     /// Replications of the run that estimated the downtime.
@@ -160,7 +163,7 @@ pub struct Explanation {
     #[serde(flatten)]
     pub causes: Causes,
     /// The risk table, largest downtime first; empty unless incidents were sampled.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub risks: Vec<Risk>,
     /// Downtime by the part of the service's rule that was false, largest share first.
     pub attribution: Vec<CauseShare>,
@@ -181,7 +184,7 @@ pub struct Explanation {
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Map::is_empty")]
+    #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -191,6 +194,11 @@ pub struct Explanation {
 diagnosed!(Explanation, notes; listed as in RunOutcome);
 
 impl Explanation {
+    /// The causes as means over the ranges, if there are any.
+    pub(crate) fn breakdown(&self) -> Option<&Breakdown> {
+        self.forecast.as_ref()?.expected.as_ref()
+    }
+
     /// The display name of the service, or else its identifier.
     #[cfg(feature = "terminal")]
     pub(crate) fn label(&self, language: Language) -> &str {

@@ -10,20 +10,23 @@ use crate::experiment::explain::sensitivity::Sensitivity;
 use crate::runner::evaluator::Evaluator;
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::forecaster::Design;
+
+use crate::runner::saved;
 use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// The maximum number of nines of a default target.
 const MAX_NINES: f64 = 12.0;
 
 /// What the ranges of the inputs mean for a service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Uncertainty {
     /// What the figures are shares of: `requests` if the service has a demand, else `time`.
-    pub measure: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub measure: saved::Word,
     /// The inputs that contribute to the range of the forecast, the largest share first.
     pub inputs: Vec<InputShare>,
     /// The input with the largest share.
@@ -39,7 +42,7 @@ pub struct Uncertainty {
 }
 
 /// An availability target, judged over the ranges.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Decision {
     /// The availability to reach.
@@ -68,7 +71,7 @@ pub enum TargetSource {
 }
 
 /// The design with another size of its first node group.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Alternative {
     /// The node group.

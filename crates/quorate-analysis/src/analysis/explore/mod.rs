@@ -11,30 +11,36 @@ use crate::experiment::explore::{
 };
 use crate::model::measure::Condition;
 use crate::runner::outcome::{SCHEMA, in_order};
+use crate::runner::saved;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::{Files, Scenario};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
 /// The result of one search.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+///
+/// JSON lacks parts of the cut sequences and dead ends, so those are not read back.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Exploration {
     /// Version of this format.
     pub schema: u32,
     /// Version of the program.
-    pub version: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub version: saved::Word,
     /// The name of the scenario.
     pub scenario: String,
     /// The nodes.
     pub nodes: Vec<String>,
     /// Always `explore`.
-    pub engine: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub engine: saved::Word,
     /// The seed of the sampled timer offsets.
     pub seed: u64,
     /// The maximum number of lost nodes that was explored.
     pub lost: usize,
     /// The services before anything is lost.
     #[serde(serialize_with = "in_order")]
+    #[serde(deserialize_with = "saved::in_order")]
     pub start: Vec<(String, Condition)>,
     /// The state of the services after each loss.
     pub survivability: Vec<Survival>,
@@ -42,23 +48,28 @@ pub struct Exploration {
     pub windows: Vec<Window>,
     /// The fewest faults that stop each service; `null` where none were found.
     #[serde(serialize_with = "in_order")]
+    #[serde(deserialize_with = "saved::in_order")]
     pub distance: Vec<(String, Option<usize>)>,
     /// The shortest sequences of faults that stop a service, none of which is part of
     /// another one: service by service, the shortest first.
+    #[serde(skip_deserializing)]
     pub minimal_cut_sequences: Vec<CutSequence>,
     /// Absorbing failure states: neither repairs nor the scenario's operators bring the service
     /// back.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_deserializing)]
     pub dead_ends: Vec<DeadEnd>,
     /// States after the loss and return of one node that differ from the initial state.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_deserializing)]
     pub returned_states: Vec<ReturnedState>,
     /// Losses that are worse in such a state than in the initial state.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_return: Vec<AfterReturn>,
     /// Sequences that stop a service from such a state only, or that begin with the death of a
     /// process that has no failure rate.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(skip_deserializing)]
     pub further_cut_sequences: Vec<FurtherCut>,
     /// Whether the search was interrupted. The results above are then partial.
     pub interrupted: bool,
@@ -71,7 +82,7 @@ pub struct Exploration {
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Map::is_empty")]
+    #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]

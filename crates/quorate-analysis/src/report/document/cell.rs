@@ -10,6 +10,11 @@ pub enum Cell {
     Figure(String, String),
     /// A text, and the lines that replace it in a table that is too wide.
     Abbreviated(String, Vec<String>),
+    /// What a scenario calls something, and its name for people, which a report puts first.
+    Named {
+        id: String,
+        name: String,
+    },
 }
 
 /// A row from values of any types that convert to a [`Cell`].
@@ -28,6 +33,7 @@ impl Cell {
     pub fn text(&self, wording: Wording) -> String {
         match self {
             Cell::Message(message) => message.text(wording),
+            Cell::Named { id, .. } => id.clone(),
             Cell::Figure(value, interval) if !interval.is_empty() => {
                 wording.language().times(&format!("{value} ({interval})"))
             }

@@ -7,7 +7,7 @@ impl Document {
     pub fn markdown(&self) -> String {
         let block = |block: &Block| match block {
             Block::Heading(text) => format!("### {}\n", markdown_cell(text)),
-            Block::Paragraph(text) => paragraph(text),
+            Block::Paragraph(text) | Block::Note(text) => paragraph(text),
             Block::ListItem(text) => format!("- {}", paragraph(text)),
             Block::Table(table) | Block::Records(table) => self.markdown_table(table),
             Block::Verbatim(text) => code_block(&without_controls(text)),

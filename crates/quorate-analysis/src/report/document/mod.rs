@@ -1,8 +1,9 @@
-//! A result as typed blocks of text and tables. Commands say what it contains; [`Document::terminal`]
-//! and [`Document::markdown`] lay it out and escape the user's text.
+//! A result as typed blocks of text and tables. Commands say what it contains; [`Document::terminal`],
+//! [`Document::markdown`] and the report's script lay it out and escape the user's text.
 
 mod cell;
 mod markdown;
+mod page;
 pub(crate) mod terminal;
 
 pub(crate) use cell::cells;
@@ -57,6 +58,8 @@ pub struct Document {
 enum Block {
     Heading(String),
     Paragraph(String),
+    /// A report collects these on its last page.
+    Note(String),
     ListItem(String),
     Table(Table),
     /// A table whose last cells are too long for columns in a terminal.
@@ -68,6 +71,8 @@ enum Block {
 struct Table {
     header: Vec<Cell>,
     rows: Vec<Vec<Cell>>,
+    /// The length of a bar for each row, from 0 to 1; empty for a plain table.
+    bars: Vec<f64>,
 }
 
 impl Document {
@@ -127,7 +132,8 @@ impl Document {
 
     pub fn notes(&mut self, all: impl IntoIterator<Item = impl serde::Serialize>) {
         for text in all {
-            self.line(message("details-note").value("text", text));
+            let note = message("details-note").value("text", text);
+            self.blocks.push(Block::Note(note.text(self.wording)));
         }
     }
 
@@ -153,7 +159,19 @@ impl Document {
             .map(|row| row.into_iter().map(Into::into).collect())
             .collect();
         if !rows.is_empty() {
-            self.blocks.push(Block::Table(Table { header, rows }));
+            self.blocks.push(Block::Table(Table {
+                header,
+                rows,
+                bars: Vec::new(),
+            }));
+        }
+    }
+
+    /// Adds a table whose rows each have a share of a whole, which a report draws as a bar.
+    pub fn ranking(&mut self, header: Vec<Cell>, rows: impl Iterator<Item = (Vec<Cell>, f64)>) {
+        let (rows, bars): (Vec<_>, _) = rows.unzip();
+        if !rows.is_empty() {
+            self.blocks.push(Block::Table(Table { header, rows, bars }));
         }
     }
 
@@ -173,7 +191,11 @@ impl Document {
 
     /// Adds rows whose last column has any number of cells. A terminal indents those below the others.
     pub fn records(&mut self, header: Vec<Cell>, rows: Vec<Vec<Cell>>) {
-        self.blocks.push(Block::Records(Table { header, rows }));
+        self.blocks.push(Block::Records(Table {
+            header,
+            rows,
+            bars: Vec::new(),
+        }));
     }
 
     pub fn verbatim(&mut self, text: impl Into<String>) {

@@ -13,7 +13,7 @@ const RECORD_INDENT: usize = 4;
 impl Document {
     pub fn terminal(&self) -> String {
         let block = |block: &Block| match block {
-            Block::Heading(text) | Block::Paragraph(text) => paragraph(text, 0),
+            Block::Heading(text) | Block::Paragraph(text) | Block::Note(text) => paragraph(text, 0),
             Block::ListItem(text) => paragraph(&format!("- {text}"), 0),
             Block::Table(table) => self.terminal_table(table),
             Block::Records(table) => table

@@ -6,7 +6,6 @@ use serde_json::Value;
 
 const PAGE: &str = include_str!("../../../assets/report/page.html");
 const STYLE: &str = include_str!("../../../assets/report/style.css");
-const STRINGS: &str = include_str!("../../../assets/report/strings.toml");
 
 /// The files of the script. They share one scope, and each may use those before it.
 const SCRIPT: &str = concat!(
@@ -16,10 +15,10 @@ const SCRIPT: &str = concat!(
     include_str!("../../../assets/report/script/sheet.js"),
     include_str!("../../../assets/report/script/results.js"),
     include_str!("../../../assets/report/script/comparison.js"),
-    include_str!("../../../assets/report/script/causes.js"),
+    include_str!("../../../assets/report/script/sections.js"),
     include_str!("../../../assets/report/script/timeline.js"),
     include_str!("../../../assets/report/script/claims.js"),
-    include_str!("../../../assets/report/script/tables.js"),
+    include_str!("../../../assets/report/script/method.js"),
     include_str!("../../../assets/report/script/main.js"),
 );
 
@@ -55,44 +54,30 @@ impl Document<'_> {
 
 /// The strings of the script by key and language.
 fn strings() -> Value {
-    let table: toml::Table = STRINGS
-        .parse()
-        .expect("the strings are part of the program");
-    serde_json::to_value(table).expect("texts only")
+    let texts = crate::diagnostic::templates("page-");
+    texts
+        .map(|(key, [en, ko])| {
+            (
+                key.replace('-', "_"),
+                serde_json::json!({ "en": en, "ko": ko }),
+            )
+        })
+        .collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::report::page::LANGUAGES;
+
     use serde_json::json;
 
     #[test]
-    fn every_string_is_there_in_every_language_and_used() {
+    fn the_script_and_the_catalogue_have_the_same_strings() {
         let strings = strings();
         let entries = strings.as_object().expect("a table");
-        for (key, entry) in entries {
-            for language in LANGUAGES {
-                let text = entry[language].as_str().unwrap_or_default();
-                assert!(!text.is_empty(), "{key} is missing in {language}");
-                for slot in ["{0}", "{1}", "{2}", "{3}", "{4}"] {
-                    let wanted = entry["en"].as_str().expect("text").contains(slot);
-                    assert_eq!(text.contains(slot), wanted, "{slot} of {key} in {language}");
-                }
-            }
-            // States, units, engines and ways of losing nodes are looked up by values in the data.
-            let by_data = [
-                "unit_",
-                "engine_",
-                "up",
-                "down",
-                "read_only",
-                "degraded",
-                "at_once",
-                "in_sequence",
-                "stopped",
-                "cut_off",
-            ];
+        for key in entries.keys() {
+            // States, units and engines are looked up by values in the data.
+            let by_data = ["unit_", "engine_", "up", "down", "read_only", "degraded"];
             let is_used = SCRIPT.contains(&format!("\"{key}\""))
                 || by_data.iter().any(|start| key.starts_with(start))
                 || key == "language";

@@ -1,9 +1,9 @@
 //! A report: the results of several commands in one HTML file that needs nothing else, in two
 //! languages.
 //!
-//! The first page is composed here (`first`, `study`) as finished text. The saved results are
-//! embedded as JSON, and the script in `assets/report/script/` lays out the first page and draws
-//! the details from them. It never turns text into markup.
+//! The first page (`first`, `study`) and the `sections` are composed here as finished text. The script
+//! in `assets/report/script/` lays them out, and draws the interactive parts from the embedded
+//! results. It never turns text into markup.
 
 mod assumed;
 mod commands;
@@ -13,6 +13,7 @@ mod names;
 mod phrases;
 mod results;
 mod saved;
+mod sections;
 mod sheet;
 #[cfg(feature = "studies")]
 pub mod study;
@@ -81,6 +82,8 @@ pub fn data_with(
         page.sheet()
     });
     data.insert("summary".to_owned(), sheets);
+    let sections = sheet::in_each_language(wording, |words| sections::of(results, words.0));
+    data.insert("sections".to_owned(), sections);
     Value::Object(data)
 }
 

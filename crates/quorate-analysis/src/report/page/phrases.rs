@@ -1,5 +1,5 @@
-//! The texts inside saved results in one language, by their saved English form. The pages after
-//! the first look them up.
+//! The texts inside saved results in one language, by their saved English form: the released keys
+//! `english` and `korean` of the data.
 
 use super::saved::Body;
 use crate::diagnostic::Language;
@@ -43,14 +43,17 @@ impl Phrases {
             }
             Body::Reasons(report) => {
                 self.add_causes(&report.causes, &report.risks, &report.attribution);
-                if let Some(parts) = &report.expected {
+                if let Some(parts) = report.breakdown() {
                     self.add_causes(&parts.causes, &parts.risks, &parts.attribution);
                 }
-                for setting in report.sensitivity.iter().chain(&report.flips) {
-                    self.add(
-                        &setting.parameter,
-                        settings::name(&setting.parameter, language),
-                    );
+                let flips = report.flips.iter().map(|flip| &flip.parameter);
+                for path in report
+                    .sensitivity
+                    .iter()
+                    .map(|setting| &setting.parameter)
+                    .chain(flips)
+                {
+                    self.add(path, settings::name(path, language));
                 }
             }
             Body::Outage(report) => {

@@ -2,9 +2,9 @@
 
 use super::commands::command;
 use super::names::{Subject, names};
-use super::saved::others::Reasons;
 use super::saved::{self, Body, Header, Pair, Run};
 use crate::analysis::decision::{Decision, DesignFigures};
+use crate::analysis::explain::Explanation;
 use crate::data::revision;
 use crate::diagnostic::Diagnostic;
 use crate::report::files::json::FILES;
@@ -271,7 +271,7 @@ impl Results {
     }
 
     /// The results of `explain` about a whole service.
-    pub(super) fn reasons(&self) -> impl Iterator<Item = (String, &Reasons)> {
+    pub(super) fn reasons(&self) -> impl Iterator<Item = (String, &Explanation)> {
         self.of_kind("reasons")
             .filter_map(|(name, _, body)| match body {
                 Body::Reasons(reasons) => Some((name, &**reasons)),

@@ -136,9 +136,9 @@ pub struct Sheet {
     pub service: Option<String>,
 }
 
-/// A sheet for each language, by its code.
-pub fn in_each_language(wording: Wording, sheet: impl Fn(Words) -> Sheet) -> Value {
-    let of = |language| sheet(Words(wording.in_language(language)));
+/// A part of the page for each language, by its code.
+pub fn in_each_language<T: Serialize>(wording: Wording, part: impl Fn(Words) -> T) -> Value {
+    let of = |language| part(Words(wording.in_language(language)));
     json!({ "en": of(Language::English), "ko": of(Language::Korean) })
 }
 

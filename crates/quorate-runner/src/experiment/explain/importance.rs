@@ -14,22 +14,24 @@ use crate::estimate::{Estimate, Moments, mean};
 use crate::model::{Model, build, with_width};
 use crate::runner::parallel;
 use crate::runner::pool::Pool;
+use crate::runner::saved;
 use crate::runner::waits::Rule;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::waits::WaitWords;
 use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::atomic::Ordering;
 
 /// The importance of one component for a service.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Importance {
     /// The component.
     pub component: String,
     /// `node`, `process`, `shared`, `network` or `dependency`.
-    pub kind: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub kind: saved::Word,
     /// Fussell-Vesely: the share of the downtime during which it was down as well.
     pub fussell_vesely: Estimate,
     /// Birnbaum: the service's unavailability while the component is down, minus that while it is
@@ -38,7 +40,7 @@ pub struct Importance {
 }
 
 /// A minimal cut sequence and its share of the downtime.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Cut {
     /// The faults, in successive stages. The faults of one stage are simultaneous.
     pub stages: Vec<Vec<String>>,
@@ -48,7 +50,7 @@ pub struct Cut {
 }
 
 /// The share of the downtime spent waiting for one kind of timer.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Waited {
     /// The rule whose timer ran; none where the replication ended first.
     #[serde(flatten)]

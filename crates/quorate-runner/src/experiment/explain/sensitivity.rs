@@ -21,7 +21,7 @@ use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::read::settings::{Setting, Settings, settings};
 use crate::scenario::read::{self, ReadContext};
 use crate::sort::Sort;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 
 /// Factors by which a continuous parameter is scaled up and down. The second is used if the first
@@ -63,7 +63,7 @@ const REPRESENTATIVE: f64 = 0.8;
 const INVALID_CHOICE: &str = "?";
 
 /// The elasticity of the downtime with respect to one continuous parameter.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Sensitivity {
     /// The path of the parameter, as an override names it.
     pub parameter: String,
@@ -85,7 +85,7 @@ impl Sensitivity {
 }
 
 /// The effect of another value of an option or a count.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Flip {
     /// The path of the parameter, as an override names it.
     pub parameter: String,

@@ -6,8 +6,9 @@ use crate::diagnostic::Diagnostic;
 use crate::experiment::replay::RuleLine;
 use crate::model::measure::Condition;
 use crate::runner::outcome::in_order;
+use crate::runner::saved;
 use crate::sort::Sort;
-use serde::{Serialize, Serializer};
+use serde::{Deserialize, Serialize, Serializer};
 
 /// What one search finds. The `Exploration` of the analysis documents the fields that they share.
 pub struct Findings {
@@ -31,12 +32,13 @@ pub struct Findings {
 }
 
 /// A node that was lost and is back, and how it was lost.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Return {
     /// The node.
     pub lost: String,
     /// As in [`Survival::how`].
-    pub how: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub how: saved::Word,
 }
 
 /// A state that differs from the initial one although all nodes are back.
@@ -50,14 +52,15 @@ pub struct ReturnedState {
 }
 
 /// A loss that does more harm after one loss and return.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AfterReturn {
     /// The earlier loss and return.
     pub after: Return,
     /// The nodes that are lost then.
     pub lost: Vec<String>,
     /// How they are lost.
-    pub how: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub how: saved::Word,
     /// The service that is worse off than after the same loss in the initial state.
     pub service: String,
     /// Its worst condition.
@@ -84,21 +87,33 @@ pub struct FurtherCut {
 }
 
 /// The services in the quiescent states after one loss, without repairs or operator actions.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Survival {
     /// The lost nodes.
     pub lost: Vec<String>,
     /// How they are lost.
-    pub how: &'static str,
+    #[serde(deserialize_with = "saved::word")]
+    pub how: saved::Word,
     /// The worst possible condition of each service.
     #[serde(serialize_with = "in_order")]
+    #[serde(deserialize_with = "saved::in_order")]
     pub services: Vec<(String, Condition)>,
     /// The services with several possible outcomes, and those outcomes.
-    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        serialize_with = "in_order"
+    )]
+    #[serde(deserialize_with = "saved::in_order")]
     pub alternatives: Vec<(String, Vec<Possible>)>,
     /// The services that are not up once the lost nodes are repaired, if no operator acts, with
     /// their worst condition.
-    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
+    #[serde(
+        default,
+        skip_serializing_if = "Vec::is_empty",
+        serialize_with = "in_order"
+    )]
+    #[serde(deserialize_with = "saved::in_order")]
     pub stays_after_repair: Vec<(String, Condition)>,
     /// The longest time from the last loss to a quiescent state, in seconds.
     pub rests_within_s: f64,
@@ -107,20 +122,20 @@ pub struct Survival {
 }
 
 /// One of several possible outcomes for a service.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Possible {
     /// The condition; several if the service oscillates between them forever.
     pub states: Vec<Condition>,
     /// Its probability with random timer offsets and equally likely orders of loss.
     pub probability: f64,
     /// The orders of loss that can lead to it; empty if all can.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub orders: Vec<Vec<String>>,
 }
 
 /// The window of vulnerability of a pair of nodes: a second loss within this time of the first
 /// stops the service. Its length depends on the timer offsets.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Window {
     /// The service.
     pub service: String,

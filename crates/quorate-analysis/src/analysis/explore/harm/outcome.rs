@@ -4,10 +4,10 @@ use crate::analysis::explore::Exploration;
 use crate::data::words::Text;
 use crate::diagnostic::Language;
 pub use crate::experiment::harm::HarmKind;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 /// Everything that `quorate explore` reports.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FullExploration {
     /// Node losses and cut sequences. In JSON its keys are at the top level.
@@ -26,7 +26,7 @@ impl FullExploration {
 }
 
 /// The harm that was found, and the extent of the search.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HarmSearch {
     /// By kind of harm; within a kind, certain findings and those with fewer faults first.
@@ -42,7 +42,7 @@ pub struct HarmSearch {
 }
 
 /// A minimal fault script that does harm.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct HarmFinding {
     /// The kind of harm.
@@ -80,7 +80,7 @@ impl HarmFinding {
 }
 
 /// A kind of fault.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum FaultKind {
@@ -138,7 +138,7 @@ impl FaultKind {
 }
 
 /// How far one kind of fault was searched.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FaultCoverage {
     /// The kind.

@@ -47,7 +47,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
 fn baseline(page: &Composer<'_>) -> Option<Cell> {
     let (design, report) = page.results.reasons().next()?;
     let downtime = match &report.forecast {
-        Some(forecast) => uncertain::downtime(forecast.into(), page.words),
+        Some(design) => uncertain::downtime((&design.forecast).into(), page.words),
         None => page.words.duration(&report.downtime_s_per_year?),
     };
     let text = (message("report-baseline").value("design", design))
@@ -137,8 +137,7 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
             design,
             &report.service,
             report
-                .expected
-                .as_ref()
+                .breakdown()
                 .map_or(&report.causes, |parts| &parts.causes),
         )
     }));

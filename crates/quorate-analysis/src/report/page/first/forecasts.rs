@@ -2,9 +2,9 @@
 
 use super::Composer;
 use super::designs::Designs;
+use crate::analysis::explain::Explanation;
 use crate::analysis::explain::uncertainty::TargetSource;
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::page::saved::others::Reasons;
 use crate::report::page::sheet::{Cell, Chart, Sheet, Table, Tone, quoted, target};
 use crate::report::page::uncertain;
 use crate::report::text::forecast::input_share;
@@ -78,7 +78,7 @@ fn measure_next(page: &Composer<'_>, input: &InputShare) -> Diagnostic {
 }
 
 /// How likely the service of `explain` is to meet the target that the user gave or claimed.
-fn target_odds(page: &Composer<'_>, name: &str, report: &Reasons) -> Option<Cell> {
+fn target_odds(page: &Composer<'_>, name: &str, report: &Explanation) -> Option<Cell> {
     let odds = &report.uncertainty.as_ref()?.decision;
     let is_judged =
         odds.target_source == TargetSource::Claimed && !page.results.designs().is_empty();

@@ -33,6 +33,11 @@ pub(super) fn filled(kind: &str, saved: &Value) -> Value {
                 "unknown": [], "remarks": [], "diagnostics": [], "verdict": "missed",
             } },
         }),
+        "reasons" => json!({
+            "simulated_years": 0, "confidence": 0.95, "interrupted": false, "attribution": [], "waited_for": [],
+            "importance": [], "cut_sequences": [], "sensitivity": [], "flips": [], "without_effect": 0, "notes": [],
+        }),
+        "explore" => json!({ "interrupted": false, "complete": true, "left_out": [] }),
         "load" => json!({ "rows": { "*": { "unserved": [] } } }),
         "slo" => json!({
             "notes": [],

@@ -6,6 +6,8 @@ pub mod others;
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::capacity::result::CapacityPlan;
 use crate::analysis::decision::Decision;
+use crate::analysis::explain::Explanation;
+use crate::analysis::explore::harm::FullExploration;
 use crate::analysis::load::CapacityAnalysis;
 use crate::analysis::slo::SloReport;
 use crate::diagnostic::{Diagnostic, saved};
@@ -16,7 +18,7 @@ use crate::report::text::plan::PlanReport;
 use crate::report::text::solve_for::SolveForReport;
 use crate::runner::RunOutcome;
 use crate::runner::description::Description;
-use others::{Claims, Outage, Reasons};
+use others::{Claims, Outage};
 use serde::{Deserialize, Deserializer};
 use serde_json::{Error, Value};
 
@@ -126,9 +128,10 @@ pub enum Body {
     SolveFor(Box<SolveForReport>),
     Advice(Box<AdviceReport>),
     Claims(Claims),
-    Reasons(Box<Reasons>),
+    Reasons(Box<Explanation>),
+    Exploration(Box<FullExploration>),
     Outage(Box<Outage>),
-    /// Only the later pages show it.
+
     Other,
 }
 
@@ -170,6 +173,7 @@ pub fn read(kind: &str, saved: &Value) -> Result<(Header, Body), Error> {
         "claims" => Body::Claims(Deserialize::deserialize(result)?),
         "reasons" => Body::Reasons(Deserialize::deserialize(result)?),
         "explain" => Body::Outage(Deserialize::deserialize(result)?),
+        "explore" => Body::Exploration(exploration(result)?),
         _ => Body::Other,
     };
     Ok((header, body))
@@ -185,6 +189,13 @@ fn plan(result: Value) -> Result<Box<PlanReport>, Error> {
             "it recommends a design that it does not list",
         )),
     }
+}
+
+fn exploration(result: Value) -> Result<Box<FullExploration>, Error> {
+    let mut report = Box::<FullExploration>::deserialize(result)?;
+    let search = &mut report.exploration;
+    search.lost = search.lost.min(search.nodes.len());
+    Ok(report)
 }
 
 fn advice(result: Value) -> Result<Box<AdviceReport>, Error> {

@@ -1,18 +1,16 @@
 //! The details of `explain`: causes, importance measures and sensitivities.
 
 use super::at_central_values;
+use super::downtime_causes::{MAX_ROWS, add_conditions, add_risks, add_root_causes};
 use crate::analysis::explain::Explanation;
-use crate::diagnostic::message;
+use crate::diagnostic::{Language, message};
 use crate::estimate::Estimate;
-use crate::report::causes;
 use crate::report::document::{Cell, Details, Document, cells, headings};
+use crate::report::settings;
 use crate::report::text::explain::uncertainty;
-use crate::report::text::risks;
 use crate::report::text::{digits, forecast, numbers};
-use crate::runner::incidents::risks::Risk;
+use crate::runner::causes::wait_text;
 
-/// The rows of a ranking that fit on half a screen. JSON has all.
-const MAX_ROWS: usize = 12;
 /// The characters of a setting's value that fit in half a line.
 const MAX_VALUE: usize = 48;
 
@@ -33,7 +31,7 @@ impl Details for Explanation {
                 .value("service", &self.service),
         );
         if self.forecast.is_none() {
-            add_risks(document, &self.risks);
+            add_risks(document, &self.risks, usize::MAX);
         }
         add_causes(document, self);
         add_importance(document, self);
@@ -77,7 +75,7 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
                     .value("value", &flip.value)
             });
             cells![
-                &input.input,
+                named_setting(&input.input, language),
                 digits::range(&input.between[0], &input.between[1], language),
                 forecast::probability_cell(input.share),
                 input.unavailability.map(show).join(", "),
@@ -99,22 +97,16 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
                 "heading-setting",
                 "heading-elasticity-of-the-expected-downtime",
             ]),
-            uncertainty
-                .sensitivity
-                .iter()
-                .map(|setting| cells![&setting.parameter, elasticity(&setting.elasticity)]),
+            uncertainty.sensitivity.iter().map(|setting| {
+                cells![
+                    named_setting(&setting.parameter, language),
+                    elasticity(&setting.elasticity)
+                ]
+            }),
         );
     }
-    add_risks(document, &explanation.expected().1.risks);
+    add_risks(document, &explanation.expected().1.risks, usize::MAX);
     document.line(at_central_values());
-}
-
-fn add_risks(document: &mut Document, all: &[Risk]) {
-    if !all.is_empty() {
-        let wording = document.wording();
-        document.table(risks::header(wording), risks::rows(all, all.len(), wording));
-        document.sentence(risks::floor(all));
-    }
 }
 
 fn add_causes(document: &mut Document, explanation: &Explanation) {
@@ -122,52 +114,27 @@ fn add_causes(document: &mut Document, explanation: &Explanation) {
     let downtime_s = explanation
         .downtime_s_per_year
         .map_or(0.0, |time| time.estimate);
-    let row = |label: String, share: f64| {
-        cells![
-            label,
-            numbers::percent(share),
-            numbers::length(share * downtime_s)
-        ]
-    };
-    let roots = explanation.causes.root_causes.iter().take(MAX_ROWS);
-    document.table(
-        headings([
-            "heading-root-cause-and-longest-wait",
-            "heading-share",
-            "heading-per-year",
-        ]),
-        roots.map(|root| row(causes::with_share_of_wait(root, language), root.share)),
-    );
-    let conditions = explanation
-        .attribution
-        .iter()
-        .filter(|part| part.share > 0.0)
-        .take(MAX_ROWS);
-    document.table(
-        headings([
-            "heading-failed-condition",
-            "heading-share",
-            "heading-per-year",
-        ]),
-        conditions.map(|part| {
-            row(
-                format!("{}: {}", part.cause, causes::condition(part, language)),
-                part.share,
-            )
-        }),
-    );
+    add_root_causes(document, &explanation.causes, downtime_s);
+    add_conditions(document, &explanation.attribution, downtime_s);
     let waits = explanation.waited_for.iter().take(MAX_ROWS).map(|wait| {
         let label: Cell = match &wait.rule {
-            Some(rule) => rule.to_string().into(),
+            Some(rule) => {
+                let text = wait_text(&rule.kind, &rule.timer, &rule.about)
+                    .filter(|_| language != Language::English);
+                text.map_or(rule.to_string(), |text| {
+                    format!("{}: {}", rule.part, text.get(language))
+                })
+                .into()
+            }
             None => message("details-explain-still-down").into(),
         };
-        cells![
-            label,
-            numbers::share(&wait.share),
-            numbers::length(wait.share.estimate * downtime_s)
-        ]
+        let time = numbers::length(wait.share.estimate * downtime_s);
+        (
+            cells![label, numbers::share(&wait.share), time],
+            wait.share.estimate,
+        )
     });
-    document.table(
+    document.ranking(
         headings([
             "heading-recovery-waits-for",
             "heading-share",
@@ -213,9 +180,10 @@ fn add_importance(document: &mut Document, explanation: &Explanation) {
 }
 
 fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
+    let language = document.language();
     let settings = explanation.sensitivity.iter().map(|setting| {
         cells![
-            &setting.parameter,
+            named_setting(&setting.parameter, language),
             shortened(&setting.value),
             elasticity(&setting.elasticity)
         ]
@@ -230,7 +198,7 @@ fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
     );
     let options = explanation.flips.iter().take(MAX_ROWS).map(|flip| {
         cells![
-            &flip.parameter,
+            named_setting(&flip.parameter, language),
             format!("{} -> {}", flip.value, flip.to),
             numbers::signed_duration(&flip.minutes_per_year.scaled(60.0))
         ]
@@ -243,6 +211,13 @@ fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
         ]),
         options,
     );
+}
+
+fn named_setting(path: &str, language: Language) -> Cell {
+    Cell::Named {
+        id: path.to_owned(),
+        name: settings::name(path, language),
+    }
 }
 
 fn elasticity(value: &Estimate) -> Cell {

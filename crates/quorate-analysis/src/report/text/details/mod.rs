@@ -11,6 +11,7 @@ mod claims;
 pub mod conclusions;
 mod cut_sequences;
 pub mod data_loss;
+pub(crate) mod downtime_causes;
 mod explain;
 mod explore;
 #[cfg(feature = "history")]

@@ -1,0 +1,33 @@
+//! Converts a document to the blocks that `assets/report/script/sections.js` lays out.
+
+use super::{Block, Cell, Document};
+use serde_json::{Value, json};
+
+impl Document {
+    pub(crate) fn page(&self) -> Vec<Value> {
+        let row = |cells: &Vec<Cell>| Vec::from_iter(cells.iter().map(|cell| self.page_cell(cell)));
+        let blocks = self.blocks.iter().filter_map(|block| match block {
+            Block::Heading(text) => Some(json!({ "heading": text })),
+            Block::Paragraph(text) | Block::ListItem(text) => Some(json!({ "paragraph": text })),
+            Block::Verbatim(text) => Some(json!({ "verbatim": text })),
+            Block::Note(_) => None,
+            Block::Table(table) | Block::Records(table) => Some(json!({
+                "header": row(&table.header),
+                "rows": Vec::from_iter(table.rows.iter().map(row)),
+                "bars": table.bars,
+            })),
+        });
+        blocks.collect()
+    }
+
+    /// The text of a cell, and a smaller note below it.
+    fn page_cell(&self, cell: &Cell) -> [String; 2] {
+        match cell {
+            Cell::Figure(value, interval) => {
+                [value, interval].map(|text| self.language().times(text))
+            }
+            Cell::Named { id, name } if name != id => [name.clone(), id.clone()],
+            _ => [cell.text(self.wording), String::new()],
+        }
+    }
+}

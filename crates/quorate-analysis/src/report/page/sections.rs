@@ -1,0 +1,95 @@
+//! The later pages of a report that have the content of `--details`.
+
+use super::results::{Design, Results};
+use super::saved::Body;
+use crate::automaton::Nanos;
+use crate::diagnostic::{Wording, message};
+use crate::engine::record::LOST_LEVELS;
+use crate::report::document::{Details, Document};
+use crate::report::text::details::downtime_causes::{add_conditions, add_risks, add_root_causes};
+use crate::report::text::digits;
+use crate::runner::outcome::ServiceOutcome;
+use serde::Serialize;
+use serde_json::Value;
+use std::collections::BTreeMap;
+
+/// With these rows, the causes of two designs fit on a printed page.
+const MAX_ROOT_CAUSES: usize = 5;
+const MAX_RISKS: usize = 8;
+
+/// The blocks of each section in one language.
+#[derive(Default, Serialize)]
+pub struct Sections<'a> {
+    /// For each service, the blocks of each design.
+    causes: BTreeMap<&'a str, Vec<Vec<Value>>>,
+    /// By the kind of the results.
+    details: BTreeMap<&'static str, Vec<Value>>,
+}
+
+pub fn of(results: &Results, wording: Wording) -> Sections<'_> {
+    let mut sections = Sections::default();
+    let designs = results.designs();
+    let are_all_static = designs.iter().all(Design::is_static);
+    for design in designs
+        .iter()
+        .filter(|design| are_all_static || !design.is_static())
+    {
+        for (name, service) in &design.run.outcome.services {
+            let blocks = causes(&design.name, service, wording).page();
+            sections.causes.entry(name).or_default().push(blocks);
+        }
+    }
+    for kind in ["advise", "reasons", "slo", "explore"] {
+        let mut document = Document::new(wording);
+        for (name, _, body) in results.of_kind(kind) {
+            document.heading(name);
+            match body {
+                Body::Advice(result) => result.add_to(&mut document),
+                Body::Reasons(result) => result.add_to(&mut document),
+                Body::Slo(result) => result.add_to(&mut document),
+                Body::Exploration(result) => result.add_to(&mut document),
+                _ => {}
+            }
+        }
+        sections.details.insert(kind, document.page());
+    }
+    sections
+}
+
+fn causes(design: &str, service: &ServiceOutcome, wording: Wording) -> Document {
+    let mut document = Document::new(wording);
+    let share = match service.expected {
+        Some(_) => service.expected_share(false),
+        None => service.unavailability,
+    };
+    let downtime_s = share.scaled(Nanos::SECONDS_PER_YEAR);
+    document.heading(
+        message("details-causes-title")
+            .value("design", design)
+            .value("downtime", digits::duration(&downtime_s)),
+    );
+    // Earlier releases saved no causes over the ranges, and the first saved only failed conditions.
+    if service.expected.is_none() && service.forecast.is_some() {
+        document.line(message("details-central-values"));
+    }
+    let mut causes = service.expected_causes().clone();
+    causes.root_causes.truncate(MAX_ROOT_CAUSES);
+    if downtime_s.estimate == 0.0 {
+        document.sentence(message("details-causes-none"));
+    } else if causes.root_causes.is_empty() {
+        add_conditions(&mut document, &service.attribution, downtime_s.estimate);
+    } else {
+        add_root_causes(&mut document, &causes, downtime_s.estimate);
+    }
+    add_risks(&mut document, service.expected_risks(), MAX_RISKS);
+    if service.expected.is_none() && !service.nodes_down.is_empty() {
+        let levels = Vec::from_iter(service.nodes_down.iter().map(|level| {
+            message("details-causes-level")
+                .value("share", level.share)
+                .value("nodes", level.nodes)
+                .value("is_last", level.nodes == LOST_LEVELS - 1)
+        }));
+        document.sentence(message("details-causes-nodes-down").value("levels", levels));
+    }
+    document
+}

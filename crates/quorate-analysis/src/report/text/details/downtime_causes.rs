@@ -1,0 +1,63 @@
+//! Tables of the causes of downtime, for `explain` and for reports.
+
+use crate::report::causes;
+use crate::report::document::{Document, cells, headings};
+use crate::report::text::numbers;
+use crate::report::text::risks;
+use crate::runner::causes::Causes;
+use crate::runner::incidents::risks::Risk;
+use crate::runner::outcome::CauseShare;
+
+/// The rows of a ranking that fit on half a screen. JSON has all.
+pub(super) const MAX_ROWS: usize = 12;
+
+/// Adds the first `count` risks, and one row for the others.
+pub fn add_risks(document: &mut Document, all: &[Risk], count: usize) {
+    if !all.is_empty() {
+        let wording = document.wording();
+        document.table(risks::header(wording), risks::rows(all, count, wording));
+        document.sentence(risks::floor(all));
+    }
+}
+
+pub fn add_root_causes(document: &mut Document, all: &Causes, downtime_s: f64) {
+    let language = document.language();
+    let rows = all
+        .root_causes
+        .iter()
+        .map(|root| (causes::with_share_of_wait(root, language), root.share));
+    add_shares(
+        document,
+        "heading-root-cause-and-longest-wait",
+        rows,
+        downtime_s,
+    );
+}
+
+/// Adds the parts of a service's expression that were false while it was down.
+pub fn add_conditions(document: &mut Document, all: &[CauseShare], downtime_s: f64) {
+    let language = document.language();
+    let label =
+        |part: &CauseShare| format!("{}: {}", part.cause, causes::condition(part, language));
+    let rows = all
+        .iter()
+        .filter(|part| part.share > 0.0)
+        .map(|part| (label(part), part.share));
+    add_shares(document, "heading-failed-condition", rows, downtime_s);
+}
+
+fn add_shares(
+    document: &mut Document,
+    heading: &str,
+    rows: impl Iterator<Item = (String, f64)>,
+    downtime_s: f64,
+) {
+    let rows = rows.take(MAX_ROWS).map(|(label, share)| {
+        let time = numbers::length(share * downtime_s);
+        (cells![label, numbers::percent(share), time], share)
+    });
+    document.ranking(
+        headings([heading, "heading-share", "heading-per-year"]),
+        rows,
+    );
+}
