@@ -145,11 +145,7 @@ impl<const W: usize> Copysets<W> {
         let is_lost = |set: &&NodeSet<W>| (**set & alive).len() < self.needed;
         let lost = self.sets.iter().filter(is_lost).count() as u64;
         step.put_level(self.lost, lost);
-        let intact = if lost == 0 {
-            self.members
-        } else {
-            NodeSet::EMPTY
-        };
+        let intact = self.members.when(lost == 0);
         step.put(self.intact, intact);
     }
 }

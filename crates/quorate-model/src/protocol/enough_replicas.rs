@@ -29,10 +29,7 @@ impl EnoughReplicas {
             wanted: params.integer("min_replicas_to_write", 0, 1024)? as usize
                 * usize::from(lag > Nanos::ZERO),
             // Replicas answer every second, and whole seconds are compared.
-            lag: Delay::Uniform {
-                low: lag,
-                high: lag + Nanos::SECOND,
-            },
+            lag: Delay::after(lag, Nanos::SECOND),
         })
     }
 

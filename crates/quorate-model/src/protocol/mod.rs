@@ -360,12 +360,7 @@ impl ProtocolContext<'_> {
             groups: self
                 .groups
                 .iter()
-                .map(|group| {
-                    (
-                        group.name.clone(),
-                        group.members.iter().map(|&i| Node(i as u16)).collect(),
-                    )
-                })
+                .map(|group| (group.name.clone(), NodeSet::of_indices(&group.members)))
                 .collect(),
             ..Groups::default()
         };

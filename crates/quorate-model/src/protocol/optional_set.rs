@@ -15,10 +15,12 @@ pub struct OptionalSet<const W: usize> {
 impl<const W: usize> OptionalSet<W> {
     /// Reads the parameter `path`; `otherwise` is its value where it is empty.
     pub fn read(ctx: &ProtocolContext<'_>, path: &str, otherwise: NodeSet<W>) -> Result<Self> {
-        Ok(OptionalSet {
-            text: ctx.parameters.set(path)?,
-            set: Set::Fixed(otherwise),
-        })
+        Ok(Self::new(ctx.parameters.set(path)?, otherwise))
+    }
+
+    pub(super) fn new(text: Option<LocatedSet>, otherwise: NodeSet<W>) -> Self {
+        let set = Set::Fixed(otherwise);
+        OptionalSet { text, set }
     }
 
     /// Reads a parameter that has no default; `help` says what to write.

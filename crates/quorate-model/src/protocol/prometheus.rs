@@ -185,11 +185,7 @@ impl<const W: usize> Prometheus<W> {
     fn initialise(&self, step: &mut Step<'_, W>) {
         for view in &self.views {
             let healthy = self.healthy(view, step);
-            let notified = if self.works(view, step) {
-                self.targets - healthy
-            } else {
-                NodeSet::EMPTY
-            };
+            let notified = (self.targets - healthy).when(self.works(view, step));
             step.put_private(view.seen_healthy, healthy);
             step.put_private(view.notified, notified);
             for node in self.targets {
@@ -279,8 +275,8 @@ impl<const W: usize> Prometheus<W> {
 
     /// Sends the firing alerts of the group.
     fn flush(&self, view: &View, step: &mut Step<'_, W>) {
-        let firing = |node: &Node| step.count(view.stage.at(*node)) == FIRING;
-        let firing: NodeSet<W> = self.targets.iter().filter(firing).collect();
+        let firing = |node: Node| step.count(view.stage.at(node)) == FIRING;
+        let firing = self.targets.filter(firing);
         for node in firing {
             self.notify(view, node, step);
         }

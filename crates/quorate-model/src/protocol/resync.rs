@@ -108,7 +108,7 @@ impl<const W: usize> Resync<W> {
             members,
             order: ctx.nodes.clone(),
             alive,
-            copy: blueprint.delay(&params.distribution("copy", ctx.files)?),
+            copy: ctx.delay("copy", blueprint)?,
             at_a_time: params.integer("at_a_time", 1, 1024)? as usize,
             total: params.word("after_total_loss", &TOTAL_LOSS)?,
             damaged: params.share("damaged")?,

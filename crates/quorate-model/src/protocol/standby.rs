@@ -92,7 +92,7 @@ impl<const W: usize> Standby<W> {
             order: ctx.nodes.clone(),
             wanted,
             alive,
-            takes_over: blueprint.delay(&params.distribution("takes_over", ctx.files)?),
+            takes_over: ctx.delay("takes_over", blueprint)?,
             starts: params.share("starts")?,
             preempt: params.flag("preempt")?,
             signals: Signals::register(name, members, blueprint),

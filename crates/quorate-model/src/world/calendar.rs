@@ -5,8 +5,7 @@
 //! working hours have none.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer,
-    TimerClass,
+    Automaton, Blueprint, Command, Counter, Delay, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::hours::{Hours, WEEK_S};
 
@@ -37,7 +36,7 @@ impl<const W: usize> Calendars<W> {
             .iter()
             .enumerate()
             .map(|(index, (hours, nodes))| Calendar {
-                nodes: nodes.iter().map(|&i| Node(i as u16)).collect(),
+                nodes: NodeSet::of_indices(nodes),
                 changes: hours.changes(),
                 next_change: blueprint.counter(),
                 timer: blueprint.timer("calendar", &format!("change.{index}"), TimerClass::Chance),

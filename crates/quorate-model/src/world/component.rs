@@ -53,8 +53,7 @@ impl<const W: usize> Components<W> {
             .enumerate()
             .map(|(index, component)| {
                 let name = &component.name;
-                let nodes = component.nodes.iter();
-                let nodes = nodes.map(|&i| crate::automaton::Node(i as u16)).collect();
+                let nodes = NodeSet::of_indices(&component.nodes);
                 Part {
                     nodes,
                     kind: component.kind,

@@ -110,8 +110,7 @@ impl<const W: usize> Coverage<W> {
             step.put(self.signals.uncovered, lost);
             step.arm(self.intervention, self.intervenes);
         } else if self.switching != Delay::Fixed(Nanos::ZERO) {
-            let switching = step.get(self.signals.switching) | lost;
-            step.put(self.signals.switching, switching);
+            step.insert_all(self.signals.switching, lost);
             step.arm(self.switch, self.switching);
         }
     }

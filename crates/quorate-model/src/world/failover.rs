@@ -119,8 +119,10 @@ impl<const W: usize> Failovers<W> {
                 .zip(&risks)
                 .filter(|(_, risk)| **risk == level)
             {
-                let failed = step.get(pool.failed) | (step.get(pool.seen) & lost);
-                step.put_private(pool.failed, failed);
+                step.put_private(
+                    pool.failed,
+                    step.get(pool.failed) | (step.get(pool.seen) & lost),
+                );
             }
         }
     }

@@ -45,7 +45,7 @@ impl<const W: usize> HumanError<W> {
             |what: &str| blueprint.timers_per_node(&format!("{name}.{what}"), TimerClass::Chance);
         let (slip, back) = (timers("slip"), timers("back"));
         HumanError {
-            nodes: spec.nodes.iter().map(|&i| Node(i as u16)).collect(),
+            nodes: NodeSet::of_indices(&spec.nodes),
             probability: spec.probability,
             hits: spec.hits,
             after: blueprint.delay(&spec.after),
@@ -72,14 +72,14 @@ impl<const W: usize> HumanError<W> {
             step.cancel(self.slip.at(node));
         }
         if errs && self.hits == Victim::Same {
-            step.put_private(self.botched, step.get(self.botched).with(node));
+            step.insert_private(self.botched, node);
         }
     }
 
     fn repaired(&self, node: Node, step: &mut Step<'_, W>) {
         step.cancel(self.slip.at(node));
         if step.has(self.botched, node) {
-            step.put_private(self.botched, step.get(self.botched).without(node));
+            step.remove_private(self.botched, node);
             let order = Command::Nodes(NodeCommand::Crash, NodeSet::single(node));
             step.order(order);
         }

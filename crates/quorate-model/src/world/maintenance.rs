@@ -458,7 +458,7 @@ impl<const W: usize> Maintenance<W> {
         if step.get(self.own.bad).is_empty() {
             step.arm(bad.timer, bad.rollback);
         }
-        step.put(self.own.bad, step.get(self.own.bad) | nodes);
+        step.insert_all(self.own.bad, nodes);
         let command = match bad.shows {
             Shows::Useless => ProcessCommand::Spoil,
             Shows::Crash => ProcessCommand::SpoilStart,

@@ -191,16 +191,12 @@ impl<const W: usize> Network<W> {
     fn heal(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let healed = if nodes.is_empty() { self.all } else { nodes };
         for id in [self.unplugged, self.filtered, self.client_blocked] {
-            step.put(id, step.get(id) - healed);
+            step.remove_all(id, healed);
         }
         for node in self.all {
             let id = self.blocked.at(node);
             let blocked = step.get(id);
-            let left = if healed.contains(node) {
-                NodeSet::EMPTY
-            } else {
-                blocked - healed
-            };
+            let left = (blocked - healed).when(!healed.contains(node));
             step.put(id, left);
         }
         if nodes.is_empty() {
@@ -280,7 +276,7 @@ impl<const W: usize> Automaton<W> for Network<W> {
                 } else {
                     self.unplugged
                 };
-                step.put(id, step.get(id) | *nodes);
+                step.insert_all(id, *nodes);
                 step.mark(Mark::Fault);
             }
             Command::CutLink(a, b) => self.set_link(*a, *b, true, step),

@@ -9,8 +9,7 @@
 
 use super::load::Load;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer,
-    TimerClass,
+    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, SetId, Step, Timer, TimerClass,
 };
 
 /// The automaton of all `load.NAME` signals.
@@ -47,8 +46,8 @@ impl<const W: usize> Overload<W> {
         let node_load = self.load.burden(&places);
         let factor = self.factor(step);
         for (signal, level) in &self.levels {
-            let is_above = |node: &Node| node_load.is_above(node.index(), factor, *level);
-            let above: NodeSet<W> = self.load.bearers().iter().filter(is_above).collect();
+            let is_above = |node: Node| node_load.is_above(node.index(), factor, *level);
+            let above = self.load.bearers().filter(is_above);
             step.put(*signal, above);
         }
     }

@@ -139,7 +139,7 @@ impl<const W: usize> Processes<W> {
                 });
                 Process {
                     name: name.clone(),
-                    nodes: spec.nodes.iter().map(|&i| Node(i as u16)).collect(),
+                    nodes: NodeSet::of_indices(&spec.nodes),
                     signals: *signals,
                     starting,
                     launched,

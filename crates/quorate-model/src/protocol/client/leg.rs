@@ -1,14 +1,14 @@
 //! One leg of a path: where a new connection arrives, and how many requests succeed there.
 
-use crate::automaton::evaluate::Set;
 use crate::automaton::gray::Gray;
 use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
 use crate::data::operations;
+use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
+use crate::protocol::refusals::Refusals;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::ProtocolSpec;
 use crate::scenario::error::Result;
-use crate::scenario::parameters::LocatedSet;
 use crate::scenario::path::{self, Entrance};
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
@@ -23,19 +23,6 @@ pub enum EntryKind {
     Address,
     Dns,
     Hosts,
-}
-
-/// A set expression of the path, before and after it is looked up.
-struct Linked<const W: usize> {
-    text: Option<LocatedSet>,
-    set: Set<W>,
-}
-
-impl<const W: usize> Linked<W> {
-    fn new(text: Option<LocatedSet>) -> Self {
-        let set = Set::Fixed(NodeSet::EMPTY);
-        Linked { text, set }
-    }
 }
 
 /// The load balancers of a leg.
@@ -94,17 +81,17 @@ pub struct Leg<const W: usize> {
     pub written: Vec<Written>,
     pub discovery: Option<Discovery<W>>,
     pub entry_kind: EntryKind,
-    holders: Linked<W>,
-    receiver: Linked<W>,
+    holders: OptionalSet<W>,
+    receiver: OptionalSet<W>,
     pub balancers: Option<Balancers<W>>,
-    ok: Linked<W>,
-    stalling: Linked<W>,
+    ok: OptionalSet<W>,
+    stalling: OptionalSet<W>,
     /// The process that accepts connections on the servers.
     pub listener: Option<ProcessSignals>,
     /// The nodes that can be servers.
     pub domain: NodeSet<W>,
-    /// Where the listener, and where a load balancer, refuses new connections.
-    refusing: [Option<SetId>; 2],
+    listener_refusals: Refusals,
+    balancer_refusals: Refusals,
     world: WorldSignals,
     /// Only if paths can lose packets.
     gray: Option<Gray<W>>,
@@ -133,6 +120,9 @@ impl<const W: usize> Leg<W> {
         let listener = process(leg.listener(ctx.protocols));
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
+        let [listener_refusals, balancer_refusals] = [listener, balancing]
+            .map(|daemon| blueprint.gray.refusing(daemon?.works))
+            .map(Refusals);
         let systems = leg.written(ctx.protocols);
         let is_direct = spec.is_none() && matches!(entry_kind, EntryKind::Any | EntryKind::Hosts);
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
@@ -155,36 +145,34 @@ impl<const W: usize> Leg<W> {
                 .collect(),
             discovery,
             entry_kind,
-            holders: Linked::new(holders),
-            receiver: Linked::new(receiver),
+            holders: OptionalSet::new(holders, NodeSet::EMPTY),
+            receiver: OptionalSet::new(receiver, NodeSet::EMPTY),
             balancers: spec.map(|spec| Balancers {
-                members: spec.nodes.iter().map(|node| Node(*node as u16)).collect(),
+                members: NodeSet::of_indices(&spec.nodes),
                 forwarding: Forwarding {
                     name: spec.name.clone(),
                     ..Forwarding::default()
                 },
                 routes: Vec::new(),
             }),
-            ok: Linked::new(Some(leg.servers.clone())),
-            stalling: Linked::new(leg.stalling(ctx.protocols)),
+            ok: OptionalSet::new(Some(leg.servers.clone()), NodeSet::EMPTY),
+            stalling: OptionalSet::new(leg.stalling(ctx.protocols), NodeSet::EMPTY),
             listener,
             domain: listener.map_or(blueprint.all_nodes(), |process| {
                 blueprint.set_info(process.works).domain
             }),
-            refusing: [listener, balancing].map(|daemon| blueprint.gray.refusing(daemon?.works)),
+            listener_refusals,
+            balancer_refusals,
             world: ctx.signals,
             gray: blueprint.gray.wired.map(|_| blueprint.gray.clone()),
         }
     }
 
     pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
-        let sets = [&mut self.ok, &mut self.holders, &mut self.receiver];
-        for linked in sets.into_iter().chain([&mut self.stalling]) {
-            if let Some(text) = &linked.text {
-                linked.set = resolve(text)?;
-            }
-        }
-        Ok(())
+        self.ok.link(resolve)?;
+        self.holders.link(resolve)?;
+        self.receiver.link(resolve)?;
+        self.stalling.link(resolve)
     }
 
     pub fn read_pools(&mut self, pools: &[Pool<W>]) {
@@ -202,11 +190,12 @@ impl<const W: usize> Leg<W> {
 
     /// `callers`: the nodes from which the leg can start.
     pub fn reads(&self, callers: NodeSet<W>, reads: &mut Vec<SetId>) {
-        for linked in [&self.ok, &self.holders, &self.receiver, &self.stalling] {
-            linked.set.signals(reads);
+        for set in [&self.ok, &self.holders, &self.receiver, &self.stalling] {
+            set.signals(reads);
         }
         reads.extend([self.world.running, self.world.clients]);
-        reads.extend(self.refusing.iter().flatten());
+        reads.extend(self.listener_refusals.0);
+        reads.extend(self.balancer_refusals.0);
         reads.extend(self.gray.iter().flat_map(Gray::network_reads));
         reads.extend(self.written.iter().filter_map(|written| written.stale));
         reads.extend(
@@ -265,26 +254,26 @@ impl<const W: usize> Leg<W> {
     }
 
     pub fn holders(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.holders.set)
+        self.holders.value(step)
     }
 
     pub fn receiver(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.receiver.set)
+        self.receiver.value(step)
     }
 
     /// The servers on which requests succeed.
     pub fn ok(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.ok.set) - frozen(self.listener, step)
+        self.ok.value(step) - frozen(self.listener, step)
     }
 
     /// The servers on which requests wait, although their process runs.
     pub fn stalling(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.stalling.set)
+        self.stalling.value(step)
     }
 
     /// The servers that accept a new connection from a caller, even if they then hang.
     pub fn open(&self, caller: Caller, step: &Step<'_, W>) -> NodeSet<W> {
-        let refusing = self.refusing[0].map_or(NodeSet::EMPTY, |set| step.get(set));
+        let refusing = self.listener_refusals.nodes(step);
         (self.reached(caller, step) & self.domain & listening(self.listener, step)) - refusing
     }
 
@@ -295,7 +284,7 @@ impl<const W: usize> Leg<W> {
         };
         let works =
             (tier.forwarding.process).map_or(tier.members, |process| step.get(process.works));
-        let refusing = self.refusing[1].map_or(NodeSet::EMPTY, |set| step.get(set));
+        let refusing = self.balancer_refusals.nodes(step);
         (tier.members & works & self.reached(caller, step)) - refusing
     }
 
@@ -378,22 +367,12 @@ impl<const W: usize> Leg<W> {
 }
 
 /// The servers among which new connections are divided.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 pub struct Spread<const W: usize> {
     pub used: NodeSet<W>,
     /// Servers that accept a connection, and servers whose packets are lost. The others refuse.
     pub open: NodeSet<W>,
     pub vanished: NodeSet<W>,
-}
-
-impl<const W: usize> Default for Spread<W> {
-    fn default() -> Self {
-        Spread {
-            used: NodeSet::EMPTY,
-            open: NodeSet::EMPTY,
-            vanished: NodeSet::EMPTY,
-        }
-    }
 }
 
 pub fn frozen<const W: usize>(process: Option<ProcessSignals>, step: &Step<'_, W>) -> NodeSet<W> {

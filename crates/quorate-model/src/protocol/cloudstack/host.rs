@@ -193,7 +193,7 @@ impl<const W: usize> Cloudstack<W> {
     /// An operator powers on hosts that were fenced, and enables their HA again.
     pub(super) fn power_on(&self, hosts: NodeSet<W>, step: &mut Step<'_, W>) {
         if !hosts.is_empty() {
-            step.put(self.signals.fenced, step.get(self.signals.fenced) - hosts);
+            step.remove_all(self.signals.fenced, hosts);
             step.order(Command::Nodes(NodeCommand::Release, hosts));
         }
     }

@@ -255,30 +255,18 @@ impl<const W: usize> Settings<W> {
         let behind = Nanos::from_seconds(interval.seconds() * factor.max(0.0));
         let pause = params.positive_duration("activity.interval")?;
         let gaps = params.integer("activity.attempts", 1, 1000)? as u64 - 1;
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Settings {
             storage: params.word("storage_kind", &STORAGE)?,
             ha_vms,
             plain_vms: vms - ha_vms,
             capacity,
-            empty: if params.flag("ha_tag")? {
-                targets
-            } else {
-                NodeSet::EMPTY
-            },
+            empty: targets.when(params.flag("ha_tag")?),
             targets,
             host_ha: params.flag("host_ha")?,
-            ping: Delay::Uniform {
-                low: behind,
-                high: behind + interval,
-            },
+            ping: Delay::after(behind, interval),
             investigation: delay("ping.investigation")?,
-            health: Delay::Uniform {
-                low: params.duration("health.check_timeout")?,
-                high: params.duration("health.check_timeout")? + poll,
-            },
+            health: Delay::after(params.duration("health.check_timeout")?, poll),
             checks: Delay::Uniform {
                 low: pause.times(gaps),
                 high: (pause + poll).times(gaps),
@@ -371,8 +359,8 @@ impl<const W: usize> Cloudstack<W> {
         step.put_level(self.levels.running, running);
         let waiting = step.count(self.vars.queue);
         step.put_level(self.levels.waiting, waiting);
-        let down = |host: &Node| step.count(self.vars.ha_down.at(*host)) > 0;
-        let stranded: NodeSet<W> = self.hosts.iter().filter(down).collect();
+        let down = |host: Node| step.count(self.vars.ha_down.at(host)) > 0;
+        let stranded = self.hosts.filter(down);
         step.put(self.signals.stranded, stranded);
     }
 

@@ -1,7 +1,7 @@
 //! Explains why VMs do not run.
 
 use super::{Cloudstack, Storage};
-use crate::automaton::{NodeSet, Reason, Step};
+use crate::automaton::{Node, NodeSet, Reason, Step};
 
 impl<const W: usize> Cloudstack<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
@@ -25,11 +25,8 @@ impl<const W: usize> Cloudstack<W> {
         ];
         let stuck = stuck.into_iter().filter(|(_, hosts)| !hosts.is_empty());
         reasons.extend(stuck.map(|(key, hosts)| Reason::keyed(key, hosts)));
-        let down = |host: &_| step.count(self.vars.plain_down.at(*host)) > 0;
-        let plain: NodeSet<W> = (self.hosts - self.sound(step))
-            .iter()
-            .filter(down)
-            .collect();
+        let down = |host: Node| step.count(self.vars.plain_down.at(host)) > 0;
+        let plain = (self.hosts - self.sound(step)).filter(down);
         if !plain.is_empty() {
             let machines = plain
                 .iter()

@@ -79,11 +79,7 @@ impl Links {
         step: &mut Step<'_, W>,
     ) {
         for (row, node) in self.members.iter().enumerate() {
-            let reachable = if answering.contains(*node) {
-                step.get(reach.at(*node)) & answering
-            } else {
-                NodeSet::EMPTY
-            };
+            let reachable = (step.get(reach.at(*node)) & answering).when(answering.contains(*node));
             let up = step.get(self.up.at(*node));
             for (column, peer) in self.members.iter().enumerate() {
                 let timer = self.change.nth(row * self.members.len() + column);

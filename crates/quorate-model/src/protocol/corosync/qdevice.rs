@@ -191,10 +191,7 @@ impl<const W: usize> Device<W> {
                 step.cancel(timers.at(node));
             }
         }
-        let given: NodeSet<W> = connected
-            .iter()
-            .filter(|node| self.verdict(*node, step) == Some(true))
-            .collect();
+        let given = connected.filter(|node| self.verdict(node, step) == Some(true));
         step.put_private(self.vars.given, given);
         for node in self.members {
             step.assign(votes.vars.cast, node, given.contains(node));

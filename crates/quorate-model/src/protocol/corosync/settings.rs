@@ -82,9 +82,7 @@ impl Timing {
         let timeout = or_derived(ctx, "knet.ping_timeout", Nanos(token.0 / pongs))?;
         let healed = pong_time + params.duration("overhead.heal")?;
         let broken_path = BrokenPath::read(ctx, token, consensus, blueprint)?;
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Timing {
             token_loss: Delay::Uniform {
                 low: token - hold,
@@ -93,14 +91,8 @@ impl Timing {
             consensus: Delay::Fixed(consensus),
             token_retransmit: milliseconds(retransmit_ms),
             link_up_fresh: Delay::Fixed(pong_time),
-            link_up: Delay::Uniform {
-                low: pong_time,
-                high: pong_time + period,
-            },
-            link_healed: Delay::Uniform {
-                low: healed,
-                high: healed + period,
-            },
+            link_up: Delay::after(pong_time, period),
+            link_healed: Delay::after(healed, period),
             pings: Detector {
                 transport: Transport::Ping,
                 interval: period,
@@ -285,9 +277,7 @@ pub fn device<const W: usize>(
         name => Preferred::Member(member(ctx, blueprint, members, TIE, name)?),
     };
     let timeout = params.positive_duration("qdevice.timeout")?;
-    let mut delay = |path: &str| -> Result<Delay> {
-        Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-    };
+    let mut delay = |path: &str| ctx.delay(path, blueprint);
     Ok(Some(DeviceSettings {
         algorithm,
         votes,

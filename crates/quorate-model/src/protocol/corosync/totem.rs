@@ -291,8 +291,7 @@ impl Totem {
                 free
             }
         };
-        let halted = step.get(self.halted.at(slot)) | group;
-        step.put_private(self.halted.at(slot), halted);
+        step.put_private(self.halted.at(slot), step.get(self.halted.at(slot)) | group);
     }
 
     /// A group begins to gather.

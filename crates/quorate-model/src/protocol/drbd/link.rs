@@ -109,11 +109,11 @@ impl<const W: usize> Drbd<W> {
             };
             step.is_armed(self.pairs.connect.nth(self.pair(a, b)))
         };
-        let is_joining = |node: &Node| {
-            let peers = self.data.without(*node);
-            peers.iter().any(|peer| meets(*node, peer, step))
+        let is_joining = |node: Node| {
+            let peers = self.data.without(node);
+            peers.iter().any(|peer| meets(node, peer, step))
         };
-        let still_joining: NodeSet<W> = joining.iter().filter(is_joining).collect();
+        let still_joining = joining.filter(is_joining);
         step.put_private(self.vars.joining, still_joining);
     }
 
@@ -183,8 +183,7 @@ impl<const W: usize> Drbd<W> {
     }
 
     fn unlink(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
-        let linked = step.get(self.vars.linked.at(node)).without(peer);
-        step.put_private(self.vars.linked.at(node), linked);
+        step.remove_private(self.vars.linked.at(node), peer);
         step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
         let stale = step.get(self.vars.inconsistent) | step.get(self.signals.outdated);
         self.record_outdated(node, stale & NodeSet::single(peer), step);

@@ -337,11 +337,7 @@ impl<const W: usize> Drbd<W> {
         step.put_private(self.vars.up, up);
         for node in self.members {
             let reached = step.get(self.world.reach.at(node)) & up;
-            let linked = if up.contains(node) {
-                reached.without(node)
-            } else {
-                NodeSet::EMPTY
-            };
+            let linked = reached.without(node).when(up.contains(node));
             step.put_private(self.vars.linked.at(node), linked);
         }
         step.put_private(self.vars.newest, up & self.data);
@@ -381,17 +377,14 @@ impl<const W: usize> Drbd<W> {
         step.put(self.signals.alone, alone);
         let current = self.up_to_date(step);
         step.put(self.signals.up_to_date, current);
-        let able = |node: &Node| self.has_quorum(*node, step) && self.has_data(*node, step);
-        let promotable: NodeSet<W> = up.iter().filter(able).collect();
+        let able = |node: Node| self.has_quorum(node, step) && self.has_data(node, step);
+        let promotable = up.filter(able);
         let busy = step.get(self.vars.waiting) | step.get(self.vars.joining);
         step.put(self.signals.promotable, promotable - busy);
         let stale = writable - self.fresh_from(step);
         step.put(self.signals.stale, stale);
-        let split = |node: &Node| !step.get(self.vars.refused.at(*node)).is_empty();
-        step.put(
-            self.signals.split,
-            self.members.iter().filter(split).collect(),
-        );
+        let split = |node: Node| !step.get(self.vars.refused.at(node)).is_empty();
+        step.put(self.signals.split, self.members.filter(split));
     }
 
     /// Nodes whose data, or whose peers' data, contain all acknowledged writes.
@@ -400,12 +393,12 @@ impl<const W: usize> Drbd<W> {
         if newest.is_empty() {
             return self.members;
         }
-        let meets = |node: &Node| {
-            step.get(self.vars.linked.at(*node))
-                .with(*node)
+        let meets = |node: Node| {
+            step.get(self.vars.linked.at(node))
+                .with(node)
                 .intersects(newest)
         };
-        self.members.iter().filter(meets).collect()
+        self.members.filter(meets)
     }
 
     /// Brings links, resynchronisations and the spreading of writes up to date.

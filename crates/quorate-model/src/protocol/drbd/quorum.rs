@@ -110,8 +110,8 @@ impl<const W: usize> Drbd<W> {
 
     /// Peers whose connection stands and that do not answer.
     pub(super) fn silent(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let silent = |peer: &Node| step.is_armed(self.pairs.loss.nth(self.pair(node, *peer)));
-        self.members.without(node).iter().filter(silent).collect()
+        let silent = |peer: Node| step.is_armed(self.pairs.loss.nth(self.pair(node, peer)));
+        self.members.without(node).filter(silent)
     }
 
     /// Records that `node` knows `peers` to be outdated.
@@ -133,12 +133,8 @@ impl<const W: usize> Drbd<W> {
         if !self.settings.errors_without_quorum {
             return;
         }
-        let mut errors = step.get(self.vars.errors) & primary;
-        for node in primary {
-            if !self.has_quorum(node, step) {
-                errors.insert(node);
-            }
-        }
+        let inquorate = primary.filter(|node| !self.has_quorum(node, step));
+        let errors = (step.get(self.vars.errors) & primary) | inquorate;
         step.put_private(self.vars.errors, errors);
     }
 }

@@ -7,20 +7,12 @@ use crate::automaton::{Node, NodeSet, Reason, Step};
 impl<const W: usize> Drbd<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let up = self.up(step);
-        let stale = if self.up_to_date(step).is_empty() {
-            up
-        } else {
-            NodeSet::EMPTY
-        };
+        let stale = up.when(self.up_to_date(step).is_empty());
         let waits = self
             .settings
             .wait
             .is_some_and(|(normal, degraded)| normal.min(degraded).0 == 0);
-        let waiting = if waits {
-            up & step.get(self.vars.waiting)
-        } else {
-            NodeSet::EMPTY
-        };
+        let waiting = (up & step.get(self.vars.waiting)).when(waits);
         let awaited = (step.get(self.signals.primary).iter())
             .flat_map(|primary| self.awaited_disks(primary, step));
         let reasons = [
@@ -47,10 +39,7 @@ impl<const W: usize> Drbd<W> {
             step.get(self.vars.linked.at(node)) | (reachable - step.get(self.vars.refused.at(node)))
         };
         let suffices = |node: Node| self.suffices(node, could_see(node), step);
-        let inquorate = up
-            .iter()
-            .filter(|node| !self.has_quorum(*node, step) && !suffices(*node));
-        let inquorate: NodeSet<W> = inquorate.collect();
+        let inquorate = up.filter(|node| !self.has_quorum(node, step) && !suffices(node));
         // Diskless nodes only follow the others.
         let inquorate = inquorate & self.data;
         let voted = inquorate.filter(|node| self.has_votes(node, could_see(node), step));

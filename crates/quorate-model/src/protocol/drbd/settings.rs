@@ -143,9 +143,7 @@ impl<const W: usize> Settings<W> {
             let lives = blueprint.life_of_part(&failure, !replacement.is_never());
             (lives, blueprint.delay(&replacement))
         });
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         let (connect, fence_peer) = (delay("net.connect")?, delay("disk.fence_peer")?);
         Ok(Settings {
             lag: params.duration("lag")?,

@@ -51,8 +51,7 @@ impl<const W: usize> Drbd<W> {
 
     /// A peer has all changes of a node.
     fn mark_in_sync(&self, node: Node, peer: Node, step: &mut Step<'_, W>) {
-        let behind = step.get(self.vars.behind.at(node)).without(peer);
-        step.put_private(self.vars.behind.at(node), behind);
+        step.remove_private(self.vars.behind.at(node), peer);
         let pair = self.pair(node, peer);
         step.cancel(self.pairs.apart.nth(pair));
         step.set_count(self.pairs.steps_apart.nth(pair), 0);
@@ -71,14 +70,12 @@ impl<const W: usize> Drbd<W> {
         let disks = self.disks(step);
         if disks.contains(a) && disks.contains(b) && !self.handshake(a, b, step) {
             for (node, peer) in [(a, b), (b, a)] {
-                let refused = step.get(self.vars.refused.at(node)).with(peer);
-                step.put_private(self.vars.refused.at(node), refused);
+                step.insert_private(self.vars.refused.at(node), peer);
             }
             return;
         }
         for (node, peer) in [(a, b), (b, a)] {
-            let linked = step.get(self.vars.linked.at(node)).with(peer);
-            step.put_private(self.vars.linked.at(node), linked);
+            step.insert_private(self.vars.linked.at(node), peer);
             step.remove_private(self.vars.known_outdated.at(node), peer);
             step.remove_private(self.vars.quorumless.at(node), peer);
         }
@@ -137,8 +134,7 @@ impl<const W: usize> Drbd<W> {
 
     /// Makes `target` a sync target of `source`. Returns true, as a successful handshake.
     pub(super) fn start_resync(&self, target: Node, source: Node, step: &mut Step<'_, W>) -> bool {
-        let inconsistent = step.get(self.vars.inconsistent).with(target);
-        step.put_private(self.vars.inconsistent, inconsistent);
+        step.insert_private(self.vars.inconsistent, target);
         self.copy(target, source, step);
         true
     }
@@ -238,11 +234,8 @@ impl<const W: usize> Drbd<W> {
                 self.copy(target, source, step);
             }
         }
-        let copies = |node: &Node| step.count(self.vars.source.at(*node)) > 0;
-        step.put(
-            self.signals.syncing,
-            targets.iter().filter(copies).collect(),
-        );
+        let copies = |node: Node| step.count(self.vars.source.at(node)) > 0;
+        step.put(self.signals.syncing, targets.filter(copies));
     }
 
     /// A target has everything that its source has.
@@ -348,8 +341,7 @@ impl<const W: usize> Drbd<W> {
             step.cancel(self.timers.sync.at(node));
             step.set_count(self.vars.source.at(node), 0);
             step.remove(self.signals.outdated, node);
-            let inconsistent = step.get(self.vars.inconsistent).without(node);
-            step.put_private(self.vars.inconsistent, inconsistent);
+            step.remove_private(self.vars.inconsistent, node);
             step.remove_private(self.vars.waiting, node);
             let linked = step.get(self.vars.linked.at(node));
             // Its data becomes the newest generation among the connected nodes.
@@ -371,11 +363,9 @@ impl<const W: usize> Drbd<W> {
         let failed = step.get(self.vars.failed);
         if failed.contains(node) {
             step.put_private(self.vars.failed, failed.without(node));
-            let inconsistent = step.get(self.vars.inconsistent).with(node);
-            step.put_private(self.vars.inconsistent, inconsistent);
+            step.insert_private(self.vars.inconsistent, node);
             for peer in self.data.without(node) {
-                let behind = step.get(self.vars.behind.at(peer)).with(node);
-                step.put_private(self.vars.behind.at(peer), behind);
+                step.insert_private(self.vars.behind.at(peer), node);
                 step.cancel(self.pairs.apart.nth(self.pair(peer, node)));
                 step.set_count(
                     self.pairs.steps_apart.nth(self.pair(peer, node)),

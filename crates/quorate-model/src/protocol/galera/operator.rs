@@ -17,14 +17,7 @@ impl<const W: usize> Galera<W> {
             self.start_the_others(step);
             return;
         }
-        step.put(
-            self.vars.operator_helps,
-            if nodes.is_empty() {
-                self.data
-            } else {
-                NodeSet::EMPTY
-            },
-        );
+        step.put(self.vars.operator_helps, self.data.when(nodes.is_empty()));
         match action {
             "bootstrap" => match self.best_survivor(chosen, step) {
                 Some(node) => step.arm(self.timers.bootstrap.at(node), self.settings.bootstrap),

@@ -1,7 +1,7 @@
 //! Explains why members have no primary component.
 
 use super::Galera;
-use crate::automaton::{NodeSet, Reason, Step};
+use crate::automaton::{Node, NodeSet, Reason, Step};
 
 /// How members without a primary component get one back.
 enum Recovery<const W: usize> {
@@ -18,8 +18,8 @@ impl<const W: usize> Galera<W> {
         let alive = step.get(self.vars.alive);
         let primary = alive & step.get(self.vars.prim);
         if primary.intersects(self.data) {
-            let cut = |node: &_| !self.component(*node, step).intersects(primary);
-            let outside = ((alive & self.data) - primary).iter().filter(cut).collect();
+            let cut = |node: Node| !self.component(node, step).intersects(primary);
+            let outside = ((alive & self.data) - primary).filter(cut);
             let mut reasons = Vec::from_iter(self.no_majority(outside, step));
             let slow = self.throttling(step.get(self.signals.primary), step);
             if !slow.is_empty() {
@@ -73,7 +73,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// The members of `nodes` that remember their last primary component.
-    fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let running = nodes & step.get(self.vars.memory);
         match self.settings.recovery {
             true => running | nodes & step.get(self.vars.record),

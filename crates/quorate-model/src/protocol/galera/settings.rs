@@ -92,9 +92,6 @@ impl Settings {
         members: &[Node],
     ) -> Result<Self> {
         let params = ctx.parameters;
-        let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
         let (silence, silence_idle) = silence(ctx)?;
         let peer_timeout = params.positive_duration("gmcast.peer_timeout")?;
         Ok(Settings {
@@ -104,11 +101,8 @@ impl Settings {
             round: params.positive_duration("evs.join_retrans_period")?,
             install: Delay::Fixed(install(ctx)?),
             peer_timeout: Delay::Fixed(peer_timeout),
-            hang_detour: Delay::Uniform {
-                low: peer_timeout,
-                high: peer_timeout + LIVENESS_CHECK,
-            },
-            leave: delay("leave.time", blueprint)?,
+            hang_detour: Delay::after(peer_timeout, LIVENESS_CHECK),
+            leave: ctx.delay("leave.time", blueprint)?,
             overhead: params.duration("rounds.overhead")?,
             after_crash: Rounds::new(ctx, "crash")?,
             after_leave: Rounds::new(ctx, "leave")?,
@@ -116,14 +110,14 @@ impl Settings {
             rejoin: Rounds::new(ctx, "rejoin")?,
             expired: params.weights("rounds.expired")?,
             breakup: params.share("install.breakup")?,
-            contact_start: delay("contact.start", blueprint)?,
-            contact_heal: delay("contact.heal", blueprint)?,
-            contact_thaw: delay("contact.thaw", blueprint)?,
-            join_stall: delay("join.stall", blueprint)?,
-            join_stall_of_two: delay("join.stall_of_two", blueprint)?,
-            hang_short: delay("hang.short_cut", blueprint)?,
-            hang_long: delay("hang.long_cut", blueprint)?,
-            hang_thaw: delay("hang.thaw", blueprint)?,
+            contact_start: ctx.delay("contact.start", blueprint)?,
+            contact_heal: ctx.delay("contact.heal", blueprint)?,
+            contact_thaw: ctx.delay("contact.thaw", blueprint)?,
+            join_stall: ctx.delay("join.stall", blueprint)?,
+            join_stall_of_two: ctx.delay("join.stall_of_two", blueprint)?,
+            hang_short: ctx.delay("hang.short_cut", blueprint)?,
+            hang_long: ctx.delay("hang.long_cut", blueprint)?,
+            hang_thaw: ctx.delay("hang.thaw", blueprint)?,
             recovery: params.flag("pc.recovery")?,
             ignore_quorum: params.flag("pc.ignore_quorum")?,
             ignore_sb: params.flag("pc.ignore_sb")?,
@@ -131,15 +125,15 @@ impl Settings {
             segments: by_node::numbers(ctx, blueprint, "gmcast.segment", members, 255)?,
             weights: weights(ctx, blueprint, members)?,
             coverage: coverage(ctx)?,
-            prepare: delay("transfer.prepare", blueprint)?,
-            ist_copy: delay("ist.copy", blueprint)?,
-            ist_finish: delay("ist.finish", blueprint)?,
-            ist_finish_running: delay("ist.finish_running", blueprint)?,
+            prepare: ctx.delay("transfer.prepare", blueprint)?,
+            ist_copy: ctx.delay("ist.copy", blueprint)?,
+            ist_finish: ctx.delay("ist.finish", blueprint)?,
+            ist_finish_running: ctx.delay("ist.finish_running", blueprint)?,
             sst_copy: Delay::Fixed(sst_copy(ctx)?),
-            sst_finish: delay("sst.fixed", blueprint)?,
+            sst_finish: ctx.delay("sst.fixed", blueprint)?,
             sst_blocks_donor: params.flag("sst.blocks_donor")?,
-            bootstrap: delay("bootstrap.time", blueprint)?,
-            new_cluster: delay("bootstrap.new_cluster", blueprint)?,
+            bootstrap: ctx.delay("bootstrap.time", blueprint)?,
+            new_cluster: ctx.delay("bootstrap.new_cluster", blueprint)?,
         })
     }
 
@@ -153,10 +147,7 @@ impl Settings {
     /// `count` whole rounds, plus up to `overhead` of processing time.
     pub fn rounds(&self, count: usize, overhead: Nanos) -> Delay {
         let low = self.round.times(count as u64);
-        Delay::Uniform {
-            low,
-            high: low + overhead,
-        }
+        Delay::after(low, overhead)
     }
 
     /// The votes of a set of nodes.

@@ -21,7 +21,7 @@ impl<const W: usize> Galera<W> {
         }
         let under_way = self.in_transfer(step);
         for node in (nodes & self.data) - current {
-            let donor = Node(step.count(transfers.donor_of.at(node)) as u16);
+            let donor = self.donor_of(node, step);
             if under_way.contains(node) && !nodes.contains(donor) {
                 // gcs_group.cpp: the donor is no longer in the group, gu_abort().
                 self.order_process(node, ProcessCommand::Kill(KillTarget::All), step);

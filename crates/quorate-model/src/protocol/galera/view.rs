@@ -112,12 +112,7 @@ impl<const W: usize> Galera<W> {
     /// Whether a view without a primary component becomes one, by rule 2 or 3.
     fn may_re_form(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> bool {
         let running = nodes & step.get(self.vars.memory);
-        let restored = if self.settings.recovery {
-            nodes & step.get(self.vars.record)
-        } else {
-            NodeSet::EMPTY
-        };
-        let identified = running | restored;
+        let identified = self.identified(nodes, step);
         let Some(newest) = self.newest(identified, step) else {
             return false;
         };

@@ -55,7 +55,7 @@ impl<const W: usize> Gluster<W> {
         step.put(conn.path, path);
         step.put(conn.answers, answers);
         step.assign(self.vars.awake, conn.node, awake);
-        step.put(conn.stale, step.get(conn.stale) | ended);
+        step.insert_all(conn.stale, ended);
         if !mounted {
             step.insert(self.vars.mounted, conn.node);
             step.insert(self.vars.starting, conn.node);

@@ -38,7 +38,7 @@ impl<const W: usize> Gluster<W> {
             }
             for brick in linked {
                 let id = self.vars.accuses.at(brick);
-                step.put(id, step.get(id) | missing);
+                step.insert_all(id, missing);
             }
         }
     }
@@ -80,13 +80,10 @@ impl<const W: usize> Gluster<W> {
 
     fn in_mutual_accusation(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let accuses = |a: Node, b: Node| step.has(self.vars.accuses.at(a), b);
-        self.all_bricks
-            .iter()
-            .filter(|a| {
-                let others = step.get(self.vars.accuses.at(*a));
-                others.iter().any(|b| accuses(b, *a))
-            })
-            .collect()
+        self.all_bricks.filter(|a| {
+            let others = step.get(self.vars.accuses.at(a));
+            others.iter().any(|b| accuses(b, a))
+        })
     }
 
     fn start_healing(&self, brick: Node, step: &mut Step<'_, W>) {
@@ -127,16 +124,12 @@ impl<const W: usize> Gluster<W> {
         let losers = step.get(self.vars.accuses.at(winner));
         for brick in self.all_bricks {
             let id = self.vars.accuses.at(brick);
-            let left = if losers.contains(brick) {
-                NodeSet::EMPTY
-            } else {
-                step.get(id) & losers
-            };
+            let left = (step.get(id) & losers).when(!losers.contains(brick));
             step.put(id, left);
         }
         // The command heals at once, as the crawl after the start of a brick does.
         for id in [self.vars.same_process, self.vars.node_failed] {
-            step.put(id, step.get(id) - losers);
+            step.remove_all(id, losers);
         }
         self.follow_up(step);
     }

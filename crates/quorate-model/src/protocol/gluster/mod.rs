@@ -363,14 +363,7 @@ impl<const W: usize> Gluster<W> {
         step.put(signals.writable, connected - stalled);
         step.put(signals.readable, connected - stalled);
         step.put(signals.open_reads, open_reads);
-        step.put(
-            signals.seen,
-            if connected.is_empty() {
-                NodeSet::EMPTY
-            } else {
-                seen
-            },
-        );
+        step.put(signals.seen, seen.when(!connected.is_empty()));
     }
 }
 

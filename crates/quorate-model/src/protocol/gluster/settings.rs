@@ -61,9 +61,6 @@ impl Settings {
         let params = ctx.parameters;
         let ping = params.duration("network.ping_timeout")?;
         let heal_link = params.distribution("heal.link", ctx.files)?;
-        let delay = |path: &str, blueprint: &mut Blueprint<W>| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
         Ok(Settings {
             writes: params.flag("writes")?,
             quorum: quorum(ctx, bricks)?,
@@ -73,17 +70,17 @@ impl Settings {
                 low: ping,
                 high: ping.times(2),
             }),
-            connect_link: delay("connect.link", blueprint)?,
-            connect_boot: delay("connect.boot", blueprint)?,
-            connect_restart: delay("connect.restart", blueprint)?,
-            connect_mount: delay("connect.mount", blueprint)?,
-            stall_link: delay("return_stall.link", blueprint)?,
-            stall_boot: delay("return_stall.boot", blueprint)?,
+            connect_link: ctx.delay("connect.link", blueprint)?,
+            connect_boot: ctx.delay("connect.boot", blueprint)?,
+            connect_restart: ctx.delay("connect.restart", blueprint)?,
+            connect_mount: ctx.delay("connect.mount", blueprint)?,
+            stall_link: ctx.delay("return_stall.link", blueprint)?,
+            stall_boot: ctx.delay("return_stall.boot", blueprint)?,
             heal_timeout: params.positive_duration("cluster.heal_timeout")?,
             heal_missed: params.share("heal.missed")?,
             heal_link: blueprint.distribution(heal_link),
-            heal_boot: delay("heal.boot", blueprint)?,
-            heal_restart: delay("heal.restart", blueprint)?,
+            heal_boot: ctx.delay("heal.boot", blueprint)?,
+            heal_restart: ctx.delay("heal.restart", blueprint)?,
         })
     }
 }

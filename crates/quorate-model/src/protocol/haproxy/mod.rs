@@ -409,17 +409,10 @@ impl<const W: usize> Haproxy<W> {
             let works = self.works(view, step);
             let balancer = &self.views[view];
             let node = NodeSet::single(balancer.node);
-            let alive = if works { node } else { NodeSet::EMPTY };
+            let alive = node.when(works);
             step.put(balancer.alive, alive);
             step.put(balancer.works, alive);
-            step.put(
-                balancer.believed,
-                if works {
-                    actual.answers
-                } else {
-                    NodeSet::EMPTY
-                },
-            );
+            step.put(balancer.believed, actual.answers.when(works));
             for server in actual.answers {
                 step.set_count(
                     self.health.nth(self.pair(view, server)),
@@ -450,14 +443,7 @@ impl<const W: usize> Haproxy<W> {
                 self.watch(view, server, actual, step);
             }
         }
-        step.put(
-            balancer.works,
-            if works {
-                NodeSet::single(balancer.node)
-            } else {
-                NodeSet::EMPTY
-            },
-        );
+        step.put(balancer.works, NodeSet::single(balancer.node).when(works));
     }
 
     fn forget(&self, view: usize, step: &mut Step<'_, W>) {
@@ -490,14 +476,7 @@ impl<const W: usize> Haproxy<W> {
         let balancer = &self.views[view];
         step.put(balancer.alive, NodeSet::single(balancer.node));
         let trusted = self.checks.first >= self.checks.rise;
-        step.put(
-            balancer.believed,
-            if trusted {
-                self.all_servers
-            } else {
-                NodeSet::EMPTY
-            },
-        );
+        step.put(balancer.believed, self.all_servers.when(trusted));
         step.put(balancer.stalled, NodeSet::EMPTY);
         for (index, server) in self.servers.iter().enumerate() {
             let pair = self.pair(view, *server);

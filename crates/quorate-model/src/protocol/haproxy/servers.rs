@@ -132,14 +132,7 @@ impl<const W: usize> Servers<W> {
         };
         let mute = or(&self.hang, front(|process| process.frozen));
         let answers = (reachable & self.ok.value(step)) - mute;
-        let silent = or(
-            &self.silent,
-            if self.good.is_given() {
-                NodeSet::EMPTY
-            } else {
-                mute
-            },
-        );
+        let silent = or(&self.silent, mute.when(!self.good.is_given()));
         let good = or(&self.good, answers) - silent;
         let open = or(&self.accepts, front(|process| process.works)) | good | silent | mute;
         let (answers, mute) = match self.connects_only {

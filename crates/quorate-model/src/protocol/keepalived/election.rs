@@ -114,13 +114,13 @@ impl<const W: usize> Keepalived<W> {
     /// Backups whose timer was set by an advertisement of this holder.
     fn timed_by(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let mark = u64::from(holder.0) + 1;
-        let runs = |backup: &Node| {
-            step.count(self.vars.heard.at(*backup)) == mark
-                && (step.has(self.vars.awaiting_missed_advertisement, *backup)
-                    || step.is_armed(self.timers.wait.at(*backup))
-                    || step.is_armed(self.timers.skew.at(*backup)))
+        let runs = |backup: Node| {
+            step.count(self.vars.heard.at(backup)) == mark
+                && (step.has(self.vars.awaiting_missed_advertisement, backup)
+                    || step.is_armed(self.timers.wait.at(backup))
+                    || step.is_armed(self.timers.skew.at(backup)))
         };
-        step.get(self.signals.backup).iter().filter(runs).collect()
+        step.get(self.signals.backup).filter(runs)
     }
 
     /// Handles the due time of a holder's advertisement, whether or not it arrives. The schedule is
@@ -129,10 +129,7 @@ impl<const W: usize> Keepalived<W> {
     pub(super) fn on_advert_due(&self, holder: Node, step: &mut Step<'_, W>) {
         let timed = self.timed_by(holder, step);
         let waiting = timed & step.get(self.vars.awaiting_missed_advertisement);
-        step.put(
-            self.vars.awaiting_missed_advertisement,
-            step.get(self.vars.awaiting_missed_advertisement) - waiting,
-        );
+        step.remove_all(self.vars.awaiting_missed_advertisement, waiting);
         let rest = self.settings.down - self.settings.advert_int;
         for backup in waiting {
             step.arm(self.timers.wait.at(backup), Delay::Fixed(rest));

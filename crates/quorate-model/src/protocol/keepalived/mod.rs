@@ -355,7 +355,7 @@ impl<const W: usize> Keepalived<W> {
                 self.forget(node, up.contains(node), step);
             }
         }
-        step.put(self.address, step.get(self.address) & up);
+        step.retain(self.address, up);
         for node in works - seen {
             if daemons.contains(node) {
                 self.thaw(node, step);

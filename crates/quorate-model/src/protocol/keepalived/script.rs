@@ -21,20 +21,17 @@
 //! it does not hang is not modelled (some tens of ms).
 
 use super::Keepalived;
-use crate::automaton::evaluate::Set;
 use crate::automaton::{Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Step, Timers};
+use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
-use crate::scenario::parameters::LocatedSet;
 use quorate_core::variables;
 
 /// The script, and what each daemon believes of it.
 pub struct Script<const W: usize> {
-    ok_text: LocatedSet,
-    hang_text: Option<LocatedSet>,
     /// Where a run passes, unless it hangs.
-    ok: Set<W>,
-    hang: Set<W>,
+    ok: OptionalSet<W>,
+    hang: OptionalSet<W>,
     interval: Nanos,
     timeout: Nanos,
     /// From the end of a hung run to the next one.
@@ -95,10 +92,11 @@ impl<const W: usize> Script<W> {
             params.integer("track_script.rise", 1, 1000)?,
         );
         let weight = params.integer("track_script.weight", -253, 253)?;
-        let hang_text = params.set("track_script.hang")?;
+        let hang = OptionalSet::read(ctx, "track_script.hang", NodeSet::EMPTY)?;
         let failing = blueprint.signal(&format!("{name}.demoted"), members);
-        let Some(ok_text) = params.set("track_script.ok")? else {
-            if hang_text.is_some() {
+        let ok = OptionalSet::read(ctx, "track_script.ok", members)?;
+        if !ok.is_given() {
+            if hang.is_given() {
                 return Err(params
                     .error(
                         "track_script.hang",
@@ -107,12 +105,10 @@ impl<const W: usize> Script<W> {
                     .help("name the nodes where it passes, e.g. ok = \"proc.nginx\""));
             }
             return Ok(None);
-        };
+        }
         Ok(Some(Script {
-            ok_text,
-            hang_text,
-            ok: Set::Fixed(members),
-            hang: Set::Fixed(NodeSet::EMPTY),
+            ok,
+            hang,
             interval,
             timeout,
             rest: if skips {
@@ -129,11 +125,8 @@ impl<const W: usize> Script<W> {
     }
 
     pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
-        self.ok = resolve(&self.ok_text)?;
-        if let Some(text) = &self.hang_text {
-            self.hang = resolve(text)?;
-        }
-        Ok(())
+        self.ok.link(resolve)?;
+        self.hang.link(resolve)
     }
 
     pub fn signals(&self, signals: &mut Vec<SetId>) {
@@ -142,17 +135,17 @@ impl<const W: usize> Script<W> {
     }
 
     pub fn hanging(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.hang)
+        self.hang.value(step)
     }
 
     pub fn passing(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.value(&self.ok) - self.hanging(step)
+        self.ok.value(step) - self.hanging(step)
     }
 
     fn outcome(&self, node: Node, step: &Step<'_, W>) -> Outcome {
         if self.hanging(step).contains(node) {
             Outcome::Hang
-        } else if step.value(&self.ok).contains(node) {
+        } else if self.ok.value(step).contains(node) {
             Outcome::Pass
         } else {
             Outcome::Fail

@@ -67,9 +67,7 @@ impl Settings {
         for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index as u16;
         }
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         let (nopreempt, preempt_delay) = preemption(ctx, position.len())?;
         Ok(Settings {
             advert_int,

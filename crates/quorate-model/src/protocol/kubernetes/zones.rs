@@ -65,7 +65,7 @@ fn named<const W: usize>(
     blueprint: &Blueprint<W>,
 ) -> Option<NodeSet<W>> {
     match ctx.groups.iter().find(|group| group.name == name) {
-        Some(group) => Some(group.members.iter().map(|&i| Node(i as u16)).collect()),
+        Some(group) => Some(NodeSet::of_indices(&group.members)),
         None => blueprint.node_named(name).map(NodeSet::single),
     }
 }

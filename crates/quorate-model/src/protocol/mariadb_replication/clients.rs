@@ -37,8 +37,7 @@ impl<const W: usize> MariadbReplication<W> {
                 Some(server) if self.can_use(node, server, step) => {
                     step.cancel(detect);
                     step.remove_private(self.vars.refused, node);
-                    let established = step.get(self.vars.established).with(node);
-                    step.put_private(self.vars.established, established);
+                    step.insert_private(self.vars.established, node);
                 }
                 Some(server) => self.notice(node, server, step),
                 None => self.fail_over(node, step),

@@ -234,9 +234,7 @@ impl Settings {
         });
         let retry = params.positive_duration("connect_retry")?;
         let net_timeout = params.positive_duration("slave_net_timeout")?;
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Settings {
             lag: params.duration("lag")?,
             net_timeout: Delay::Uniform {
@@ -391,15 +389,9 @@ impl<const W: usize> MariadbReplication<W> {
                 written.contains(*source) && written.contains(*replica)
             });
             let stopped: NodeSet<W> = replicas.map(|(_, replica)| *replica).collect();
-            step.put(
-                self.signals.stopped,
-                step.get(self.signals.stopped) | stopped,
-            );
+            step.insert_all(self.signals.stopped, stopped);
         } else {
-            step.put(
-                self.signals.diverged,
-                step.get(self.signals.diverged) | written,
-            );
+            step.insert_all(self.signals.diverged, written);
         }
         step.mark(Mark::Fault);
     }

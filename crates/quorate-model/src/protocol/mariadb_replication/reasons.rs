@@ -1,26 +1,18 @@
 //! Explains why clients cannot write, or data are wrong.
 
 use super::MariadbReplication;
-use crate::automaton::{NodeSet, Reason, Step};
+use crate::automaton::{Reason, Step};
 
 impl<const W: usize> MariadbReplication<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let clients = self.clients(step);
-        let nowhere = if self.works(step).is_empty() {
-            clients
-        } else {
-            NodeSet::EMPTY
-        };
+        let nowhere = clients.when(self.works(step).is_empty());
         let reads = step.get(self.signals.connected) - step.get(self.signals.writing);
         let reasons = [
             Reason::keyed("mariadb_replication.no_server", nowhere).with([self.order.len()]),
             Reason::keyed(
                 "mariadb_replication.read_only_failover",
-                if self.settings.read_only {
-                    reads
-                } else {
-                    NodeSet::EMPTY
-                },
+                reads.when(self.settings.read_only),
             ),
             Reason::keyed(
                 "mariadb_replication.writes_missing",

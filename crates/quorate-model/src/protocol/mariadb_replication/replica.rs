@@ -208,8 +208,10 @@ impl<const W: usize> MariadbReplication<W> {
                     }
                 }
             }
-            let lacking = step.get(self.vars.ahead.at(origin)) | (self.members - current);
-            step.put_private(self.vars.ahead.at(origin), lacking);
+            step.put_private(
+                self.vars.ahead.at(origin),
+                step.get(self.vars.ahead.at(origin)) | (self.members - current),
+            );
         }
         self.propagate(step);
     }
@@ -223,15 +225,12 @@ impl<const W: usize> MariadbReplication<W> {
             nodes & self.members
         };
         for origin in self.members {
-            let lacking = if nodes.contains(origin) {
-                NodeSet::EMPTY
-            } else {
-                step.get(self.vars.ahead.at(origin)) - nodes
-            };
+            let lacking =
+                (step.get(self.vars.ahead.at(origin)) - nodes).when(!nodes.contains(origin));
             step.put_private(self.vars.ahead.at(origin), lacking);
         }
         let left = step.get(self.signals.diverged) - nodes;
-        let diverged = if left.len() > 1 { left } else { NodeSet::EMPTY };
+        let diverged = left.when(left.len() > 1);
         step.put(self.signals.diverged, diverged);
         self.start_replicas(nodes, step);
         for (index, (_, replica)) in self.streams.iter().enumerate() {

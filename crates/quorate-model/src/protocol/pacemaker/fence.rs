@@ -111,10 +111,10 @@ impl<const W: usize> Fencing<W> {
 
     /// Nodes that are being fenced.
     pub fn targets(&self, members: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let underway = |node: &Node| {
-            step.is_armed(self.timers.shot.at(*node)) || step.is_armed(self.timers.report.at(*node))
+        let underway = |node: Node| {
+            step.is_armed(self.timers.shot.at(node)) || step.is_armed(self.timers.report.at(node))
         };
-        members.iter().filter(underway).collect()
+        members.filter(underway)
     }
 
     /// The fencing action that takes effect if this timer expires in this state.
@@ -152,8 +152,7 @@ impl<const W: usize> Fencing<W> {
     }
 
     fn give_up(&self, controller: Node, target: Node, step: &mut Step<'_, W>) {
-        let given_up = step.get(self.vars.given_up.at(controller)).with(target);
-        step.put_private(self.vars.given_up.at(controller), given_up);
+        step.insert_private(self.vars.given_up.at(controller), target);
         self.cancel_request(target, step);
         let recheck = self.timers.recheck.at(controller);
         if !step.is_armed(recheck) {
@@ -409,8 +408,7 @@ impl<const W: usize> Pacemaker<W> {
     fn mark_fenced(&self, node: Node, target: Node, step: &mut Step<'_, W>) {
         let partition = self.partition(node, step);
         for other in partition {
-            let unclean = step.get(self.vars.unclean.at(other)).without(target);
-            step.put_private(self.vars.unclean.at(other), unclean);
+            step.remove_private(self.vars.unclean.at(other), target);
         }
         if partition.is_empty() {
             return;
@@ -438,7 +436,7 @@ impl<const W: usize> Pacemaker<W> {
         if nodes.is_empty() {
             return;
         }
-        step.put(self.signals.off, step.get(self.signals.off) - nodes);
+        step.remove_all(self.signals.off, nodes);
         step.order(Command::Nodes(NodeCommand::Release, nodes));
     }
 }

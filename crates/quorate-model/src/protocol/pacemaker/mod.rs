@@ -253,8 +253,8 @@ impl<const W: usize> Pacemaker<W> {
 
     /// Nodes whose stack runs: Corosync, and a Pacemaker that was not stopped.
     fn stacks(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let runs = |node: &Node| !self.ring(*node, step).is_empty();
-        let up = self.members.iter().filter(runs).collect::<NodeSet<W>>();
+        let runs = |node: Node| !self.ring(node, step).is_empty();
+        let up = self.members.filter(runs);
         up - step.get(self.vars.away)
     }
 
@@ -271,8 +271,8 @@ impl<const W: usize> Pacemaker<W> {
     /// The designated controllers of all partitions.
     fn controllers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let online = step.get(self.vars.members) & self.stacks(step);
-        let leads = |node: &Node| self.controller(*node, step) == Some(*node);
-        online.iter().filter(leads).collect()
+        let leads = |node: Node| self.controller(node, step) == Some(node);
+        online.filter(leads)
     }
 
     /// Writes the signals that follow from what the nodes know.
@@ -432,10 +432,6 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
         self.settle(step);
     }
 
-    fn hears(&self, _command: &Command<W>) -> bool {
-        true
-    }
-
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         match command {
             Command::Process(order, name, nodes) => {
@@ -465,21 +461,19 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                     }
                 }
             }
-            Command::Operator {
-                protocol,
-                action,
-                nodes,
-            } if protocol.is_empty() || *protocol == self.name => {
+            _ => {
+                let Some((action, nodes)) = command.action_for(&self.name) else {
+                    return;
+                };
                 let nodes = if nodes.is_empty() {
                     self.members
                 } else {
-                    *nodes
+                    nodes
                 };
                 if !self.operator(action, nodes, step) {
                     return;
                 }
             }
-            _ => return,
         }
         self.settle(step);
     }

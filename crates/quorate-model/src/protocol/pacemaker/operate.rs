@@ -261,11 +261,7 @@ impl<const W: usize> Pacemaker<W> {
             let held = self.is_held((index, false), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
                 let restarts = placement.nodes.contains(node);
-                let home = if restarts {
-                    NodeSet::single(node)
-                } else {
-                    NodeSet::EMPTY
-                };
+                let home = NodeSet::single(node).when(restarts);
                 step.put_private(vars.home, home);
                 step.insert_private(vars.stopping, node);
                 self.operate(index, node, resource.stop, step);
@@ -427,8 +423,7 @@ impl<const W: usize> Pacemaker<W> {
     /// Makes a node's partition fence it.
     fn mark_unclean(&self, node: Node, step: &mut Step<'_, W>) {
         for other in self.partition(node, step) {
-            let unclean = step.get(self.vars.unclean.at(other)).with(node);
-            step.put_private(self.vars.unclean.at(other), unclean);
+            step.insert_private(self.vars.unclean.at(other), node);
         }
     }
 
@@ -573,8 +568,7 @@ impl<const W: usize> Pacemaker<W> {
 
     fn ban(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let banned = step.get(resource.signals.banned).with(node);
-        step.put(resource.signals.banned, banned);
+        step.insert(resource.signals.banned, node);
         if resource.failure_timeout.0 > 0 {
             step.arm(
                 resource.timers.failure_expiry.at(node),
@@ -585,8 +579,7 @@ impl<const W: usize> Pacemaker<W> {
 
     fn clear_failures(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
-        let banned = step.get(resource.signals.banned) - nodes;
-        step.put(resource.signals.banned, banned);
+        step.remove_all(resource.signals.banned, nodes);
         for node in nodes {
             step.set_count(resource.vars.fails.at(node), 0);
             step.cancel(resource.timers.failure_expiry.at(node));

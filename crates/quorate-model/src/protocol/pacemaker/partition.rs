@@ -28,11 +28,8 @@ impl<const W: usize> Pacemaker<W> {
             for (resource, placement) in self.resources.iter().zip(places) {
                 let (signals, vars) = (&resource.signals, &resource.vars);
                 step.put_private(vars.located, step.get(vars.located) | placement.nodes);
-                step.put(vars.running, step.get(vars.running) | placement.nodes);
-                step.put(
-                    signals.promoted,
-                    step.get(signals.promoted) | placement.promoted,
-                );
+                step.insert_all(vars.running, placement.nodes);
+                step.insert_all(signals.promoted, placement.promoted);
             }
         }
     }
@@ -121,8 +118,8 @@ impl<const W: usize> Pacemaker<W> {
             step.get(self.vars.had_quorum) | quorate,
         );
         self.forget_lost(step);
-        let concerned = |node: &Node| self.partition(*node, step).intersects(changed);
-        let called: NodeSet<W> = self.controllers(step).iter().filter(concerned).collect();
+        let concerned = |node: Node| self.partition(node, step).intersects(changed);
+        let called = self.controllers(step).filter(concerned);
         for controller in called {
             let overhead = self.membership_overhead(controller, step);
             self.run_scheduler(controller, overhead, step);

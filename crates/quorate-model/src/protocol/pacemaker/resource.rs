@@ -157,9 +157,7 @@ impl<const W: usize> Resource<W> {
     ) -> Result<Self> {
         let params = ctx.parameters;
         let path = |what: &str| format!("resource.{name}.{what}");
-        let mut delay = |what: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(&path(what), ctx.files)?))
-        };
+        let mut delay = |what: &str| ctx.delay(&path(what), blueprint);
         let operation = |takes: Delay, what: &str| -> Result<Operation> {
             Ok(Operation {
                 takes,
@@ -250,10 +248,7 @@ impl<const W: usize> Resource<W> {
         } else {
             self.monitor_run
         };
-        (interval > Nanos::ZERO).then(|| Delay::Uniform {
-            low: takes,
-            high: takes + interval,
-        })
+        (interval > Nanos::ZERO).then(|| Delay::after(takes, interval))
     }
 
     /// The scheduler's view of this resource, before any constraint.

@@ -224,8 +224,8 @@ impl Policy {
             };
         }
         // A clone runs on every allowed node; only its promotion is ranked.
-        let allowed = |node: &Node| scores[node.index()] >= 0;
-        let nodes: NodeSet<W> = usable.iter().filter(allowed).collect();
+        let allowed = |node: Node| scores[node.index()] >= 0;
+        let nodes = usable.filter(allowed);
         if resource.promoted_max == 0 {
             return Placement {
                 nodes,

@@ -58,9 +58,7 @@ impl Settings {
         let params = ctx.parameters;
         let election = params.distribution("overhead.election", ctx.files)?;
         let overhead = params.distribution("overhead.membership", ctx.files)?;
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Settings {
             no_quorum: params.word("no_quorum_policy", &NO_QUORUM)?,
             stonith: params.flag("stonith_enabled")?,

@@ -290,12 +290,8 @@ impl<const W: usize> RedisCluster<W> {
         step: &mut Step<'_, W>,
     ) -> bool {
         let owners = self.owners(i, step);
-        let mut votes = NodeSet::EMPTY;
-        for voter in owners & step.get(self.opinions.contact.at(i)) {
-            if self.would_vote(voter, i, master, forced, step) {
-                votes.insert(voter);
-            }
-        }
+        let voters = owners & step.get(self.opinions.contact.at(i));
+        let votes = voters.filter(|voter| self.would_vote(voter, i, master, forced, step));
         if votes.len() <= owners.len() / 2 {
             return false;
         }
@@ -305,7 +301,7 @@ impl<const W: usize> RedisCluster<W> {
         }
         self.replace(master, i, epoch, step);
         let barred = self.opinions.barred.at(master);
-        step.put(barred, step.get(barred) | votes);
+        step.insert_all(barred, votes);
         step.arm(self.timers.bar.at(master), self.settings.vote_bar);
         true
     }

@@ -27,8 +27,8 @@ impl<const W: usize> RedisCluster<W> {
             "failover_force" | "takeover" => self.all,
             // Fail back to the original masters.
             "failover" => {
-                let first = |i: &Instance| i.index() < self.layout.shards;
-                self.all.iter().filter(first).collect()
+                let first = |i: Instance| i.index() < self.layout.shards;
+                self.all.filter(first)
             }
             _ => return,
         };

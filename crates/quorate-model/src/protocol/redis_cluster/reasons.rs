@@ -23,17 +23,14 @@ impl<const W: usize> RedisCluster<W> {
         }
         let [mut alone, mut barred, mut old] = [NodeSet::EMPTY; 3];
         for shard in 0..self.layout.shards {
-            let newest = self.all.iter().map(|i| self.view(i, shard, step)).max();
-            let Some(owner) = newest
-                .map(|view| view.owner())
-                .filter(|i| !alive.contains(*i))
-            else {
+            let owner = self.newest_view(shard, step).owner();
+            if alive.contains(owner) {
                 continue;
+            }
+            let follows = |i: Instance| {
+                step.count(self.shard.at(i)) as usize == shard && !self.is_owner(i, step)
             };
-            let follows = |i: &Instance| {
-                step.count(self.shard.at(*i)) as usize == shard && !self.is_owner(*i, step)
-            };
-            let replicas: NodeSet<W> = alive.iter().filter(follows).collect();
+            let replicas = alive.filter(follows);
             if replicas.is_empty() {
                 alone.insert(owner);
             } else if self.nodes_of(replicas).is_subset(self.never_promoted) {

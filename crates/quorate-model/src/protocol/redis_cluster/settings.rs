@@ -88,15 +88,10 @@ impl Settings {
             .times(2)
             .max(params.duration("election.least_timeout")?);
         let retry = vote_timeout.times(2);
-        let up_to_cron = |low: Nanos| Delay::Uniform {
-            low,
-            high: low + Nanos::from_seconds(cron),
-        };
+        let up_to_cron = |low: Nanos| Delay::after(low, Nanos::from_seconds(cron));
         let factor = params.integer("cluster_replica_validity_factor", 0, 1_000_000)? as u64;
         let period = params.duration("repl_ping_replica_period")?;
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         let interval = Nanos::from_seconds(phase(peers));
         Ok(Settings {
             pings: Detector {

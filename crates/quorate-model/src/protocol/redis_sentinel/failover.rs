@@ -137,7 +137,7 @@ impl<const W: usize> RedisSentinel<W> {
         let vars = &self.vars;
         step.remove(vars.asking, sentinel);
         let voters = self.peers(sentinel, step) - step.get(vars.voted);
-        step.put(vars.voted, step.get(vars.voted) | voters);
+        step.insert_all(vars.voted, voters);
         for voter in voters {
             step.cancel(self.timers.attempt.at(voter));
             step.arm(self.timers.pause.at(voter), self.settings.retry);

@@ -307,7 +307,7 @@ impl<const W: usize> RedisSentinel<W> {
             self.last_writes.record(master, step.get(vars.synced), step);
         }
         let ended = (was_redis - redis) - step.get(self.redis.present);
-        step.put(vars.needs_resync, step.get(vars.needs_resync) | ended);
+        step.insert_all(vars.needs_resync, ended);
         for node in was_sentinel - sentinel {
             self.forget_master(node, step);
         }

@@ -60,9 +60,7 @@ impl Settings {
         }
         let failover_timeout = params.positive_duration("failover_timeout")?;
         let retry = failover_timeout.times(2);
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Settings {
             lag: params.duration("lag")?,
             quorum,
@@ -78,27 +76,18 @@ impl Settings {
                 low: after,
                 high: after + ping + tick,
             },
-            refused: Delay::Uniform {
-                low: after,
-                high: after + tick,
-            },
+            refused: Delay::after(after, tick),
             pong: Delay::phase(ping),
             tick: Delay::phase(tick),
             ask: Delay::phase(params.positive_duration("ask_period")?),
             vote: delay("vote.time")?,
             oldest_link: Delay::Fixed(after.times(10)),
-            retry: Delay::Uniform {
-                low: retry,
-                high: retry + params.duration("desync")?,
-            },
+            retry: Delay::after(retry, params.duration("desync")?),
             retry_phase: Delay::phase(retry),
             promote: delay("promote.time")?,
             switchover: delay("switchover.time")?,
             convert: delay("convert.time")?,
-            repoint: Delay::Uniform {
-                low: failover_timeout,
-                high: failover_timeout + INFO_PERIOD,
-            },
+            repoint: Delay::after(failover_timeout, INFO_PERIOD),
             sync_full: delay("sync.full")?,
             sync_partial: delay("sync.partial")?,
         })

@@ -41,7 +41,7 @@ impl<const W: usize> Slurm<W> {
         let works = self.slurmd_works(step);
         let lost = self.compute_nodes - step.get(self.world.up);
         if !lost.is_empty() {
-            step.put(self.vars.rebooted, step.get(self.vars.rebooted) | lost);
+            step.insert_all(self.vars.rebooted, lost);
         }
         let controlled = !step.get(self.signals.controller).is_empty();
         let heard = works & self.in_touch(step);
@@ -89,7 +89,7 @@ impl<const W: usize> Slurm<W> {
     pub(super) fn resume(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let responding = nodes & self.slurmd_works(step) & self.in_touch(step);
         for id in [self.signals.down, self.vars.barred] {
-            step.put(id, step.get(id) - responding);
+            step.remove_all(id, responding);
         }
     }
 }

@@ -6,7 +6,7 @@ use crate::automaton::{NodeSet, Reason, Step};
 impl<const W: usize> Slurm<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let acts = !step.get(self.signals.controller).is_empty();
-        let stuck = |set: NodeSet<W>| if acts { NodeSet::EMPTY } else { set };
+        let stuck = |set: NodeSet<W>| set.when(!acts);
         let resigned = stuck(step.get(self.vars.waits) & step.get(self.vars.resigned));
         let readable = self.state.value(step);
         let barred = step.get(self.signals.down) & step.get(self.vars.barred);

@@ -54,9 +54,7 @@ impl Settings {
         let whole = |seconds: u64| Nanos::SECOND.times(seconds.max(1));
         let message_timeout = params.positive_duration("message_timeout")?;
         let half = Nanos(message_timeout.0 / 2);
-        let mut delay = |path: &str| -> Result<Delay> {
-            Ok(blueprint.delay(&params.distribution(path, ctx.files)?))
-        };
+        let mut delay = |path: &str| ctx.delay(path, blueprint);
         Ok(Settings {
             timeout,
             ping: whole(seconds / 3),

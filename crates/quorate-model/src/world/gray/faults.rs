@@ -76,7 +76,7 @@ impl<const W: usize> Fault<W> {
         Fault {
             episode,
             phase,
-            nodes: spec.nodes.iter().map(|node| Node(*node as u16)).collect(),
+            nodes: NodeSet::of_indices(&spec.nodes),
             is_per_node,
             begun: blueprint.private_set(&format!("gray.{name}.begun")),
             in_effect: blueprint.private_set(&format!("gray.{name}")),
