@@ -3,6 +3,7 @@
 use crate::automaton::evaluate::{Count, Set, Test};
 use crate::automaton::{Automaton, Blueprint, NodeSet, SetId, State};
 use crate::sort::Sort;
+use crate::world::sets::union_of;
 
 /// Finds the part of a service's expression to which an outage belongs, whatever the order of its
 /// operands.
@@ -129,17 +130,10 @@ impl<const W: usize> Blame<W> {
             },
         };
         let parts = tests.into_iter().map(part).collect();
-        let mut signals = Vec::new();
-        test.signals(&mut signals);
-        let members = signals
-            .iter()
-            .filter(|id| !blueprint.is_external(**id))
-            .map(|id| blueprint.set_info(*id).domain)
-            .fold(NodeSet::EMPTY, |all, domain| all | domain);
         Blame {
             causes,
             alive,
-            members,
+            members: members_of(test, blueprint),
             parts,
         }
     }
@@ -197,7 +191,7 @@ impl<const W: usize> Blame<W> {
         let counted = |part: &Part<W>| counted_by(&part.test, blueprint);
         match self.culprit(state) {
             Some((part, _)) => counted(part),
-            None => union(self.parts.iter().map(counted)),
+            None => union_of(&self.parts, counted),
         }
     }
 
@@ -236,26 +230,23 @@ fn narrow<const W: usize>(
     (smallest.0, blamed.unwrap_or(smallest.0))
 }
 
-fn union<const W: usize>(sets: impl Iterator<Item = NodeSet<W>>) -> NodeSet<W> {
-    sets.fold(NodeSet::EMPTY, |all, set| all | set)
-}
-
 /// The nodes that a test can count.
 fn counted_by<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
     match test {
         Test::Any(set) | Test::Holds(set, _) if set.is_external(blueprint) => NodeSet::EMPTY,
         Test::Any(set) | Test::AtLeast(set, _) => set.domain(blueprint),
         Test::Holds(_, nodes) => *nodes,
-        Test::And(parts) | Test::Or(parts) => {
-            union(parts.iter().map(|part| counted_by(part, blueprint)))
-        }
-        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => {
-            let mut signals = Vec::new();
-            test.signals(&mut signals);
-            signals.retain(|id| !blueprint.is_external(*id));
-            union(signals.iter().map(|id| blueprint.set_info(*id).domain))
-        }
+        Test::And(parts) | Test::Or(parts) => union_of(parts, |part| counted_by(part, blueprint)),
+        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => members_of(test, blueprint),
     }
+}
+
+/// The nodes that can be in a signal of a test, apart from the signals of external services.
+fn members_of<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+    let mut signals = Vec::new();
+    test.signals(&mut signals);
+    signals.retain(|id| !blueprint.is_external(*id));
+    union_of(signals, |id| blueprint.set_info(id).domain)
 }
 
 fn conjuncts<const W: usize>(test: &Test<W>) -> Vec<&Test<W>> {

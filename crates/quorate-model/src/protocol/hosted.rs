@@ -1,7 +1,5 @@
 //! Something that a cluster manager runs on one node at a time: a guest or a clustered role.
 
-pub(crate) use crate::world::timer::keep;
-
 use super::ProtocolContext;
 use super::optional_set::OptionalSet;
 use super::software::Software;
@@ -11,6 +9,7 @@ use crate::automaton::{
     SetId, State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::{signals, variables};
 
 /// A guest or role, without the rules that decide where it runs.
@@ -44,24 +43,6 @@ variables! {
         pub starting: SetId,
         pub hung: SetId,
         pub start: Timers,
-    }
-}
-
-/// Adds nodes to a private set, after removing others.
-pub(crate) fn change<const W: usize>(
-    id: SetId,
-    add: NodeSet<W>,
-    remove: NodeSet<W>,
-    step: &mut Step<'_, W>,
-) {
-    step.put_private(id, (step.get(id) - remove) | add);
-}
-
-/// One of these nodes at random.
-pub(crate) fn any_of<const W: usize>(nodes: NodeSet<W>, step: &mut Step<'_, W>) -> Option<Node> {
-    match nodes.len() {
-        0 | 1 => nodes.first(),
-        count => nodes.iter().nth(step.choose(&vec![1.0; count])),
     }
 }
 
@@ -131,7 +112,7 @@ impl<const W: usize> Hosted<W> {
         step.put_private(self.vars.home, nodes);
         step.put_private(self.vars.alive, nodes);
         if let Some((timer, life)) = self.life {
-            keep(timer, !nodes.is_empty(), life.first, step);
+            step.arm_while(timer, !nodes.is_empty(), life.first);
         }
     }
 
@@ -165,7 +146,8 @@ impl<const W: usize> Hosted<W> {
     /// Ends it on `from` and assigns it to `to` instead.
     pub fn assign(&self, from: NodeSet<W>, to: Option<Node>, step: &mut Step<'_, W>) {
         self.end(from, step);
-        change(self.vars.home, to.into_iter().collect(), from, step);
+        step.remove_all_private(self.vars.home, from);
+        step.insert_all_private(self.vars.home, to.into_iter().collect());
     }
 
     /// Nodes on which it has started, responds and has what it needs.
@@ -182,12 +164,7 @@ impl<const W: usize> Hosted<W> {
         }
         step.put(self.signals.works, self.healthy(step) & usable);
         if let Some((timer, life)) = self.life {
-            keep(
-                timer,
-                !step.get(self.vars.alive).is_empty(),
-                life.next,
-                step,
-            );
+            step.arm_while(timer, !step.get(self.vars.alive).is_empty(), life.next);
         }
     }
 
@@ -212,9 +189,9 @@ impl<const W: usize> Hosted<W> {
             return;
         }
         match order {
-            ProcessCommand::Freeze => change(self.vars.hung, nodes, NodeSet::EMPTY, step),
+            ProcessCommand::Freeze => step.insert_all_private(self.vars.hung, nodes),
             ProcessCommand::Thaw => {
-                change(self.vars.hung, NodeSet::EMPTY, nodes, step);
+                step.remove_all_private(self.vars.hung, nodes);
                 return step.mark(Mark::Return);
             }
             ProcessCommand::Kill(_)

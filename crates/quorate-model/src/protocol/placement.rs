@@ -3,8 +3,8 @@
 //! Failures alone would drive both to the same survivors, but restarts and load also move a real one. So it is
 //! placed at random, without an interruption, whenever a node has joined. Under a fault script it stays.
 
-use super::hosted::any_of;
 use crate::automaton::{Blueprint, Node, NodeSet, SetId, Step, Timer, TimerClass};
+use crate::world::step::StepExt;
 
 pub(super) struct RandomPlacement {
     /// The nodes among which it was last placed, and that have been available since.
@@ -33,6 +33,7 @@ impl RandomPlacement {
             return None;
         }
         step.put_private(self.candidates, available);
-        any_of(available.when(step.chance_has_a_say(self.luck)), step)
+        let is_random = step.chance_has_a_say(self.luck);
+        step.choose_node(available.when(is_random))
     }
 }

@@ -31,6 +31,8 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 use quorate_core::{signals, variables};
 
 /// The first stage of a target's alert: the server knows of no failure.
@@ -201,10 +203,7 @@ impl<const W: usize> Prometheus<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let notified = self
-            .views
-            .iter()
-            .fold(NodeSet::EMPTY, |all, view| all | step.get(view.notified));
+        let notified = union_of(&self.views, |view| step.get(view.notified));
         step.put(self.signals.alert, notified);
         let live = self.live(step);
         step.put_private(self.seen_live, live);
@@ -291,11 +290,8 @@ impl<const W: usize> Prometheus<W> {
         let scrape = Delay::phase(self.scrape_interval);
         // An alert keeps advancing until a scrape finds the target healthy.
         let clear = view.clear.at(node);
-        if !healthy || !(SCRAPED..=UNSENT).contains(&stage) {
-            step.cancel(clear);
-        } else if !step.is_armed(clear) {
-            step.arm(clear, scrape);
-        }
+        let is_clearing = healthy && (SCRAPED..=UNSENT).contains(&stage);
+        step.arm_while(clear, is_clearing, scrape);
         match (stage, healthy) {
             (INACTIVE, false) => self.enter(view, node, UNSCRAPED, Some(scrape), step),
             // Over before a scrape has seen it.

@@ -27,6 +27,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Node, NodeSet, Reason, SetId, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
+use crate::world::sets::first_listed;
 use quorate_core::{signals, variables};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -121,15 +122,6 @@ impl<const W: usize> Resync<W> {
         self.alive.value(step) & self.members
     }
 
-    fn first(&self, among: NodeSet<W>, count: usize) -> NodeSet<W> {
-        let inside = self
-            .order
-            .iter()
-            .copied()
-            .filter(|node| among.contains(*node));
-        inside.take(count).collect()
-    }
-
     fn initialise(&self, step: &mut Step<'_, W>) {
         step.put(self.signals.current, self.alive(step));
     }
@@ -166,14 +158,18 @@ impl<const W: usize> Resync<W> {
             step.cancel(self.vars.copied.at(node));
         }
         let kept = before & stale;
-        let more = self.first(stale - kept, self.at_a_time.saturating_sub(kept.len()));
+        let more = first_listed(
+            &self.order,
+            stale - kept,
+            self.at_a_time.saturating_sub(kept.len()),
+        );
         for node in more {
             step.arm(self.vars.copied.at(node), self.copy);
         }
         step.put(self.signals.copying, kept | more);
         step.put(
             self.signals.donating,
-            self.first(current, (kept | more).len()),
+            first_listed(&self.order, current, (kept | more).len()),
         );
     }
 

@@ -4,8 +4,9 @@
 //! It is a process on every node of the protocol, and matters only where the part runs.
 
 use super::ProtocolContext;
-use crate::automaton::{Command, KillTarget, NodeSet, ProcessCommand, SetId, Step};
+use crate::automaton::{KillTarget, NodeSet, ProcessCommand, SetId, Step};
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 
 pub(crate) struct Software<const W: usize> {
     name: String,
@@ -72,7 +73,7 @@ impl<const W: usize> Software<W> {
         let failed = self.failed(step) & nodes;
         if !failed.is_empty() {
             for order in [ProcessCommand::Kill(KillTarget::All), ProcessCommand::Start] {
-                step.order(Command::Process(order, self.name.clone(), failed));
+                step.order_process(order, &self.name, failed);
             }
         }
     }

@@ -25,6 +25,7 @@ use crate::automaton::{
     Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
+use crate::world::sets::first_listed;
 use quorate_core::signals;
 
 /// Active nodes and their spares.
@@ -106,22 +107,13 @@ impl<const W: usize> Standby<W> {
         self.alive.value(step) & self.members
     }
 
-    fn first(&self, among: NodeSet<W>, count: usize) -> NodeSet<W> {
-        let inside = self
-            .order
-            .iter()
-            .copied()
-            .filter(|node| among.contains(*node));
-        inside.take(count).collect()
-    }
-
     fn start_succeeds(&self, step: &mut Step<'_, W>) -> bool {
         !step.chance_has_a_say(self.luck) || step.chance(self.starts)
     }
 
     fn initialise(&self, step: &mut Step<'_, W>) {
         let alive = self.alive(step);
-        let active = self.first(alive, self.wanted);
+        let active = first_listed(&self.order, alive, self.wanted);
         step.put(self.signals.active, active);
         step.put(self.signals.spare, alive - active);
     }
@@ -132,9 +124,13 @@ impl<const W: usize> Standby<W> {
         let alive = self.alive(step);
         let busy = step.get(self.signals.active) | step.get(self.signals.starting);
         if self.preempt {
-            return self.first(alive, self.wanted) - busy;
+            return first_listed(&self.order, alive, self.wanted) - busy;
         }
-        self.first(alive - busy, self.wanted.saturating_sub(busy.len()))
+        first_listed(
+            &self.order,
+            alive - busy,
+            self.wanted.saturating_sub(busy.len()),
+        )
     }
 
     /// Starts a spare. One that fails on demand crashes at once.
@@ -154,7 +150,7 @@ impl<const W: usize> Standby<W> {
     fn activate(&self, node: Node, step: &mut Step<'_, W>) {
         step.remove(self.signals.starting, node);
         step.insert(self.signals.active, node);
-        let kept = self.first(step.get(self.signals.active), self.wanted);
+        let kept = first_listed(&self.order, step.get(self.signals.active), self.wanted);
         step.put(self.signals.active, kept);
     }
 

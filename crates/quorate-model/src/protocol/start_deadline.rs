@@ -6,10 +6,11 @@
 use super::ProtocolContext;
 use super::daemons::Daemons;
 use crate::automaton::{
-    Blueprint, Command, Delay, Nanos, Node, NodeSet, ProcessCommand, SetId, Step, Timer, Waits,
+    Blueprint, Delay, Nanos, Node, NodeSet, ProcessCommand, SetId, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::scenario::{ProcessSpec, RestartRule};
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The time limit on the start of a protocol's `process`.
@@ -112,6 +113,6 @@ impl<const W: usize> StartDeadline<W> {
 
     /// Sends a command to its unit.
     pub fn order(&self, command: ProcessCommand, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.order(Command::Process(command, self.process.clone(), nodes));
+        step.order_process(command, &self.process, nodes);
     }
 }

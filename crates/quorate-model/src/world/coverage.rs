@@ -18,6 +18,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::coverage::{CoverageSpec, Ends};
+use crate::world::sets::union_of;
 
 /// The signals of one coverage.
 #[derive(Clone, Copy, Debug)]
@@ -162,7 +163,7 @@ impl<const W: usize> Automaton<W> for Coverage<W> {
     fn react(&self, step: &mut Step<'_, W>) {
         let now = step.value(&self.of);
         let healthy = step.value(&self.healthy);
-        let planned = (self.planned.iter()).fold(NodeSet::EMPTY, |all, id| all | step.get(*id));
+        let planned = union_of(&self.planned, |id| step.get(*id));
         let lost = step.get(self.seen) - now - healthy - planned;
         step.put_private(self.seen, now);
         let uncovered = step.get(self.signals.uncovered);

@@ -16,6 +16,8 @@ use crate::automaton::{
 };
 use crate::scenario::environment::Failover;
 use crate::sort::Sort;
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 /// The prefix makes its timers share the messages of a coverage.
 const NAME: &str = "coverage.failover";
@@ -119,10 +121,7 @@ impl<const W: usize> Failovers<W> {
                 .zip(&risks)
                 .filter(|(_, risk)| **risk == level)
             {
-                step.put_private(
-                    pool.failed,
-                    step.get(pool.failed) | (step.get(pool.seen) & lost),
-                );
+                step.insert_all_private(pool.failed, step.get(pool.seen) & lost);
             }
         }
     }
@@ -131,7 +130,7 @@ impl<const W: usize> Failovers<W> {
         step.put_private(self.was_healthy, healthy);
         for pool in &self.pools {
             step.put_private(pool.seen, step.value(&pool.of));
-            step.put_private(pool.failed, step.get(pool.failed) - healthy);
+            step.remove_all_private(pool.failed, healthy);
         }
     }
 
@@ -139,8 +138,7 @@ impl<const W: usize> Failovers<W> {
         let mut is_down = false;
         for (signal, pools) in &self.services {
             let pools = pools.iter().map(|index| &self.pools[*index]);
-            let missing = pools.map(|pool| step.get(pool.failed) - step.get(pool.seen));
-            let missing = missing.fold(NodeSet::EMPTY, |all, nodes| all | nodes);
+            let missing = union_of(pools, |pool| step.get(pool.failed) - step.get(pool.seen));
             is_down |= !missing.is_empty();
             step.put(*signal, missing);
         }

@@ -5,6 +5,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Delay, NodeSet, ProcessCommand, SetId, Step, Timer, TimerClass,
     Timers,
 };
+use crate::world::step::StepExt;
 
 /// The name of the automaton.
 pub const HANGS: &str = "proc.hangs";
@@ -61,11 +62,7 @@ impl<const W: usize> Automaton<W> for Hangs<W> {
         for (name, _, timers) in &self.processes {
             if let Some(node) = timers.node(timer) {
                 let nodes = NodeSet::single(node);
-                step.order(Command::Process(
-                    ProcessCommand::Freeze,
-                    name.clone(),
-                    nodes,
-                ));
+                step.order_process(ProcessCommand::Freeze, name, nodes);
             }
         }
     }

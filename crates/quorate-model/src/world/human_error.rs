@@ -11,6 +11,7 @@ use crate::automaton::{
     TimerClass, Timers,
 };
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
+use crate::world::step::StepExt;
 
 /// One kind of error.
 pub struct HumanError<const W: usize> {
@@ -80,8 +81,7 @@ impl<const W: usize> HumanError<W> {
         step.cancel(self.slip.at(node));
         if step.has(self.botched, node) {
             step.remove_private(self.botched, node);
-            let order = Command::Nodes(NodeCommand::Crash, NodeSet::single(node));
-            step.order(order);
+            step.order_node(NodeCommand::Crash, node);
         }
     }
 
@@ -98,7 +98,7 @@ impl<const W: usize> HumanError<W> {
                 NodeCommand::Hold
             }
         };
-        step.order(Command::Nodes(command, NodeSet::single(victim)));
+        step.order_node(command, victim);
     }
 }
 
@@ -137,10 +137,7 @@ impl<const W: usize> Automaton<W> for HumanError<W> {
         if self.slip.node(timer).is_some() {
             self.slip(step);
         } else if let Some(victim) = self.back.node(timer) {
-            step.order(Command::Nodes(
-                NodeCommand::Release,
-                NodeSet::single(victim),
-            ));
+            step.order_node(NodeCommand::Release, victim);
         }
     }
 

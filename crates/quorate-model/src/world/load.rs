@@ -15,6 +15,7 @@ use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, State};
 pub use crate::scenario::load::Resource;
 use crate::scenario::load::{LoadSettings, Work};
 use crate::scenario::traffic::{Clients, Serving, Traffic};
+use crate::world::sets::union_of;
 
 /// The work of one service.
 #[derive(Clone, Debug)]
@@ -203,8 +204,7 @@ impl<const W: usize> Load<W> {
     /// The nodes that can ever serve a demand, in any tier.
     pub(crate) fn servers(&self, demand: usize, blueprint: &Blueprint<W>) -> NodeSet<W> {
         let stages = self.workload.streams[demand].stages.iter();
-        let domains = stages.map(|stage| self.sets[stage.on].domain(blueprint));
-        domains.fold(NodeSet::EMPTY, |all, domain| all | domain)
+        union_of(stages, |stage| self.sets[stage.on].domain(blueprint))
     }
 
     /// The number of all nodes.

@@ -27,6 +27,7 @@ use crate::automaton::{
     ProcessCommand, SetId, State, Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
+use crate::world::step::StepExt;
 
 /// State counters for the outcomes of rounds.
 #[derive(Clone, Copy, Debug)]
@@ -442,7 +443,7 @@ impl<const W: usize> Maintenance<W> {
         step: &mut Step<'_, W>,
     ) {
         for process in processes {
-            step.order(Command::Process(command, process.clone(), nodes));
+            step.order_process(command, process, nodes);
         }
     }
 
@@ -477,8 +478,7 @@ impl<const W: usize> Maintenance<W> {
             return;
         }
         for (process, _, _) in &self.affected {
-            let order = Command::Process(ProcessCommand::Start, process.clone(), nodes);
-            step.order(order);
+            step.order_process(ProcessCommand::Start, process, nodes);
         }
     }
 

@@ -12,6 +12,7 @@ use super::vms::Guests;
 use crate::automaton::{
     Automaton, Blueprint, Command, Mark, Node, NodeSet, SetId, Sets, Step, Timer,
 };
+use crate::world::sets::union_of;
 
 /// The automaton of switches, cables and partitions.
 pub struct Network<const W: usize> {
@@ -155,9 +156,7 @@ impl<const W: usize> Network<W> {
 
     fn partition(&self, groups: &[NodeSet<W>], clients: NodeSet<W>, step: &mut Step<'_, W>) {
         let groups = apart(groups.iter().copied());
-        let named = groups
-            .iter()
-            .fold(NodeSet::EMPTY, |all, group| all | *group);
+        let named = union_of(&groups, |group| *group);
         for node in self.all {
             let side = groups
                 .iter()

@@ -8,6 +8,7 @@ use crate::automaton::{
     StreamId, Timer, TimerClass,
 };
 use crate::scenario::{Notice, OperatorSpec};
+use crate::world::step::StepExt;
 
 /// One operator role.
 pub struct Operator<const W: usize> {
@@ -165,7 +166,7 @@ impl<const W: usize> Automaton<W> for Operator<W> {
         step.mark(Mark::Return);
         if let (Some(hung), Task::Process { name, .. }) = (self.hung, &self.task) {
             let kill = ProcessCommand::Kill(KillTarget::All);
-            step.order(Command::Process(kill, name.clone(), step.get(hung)));
+            step.order_process(kill, name, step.get(hung));
         }
         step.order(self.task.order(step));
         if self.inspection.is_none() {

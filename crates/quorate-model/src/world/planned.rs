@@ -15,6 +15,7 @@
 use crate::automaton::Blueprint;
 use crate::automaton::{Automaton, Command, NodeSet, SetId, Step, Timer};
 use crate::scenario::maintenance::MaintenanceSpec;
+use crate::world::sets::union_of;
 
 /// The public signals of one maintenance.
 #[derive(Clone, Copy, Debug)]
@@ -67,9 +68,7 @@ pub struct FaultSigns<const W: usize> {
 impl<const W: usize> FaultSigns<W> {
     /// Nodes under maintenance.
     pub fn touched(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        self.maintenances
-            .iter()
-            .fold(NodeSet::EMPTY, |all, task| all | step.get(task.at_work))
+        union_of(&self.maintenances, |task| step.get(task.at_work))
     }
 
     /// Whether a round of any maintenance is under way.

@@ -2,6 +2,7 @@
 //! roles over, and load balancers stop using it.
 
 use crate::automaton::{Blueprint, Command, Delay, Node, NodeSet, SetId, Step, Timer};
+use crate::world::sets::union_of;
 use quorate_core::variables;
 
 /// A role that an action moves.
@@ -93,12 +94,8 @@ impl<const W: usize> Runbook<W> {
     /// Takes the next nodes of a round.
     pub fn next(&self, order: &[Node], count: usize, step: &mut Step<'_, W>) -> NodeSet<W> {
         let done = step.get(self.progress.done);
-        let active = self
-            .roles
-            .iter()
-            .filter(|role| !role.is_sharded)
-            .fold(NodeSet::EMPTY, |all, role| all | step.get(role.active))
-            - done;
+        let unsharded = self.roles.iter().filter(|role| !role.is_sharded);
+        let active = union_of(unsharded, |role| step.get(role.active)) - done;
         let others = order
             .iter()
             .filter(|node| !(done | active).contains(**node));

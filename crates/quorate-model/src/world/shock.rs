@@ -9,6 +9,7 @@ use crate::automaton::{
     Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::{Hits, PartitionSpec, Scenario, Shock, Split};
+use crate::world::sets::union_of;
 
 /// The automaton of all shocks.
 pub struct Shocks<const W: usize> {
@@ -203,9 +204,7 @@ impl<const W: usize> Partitions<W> {
                 Split::OneNode => vec![self.machines - mark, mark],
                 _ => partition.groups.clone(),
             };
-            let named = groups
-                .iter()
-                .fold(NodeSet::EMPTY, |all, group| all | *group);
+            let named = union_of(&groups, |group| *group);
             listed |= named | self.machines;
             if partition.is_link {
                 for (group, node) in groups

@@ -7,6 +7,7 @@ use crate::automaton::{
     Blueprint, Counters, Delay, Nanos, Node, SetId, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::ProcessSpec;
+use crate::world::step::StepExt;
 
 /// Fewer units with one interval do not pay for another row of timers.
 const MIN_SHARING_UNITS: usize = 3;
@@ -97,9 +98,7 @@ impl StartLimit {
                 step.insert_private(booted, node);
                 timer = timers.at(node);
             }
-            if !step.is_armed(timer) {
-                step.arm(timer, Delay::Fixed(interval));
-            }
+            step.arm_if_idle(timer, Delay::Fixed(interval));
         }
         true
     }

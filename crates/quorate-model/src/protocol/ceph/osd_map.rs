@@ -2,7 +2,7 @@
 
 use super::{Ceph, Noout};
 use crate::automaton::{Delay, Nanos, NodeSet, Step, Timer};
-use crate::protocol::hosted::keep;
+use crate::world::step::StepExt;
 
 /// `mon_tick_interval`.
 const MONITOR_TICK: Nanos = Nanos(5 * Nanos::SECOND.0);
@@ -22,7 +22,7 @@ impl<const W: usize> Ceph<W> {
         let (before, now) = (step.get(self.signals.quorum), self.majority(step));
         let is_electing = !before.is_subset(now) || step.is_armed(self.vars.election);
         let elects = is_electing && !now.is_empty();
-        keep(self.vars.election, elects, self.times.election, step);
+        step.arm_while(self.vars.election, elects, self.times.election);
         step.put(self.signals.quorum, now.when(!is_electing));
     }
 

@@ -3,6 +3,7 @@
 use super::Client;
 use super::leg::{Caller, EntryKind, Leg};
 use crate::automaton::{NodeSet, Step};
+use crate::world::sets::union_of;
 
 impl<const W: usize> Client<W> {
     /// Nothing tells a pooled connection that its primary has been replaced. Call it before the
@@ -43,13 +44,8 @@ impl<const W: usize> Client<W> {
         }
         for leg in &self.calls {
             for written in &leg.written {
-                let each = target
-                    .iter()
-                    .map(|caller| self.receivers(leg, Some(caller), step));
-                step.put(
-                    written.receivers,
-                    each.fold(NodeSet::EMPTY, |all, servers| all | servers),
-                );
+                let servers = union_of(target, |caller| self.receivers(leg, Some(caller), step));
+                step.put(written.receivers, servers);
             }
         }
     }
@@ -68,8 +64,6 @@ impl<const W: usize> Client<W> {
             _ if caller.is_none() => self.entries(step),
             _ => leg.entries(caller, step),
         };
-        entries.iter().fold(NodeSet::EMPTY, |all, entry| {
-            all | leg.spread(caller, entry, step).open
-        })
+        union_of(entries, |entry| leg.spread(caller, entry, step).open)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Cloudstack;
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Cloudstack<W> {
     /// Handles hosts that have become silent or have reconnected.
@@ -183,10 +184,7 @@ impl<const W: usize> Cloudstack<W> {
         }
         step.remove(self.signals.fencing, host);
         step.insert(self.signals.fenced, host);
-        step.order(Command::Nodes(
-            NodeCommand::SwitchOff,
-            NodeSet::single(host),
-        ));
+        step.order_node(NodeCommand::SwitchOff, host);
         self.release_vms(host, step);
     }
 

@@ -3,7 +3,7 @@
 use super::{Cloudstack, Storage};
 use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
-use crate::protocol::hosted::keep;
+use crate::world::step::StepExt;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
@@ -47,11 +47,7 @@ impl<const W: usize> Cloudstack<W> {
             let timer = self.timers.heartbeat.at(host);
             let machines = step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
             let hangs = without.contains(host) && machines > 0;
-            if !hangs {
-                step.cancel(timer);
-            } else if !step.is_armed(timer) {
-                step.arm(timer, timeout);
-            }
+            step.arm_while(timer, hangs, timeout);
         }
     }
 
@@ -94,7 +90,7 @@ impl<const W: usize> Cloudstack<W> {
         let eligible = self.targets(step).when(is_managed) - step.get(vms.released);
         step.put(vms.eligible, eligible);
         let is_due = is_managed && step.get(vms.waiting) != step.get(vms.starting);
-        keep(self.timers.restart_vms, is_due, self.settings.restart, step);
+        step.arm_while(self.timers.restart_vms, is_due, self.settings.restart);
     }
 
     /// Queues the HA-enabled VMs of a host for the HA workers.

@@ -67,6 +67,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use links::Links;
 use qdevice::{Device, Liveness};
 use quorate_core::{signals, variables};
@@ -309,9 +310,7 @@ impl<const W: usize> Corosync<W> {
             step.cancel(self.processes.start.at(node));
         }
         for node in (works - step.get(self.processes.started)).iter() {
-            if !step.is_armed(self.processes.start.at(node)) {
-                step.arm(self.processes.start.at(node), self.timing.start);
-            }
+            step.arm_if_idle(self.processes.start.at(node), self.timing.start);
         }
         let answering = step.get(self.processes.started) & works;
         for node in step.get(self.totem.answering) - answering {

@@ -31,6 +31,7 @@
 use super::votes::Votes;
 use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers};
 use crate::protocol::optional_set::OptionalSet;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// How qnetd decides.
@@ -198,16 +199,6 @@ impl<const W: usize> Device<W> {
         }
     }
 
-    fn assign(&self, id: SetId, node: Node, member: bool, step: &mut Step<'_, W>) {
-        let now = step.get(id);
-        let next = if member {
-            now.with(node)
-        } else {
-            now.without(node)
-        };
-        step.put_private(id, next);
-    }
-
     /// Arms and cancels the timers after a change in which members run and reach qnetd.
     pub fn follow(&self, liveness: Liveness<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
@@ -226,10 +217,10 @@ impl<const W: usize> Device<W> {
                 );
             }
             if held && !reaches && step.has(self.vars.held, node) {
-                self.start(self.timers.dropped.at(node), self.settings.dropped, step);
+                step.arm_if_idle(self.timers.dropped.at(node), self.settings.dropped);
             }
             if is_running && trusts && !reaches {
-                self.start(self.timers.lost.at(node), self.settings.lost, step);
+                step.arm_if_idle(self.timers.lost.at(node), self.settings.lost);
             }
             if !reaches {
                 step.cancel(self.timers.connect.at(node));
@@ -237,20 +228,14 @@ impl<const W: usize> Device<W> {
                 step.cancel(self.timers.dropped.at(node));
                 step.cancel(self.timers.lost.at(node));
             } else {
-                self.start(self.timers.connect.at(node), self.settings.connect, step);
+                step.arm_if_idle(self.timers.connect.at(node), self.settings.connect);
             }
         }
     }
 
-    fn start(&self, timer: Timer, delay: Delay, step: &mut Step<'_, W>) {
-        if !step.is_armed(timer) {
-            step.arm(timer, delay);
-        }
-    }
-
     fn on_exit(&self, node: Node, closes: bool, step: &mut Step<'_, W>) {
-        self.assign(self.vars.trusting, node, false, step);
-        self.assign(self.vars.waiting, node, false, step);
+        step.remove_private(self.vars.trusting, node);
+        step.remove_private(self.vars.waiting, node);
         for timers in [
             self.timers.report,
             self.timers.lost,
@@ -268,7 +253,7 @@ impl<const W: usize> Device<W> {
     /// qnetd no longer knows a member.
     fn drop_session(&self, node: Node, step: &mut Step<'_, W>) {
         for id in [self.vars.held, self.vars.judged, self.vars.given] {
-            self.assign(id, node, false, step);
+            step.remove_private(id, node);
         }
         step.put_private(self.vars.reported.at(node), NodeSet::EMPTY);
         step.cancel(self.timers.dropped.at(node));
@@ -287,7 +272,7 @@ impl<const W: usize> Device<W> {
     pub fn ring_formed(&self, ring: NodeSet<W>, step: &mut Step<'_, W>) {
         let reach = self.server.value(step);
         for node in ring & step.get(self.vars.trusting) {
-            self.assign(self.vars.waiting, node, true, step);
+            step.insert_private(self.vars.waiting, node);
             step.arm(self.timers.sync.at(node), self.settings.sync);
             if reach.contains(node) {
                 step.arm(self.timers.report.at(node), self.settings.answer);
@@ -299,8 +284,8 @@ impl<const W: usize> Device<W> {
     pub fn fire(&self, timer: Timer, votes: &Votes<W>, step: &mut Step<'_, W>) -> bool {
         if let Some(node) = self.timers.connect.node(timer) {
             self.drop_session(node, step);
-            self.assign(self.vars.held, node, true, step);
-            self.assign(self.vars.trusting, node, true, step);
+            step.insert_private(self.vars.held, node);
+            step.insert_private(self.vars.trusting, node);
             step.arm(self.timers.report.at(node), self.settings.answer);
         } else if let Some(node) = self.timers.report.node(timer) {
             if self.server.value(step).contains(node) && step.has(self.vars.held, node) {
@@ -317,13 +302,13 @@ impl<const W: usize> Device<W> {
                 self.decide(any, votes, step);
             }
         } else if let Some(node) = self.timers.lost.node(timer) {
-            self.assign(self.vars.trusting, node, false, step);
+            step.remove_private(self.vars.trusting, node);
             let keeps = self.settings.algorithm == Algorithm::LastManStanding
                 && self.settings.wait_for_all
                 && step.has(votes.vars.quorate, node);
             self.deliver_vote(node, keeps && step.has(votes.vars.cast, node), votes, step);
         } else if let Some(node) = self.timers.sync.node(timer) {
-            self.assign(self.vars.trusting, node, false, step);
+            step.remove_private(self.vars.trusting, node);
             self.deliver_vote(node, false, votes, step);
         } else {
             return false;
@@ -359,8 +344,8 @@ impl<const W: usize> Device<W> {
         let newcomer = !step.has(self.vars.judged, node);
         // A newcomer's first denial is not recorded.
         if granted || !newcomer || self.settings.algorithm == Algorithm::FiftyFifty {
-            self.assign(self.vars.judged, node, true, step);
-            self.assign(self.vars.given, node, granted, step);
+            step.insert_private(self.vars.judged, node);
+            step.assign_private(self.vars.given, node, granted);
         }
         let is_connected =
             self.server.value(step).contains(node) && step.has(self.vars.trusting, node);
@@ -371,7 +356,7 @@ impl<const W: usize> Device<W> {
 
     /// A member gets an answer, or gives up waiting for one.
     fn deliver_vote(&self, node: Node, granted: bool, votes: &Votes<W>, step: &mut Step<'_, W>) {
-        self.assign(self.vars.waiting, node, false, step);
+        step.remove_private(self.vars.waiting, node);
         step.cancel(self.timers.sync.at(node));
         if step.has(votes.vars.cast, node) != granted {
             step.assign(votes.vars.cast, node, granted);

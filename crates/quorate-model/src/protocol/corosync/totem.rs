@@ -25,6 +25,8 @@ use super::links::Links;
 use super::settings::Timing;
 use super::votes::Votes;
 use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers, Waits};
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 variables! {
@@ -99,8 +101,8 @@ impl Totem {
     }
 
     fn end_gather<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        step.put_private(self.gathering, step.get(self.gathering) - nodes);
-        step.put_private(self.delayed, step.get(self.delayed) - nodes);
+        step.remove_all_private(self.gathering, nodes);
+        step.remove_all_private(self.delayed, nodes);
         for node in nodes {
             for sets in [self.joined, self.awaited, self.late] {
                 step.put_private(sets.at(node), NodeSet::EMPTY);
@@ -124,9 +126,7 @@ impl Totem {
 
     fn halted<const W: usize>(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let slots = step.get(self.busy);
-        slots.iter().fold(NodeSet::EMPTY, |all, slot| {
-            all | step.get(self.halted.at(slot))
-        })
+        union_of(slots, |slot| step.get(self.halted.at(slot)))
     }
 
     /// Members whose ring delivers nothing: the token is lost, or they gather.
@@ -146,8 +146,8 @@ impl Totem {
         context: &Context<'_, W>,
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
-        nodes.iter().fold(NodeSet::EMPTY, |all, node| {
-            all | (context.votes.ring(node, step) - step.get(self.unit.at(node)))
+        union_of(nodes, |node| {
+            context.votes.ring(node, step) - step.get(self.unit.at(node))
         })
     }
 
@@ -291,7 +291,7 @@ impl Totem {
                 free
             }
         };
-        step.put_private(self.halted.at(slot), step.get(self.halted.at(slot)) | group);
+        step.insert_all_private(self.halted.at(slot), group);
     }
 
     /// A group begins to gather.
@@ -304,7 +304,7 @@ impl Totem {
     ) {
         self.resume(group, step);
         let awaited = self.lost(group, context, step) - group - context.left;
-        step.put_private(self.gathering, step.get(self.gathering) | group);
+        step.insert_all_private(self.gathering, group);
         self.wait_for(group, (awaited, NodeSet::EMPTY), step);
         for node in group {
             step.cancel(self.form.at(node));
@@ -335,7 +335,7 @@ impl Totem {
         context: &Context<'_, W>,
         step: &mut Step<'_, W>,
     ) {
-        step.put_private(self.delayed, step.get(self.delayed) - group);
+        step.remove_all_private(self.delayed, group);
         for node in group {
             step.arm(self.consensus.at(node), context.timing.consensus);
         }
@@ -354,10 +354,10 @@ impl Totem {
             step.cancel(self.consensus.at(node));
         }
         if let Some(cycle) = self.cycle(group, context, step) {
-            step.put_private(self.delayed, step.get(self.delayed) | group);
+            step.insert_all_private(self.delayed, group);
             return step.arm(self.form.at(leader), cycle.stall);
         }
-        step.put_private(self.delayed, step.get(self.delayed) - group);
+        step.remove_all_private(self.delayed, group);
         let timing = context.timing;
         let delay = match cause {
             GatherCause::Loss => timing.form,
@@ -392,7 +392,7 @@ impl Totem {
             return;
         }
         self.resume(newcomers, step);
-        step.put_private(self.gathering, step.get(self.gathering) | group);
+        step.insert_all_private(self.gathering, group);
         self.wait_for(group, (awaited, late), step);
         for node in joined | group {
             step.cancel(self.form.at(node));
@@ -443,7 +443,7 @@ impl Totem {
         }
         if let Some(leader) = self.interruption.over(timer, step) {
             let group = self.group_of(leader, step);
-            step.put_private(self.gathering, step.get(self.gathering) | group);
+            step.insert_all_private(self.gathering, group);
             self.wait_for(group, (NodeSet::EMPTY, NodeSet::EMPTY), step);
             self.start_consensus(group, context, step);
             return Fired::Gathered;

@@ -16,6 +16,8 @@ use crate::automaton::voting::{Ballot, Voter};
 use crate::automaton::{
     Blueprint, Counter, Counters, Delay, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
 };
+use crate::world::sets::positions_of;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The member that wins a tie.
@@ -61,7 +63,7 @@ variables! {
         /// Members to which the device gives its votes.
         pub cast: SetId = "device_votes",
         quorum: Counters,
-        /// The lowest and the highest member when there last was a quorum, plus one.
+        /// The lowest and the highest member when there last was a quorum.
         lowest: Counters,
         highest: Counters,
         window: Timers = "last_man_standing",
@@ -86,10 +88,7 @@ struct NodeInfo {
 impl<const W: usize> Votes<W> {
     /// Registers the state of these members.
     pub fn new(name: &str, rules: Rules, members: &[Node], blueprint: &mut Blueprint<W>) -> Self {
-        let mut positions = vec![0; blueprint.nodes()];
-        for (index, node) in members.iter().enumerate() {
-            positions[node.index()] = index;
-        }
+        let positions = positions_of(members, blueprint.nodes());
         Votes {
             rules,
             positions,
@@ -362,14 +361,8 @@ impl<const W: usize> Votes<W> {
         let quorum = step.count(self.vars.quorum.at(node));
         let enough = total >= quorum;
         if enough && self.rules.tie_breaker.is_some() {
-            let ends = [
-                (self.vars.lowest, here.first()),
-                (self.vars.highest, last(here)),
-            ];
-            for (counters, end) in ends {
-                let id = end.map_or(0, |member| u64::from(member.0) + 1);
-                step.set_count(counters.at(node), id);
-            }
+            step.set_node(self.vars.lowest.at(node), here.first());
+            step.set_node(self.vars.highest.at(node), here.iter().last());
         }
         let quorate = enough || self.wins_tie(node, here, (total, expected, quorum), step);
         step.assign(self.vars.quorate, node, quorate);
@@ -397,7 +390,7 @@ impl<const W: usize> Votes<W> {
         }
         match tie_breaker {
             TieBreaker::Lowest => self.lowest_is_here(node, here, step),
-            TieBreaker::Highest => is_here(step.count(self.vars.highest.at(node)), here),
+            TieBreaker::Highest => is_here(step.node(self.vars.highest.at(node)), here),
             TieBreaker::List(list) => {
                 let first = list
                     .iter()
@@ -408,7 +401,7 @@ impl<const W: usize> Votes<W> {
     }
 
     fn lowest_is_here(&self, node: Node, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        is_here(step.count(self.vars.lowest.at(node)), here)
+        is_here(step.node(self.vars.lowest.at(node)), here)
     }
 
     /// Ends the last_man_standing window: the expected votes drop to the members present.
@@ -452,11 +445,6 @@ impl<const W: usize> Votes<W> {
     }
 }
 
-/// Whether `here` contains the member `id - 1`. An `id` of 0 means none.
-fn is_here<const W: usize>(id: u64, here: NodeSet<W>) -> bool {
-    id > 0 && here.contains(Node((id - 1) as u16))
-}
-
-fn last<const W: usize>(nodes: NodeSet<W>) -> Option<Node> {
-    nodes.iter().last()
+fn is_here<const W: usize>(member: Option<Node>, here: NodeSet<W>) -> bool {
+    member.is_some_and(|member| here.contains(member))
 }

@@ -3,6 +3,7 @@
 use super::Drbd;
 use super::settings::{Fencing, Quorum};
 use crate::automaton::{Delay, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Drbd<W> {
     /// Whether two nodes can exchange packets.
@@ -54,7 +55,7 @@ impl<const W: usize> Drbd<W> {
         for timers in [self.timers.sync, self.timers.fence_peer, self.timers.wait] {
             step.cancel(timers.at(node));
         }
-        step.set_count(self.vars.source.at(node), 0);
+        step.set_node(self.vars.source.at(node), None);
         for peer in self.members.without(node) {
             step.cancel(self.pairs.loss.nth(self.pair(node, peer)));
         }
@@ -135,12 +136,8 @@ impl<const W: usize> Drbd<W> {
             let loss = self.pairs.loss.nth(self.pair(node, peer));
             let linked = step.has(self.vars.linked.at(node), peer);
             let gone = !step.has(self.vars.linked.at(peer), node);
-            if linked && (!talk || gone) {
-                if !step.is_armed(loss) {
-                    step.arm(loss, self.settings.loss);
-                }
-            } else if linked {
-                step.cancel(loss);
+            if linked {
+                step.arm_while(loss, !talk || gone, self.settings.loss);
             }
         }
         let connect = self.pairs.connect.nth(self.pair(a, b));
@@ -188,9 +185,9 @@ impl<const W: usize> Drbd<W> {
         let stale = step.get(self.vars.inconsistent) | step.get(self.signals.outdated);
         self.record_outdated(node, stale & NodeSet::single(peer), step);
         for (target, source) in [(node, peer), (peer, node)] {
-            if step.count(self.vars.source.at(target)) == u64::from(source.0) + 1 {
+            if step.node(self.vars.source.at(target)) == Some(source) {
                 step.cancel(self.timers.sync.at(target));
-                step.set_count(self.vars.source.at(target), 0);
+                step.set_node(self.vars.source.at(target), None);
             }
         }
     }

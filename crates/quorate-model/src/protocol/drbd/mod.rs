@@ -196,7 +196,7 @@ variables! {
         errors: SetId,
         /// Primaries whose fence-peer handler has not outdated all lost peers.
         unfenced: SetId,
-        /// The source of each target, plus one.
+        /// The source of each target.
         source: Counters,
     }
 }

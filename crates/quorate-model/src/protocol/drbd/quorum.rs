@@ -14,6 +14,7 @@ use super::Drbd;
 use super::settings::Quorum;
 use crate::automaton::voting::{Ballot, Voting};
 use crate::automaton::{Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Drbd<W> {
     /// Missing disks that may be part of another partition with quorum.
@@ -118,7 +119,7 @@ impl<const W: usize> Drbd<W> {
     pub(super) fn record_outdated(&self, node: Node, peers: NodeSet<W>, step: &mut Step<'_, W>) {
         if self.settings.quorum != Quorum::Off {
             let outdated = self.vars.known_outdated.at(node);
-            step.put_private(outdated, step.get(outdated) | (peers & self.data));
+            step.insert_all_private(outdated, peers & self.data);
         }
     }
 

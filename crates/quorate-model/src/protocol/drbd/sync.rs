@@ -3,6 +3,7 @@
 use super::Drbd;
 use super::settings::{NoPrimary, OnePrimary, Protocol, Quorum};
 use crate::automaton::{Delay, Mark, Nanos, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Drbd<W> {
     /// Applies the current writes to the primaries and their connected peers, and to no other disk.
@@ -15,10 +16,7 @@ impl<const W: usize> Drbd<W> {
                 for peer in missing - step.get(self.vars.behind.at(node)) {
                     self.diverge(node, peer, step);
                 }
-                step.put_private(
-                    self.vars.behind.at(node),
-                    step.get(self.vars.behind.at(node)) | missing,
-                );
+                step.insert_all_private(self.vars.behind.at(node), missing);
             }
             let newest = step.get(self.vars.newest);
             if newest.is_empty() || newest.intersects(fresh) {
@@ -89,7 +87,7 @@ impl<const W: usize> Drbd<W> {
     /// Decides the direction of the resync. Returns false for an unresolved split brain.
     fn handshake(&self, a: Node, b: Node, step: &mut Step<'_, W>) -> bool {
         let inconsistent = step.get(self.vars.inconsistent);
-        let has_source = |node: Node| step.count(self.vars.source.at(node)) > 0;
+        let has_source = |node: Node| step.node(self.vars.source.at(node)).is_some();
         match (inconsistent.contains(a), inconsistent.contains(b)) {
             (true, true) => return true,
             // A target is resynchronised over one connection at a time.
@@ -217,7 +215,7 @@ impl<const W: usize> Drbd<W> {
         if hot.contains(target) || hot.contains(source) {
             time = time + self.settings.activity_log;
         }
-        step.set_count(self.vars.source.at(target), u64::from(source.0) + 1);
+        step.set_node(self.vars.source.at(target), Some(source));
         step.arm(self.timers.sync.at(target), Delay::Fixed(time));
     }
 
@@ -228,23 +226,22 @@ impl<const W: usize> Drbd<W> {
         for target in targets {
             let sources = (self.answering(target, step) & current)
                 .filter(|source| !self.is_newer(target, source, step));
-            if step.count(self.vars.source.at(target)) == 0
+            if step.node(self.vars.source.at(target)).is_none()
                 && let Some(source) = sources.first()
             {
                 self.copy(target, source, step);
             }
         }
-        let copies = |node: Node| step.count(self.vars.source.at(node)) > 0;
+        let copies = |node: Node| step.node(self.vars.source.at(node)).is_some();
         step.put(self.signals.syncing, targets.filter(copies));
     }
 
     /// A target has everything that its source has.
     pub(super) fn synced(&self, target: Node, step: &mut Step<'_, W>) {
-        let Some(number) = step.count(self.vars.source.at(target)).checked_sub(1) else {
+        let Some(source) = step.node(self.vars.source.at(target)) else {
             return;
         };
-        let source = Node(number as u16);
-        step.set_count(self.vars.source.at(target), 0);
+        step.set_node(self.vars.source.at(target), None);
         let whole = self.disks(step) - step.get(self.vars.inconsistent);
         if !(self.answering(target, step) & whole).contains(source) {
             return;
@@ -267,13 +264,7 @@ impl<const W: usize> Drbd<W> {
                 self.wait_for_next(self.pair(target, node), step);
             }
         }
-        let newest = step.get(self.vars.newest);
-        let newest = if newest.contains(source) {
-            newest.with(target)
-        } else {
-            newest.without(target)
-        };
-        step.put_private(self.vars.newest, newest);
+        step.assign_private(self.vars.newest, target, step.has(self.vars.newest, source));
         self.pass_on(target, step);
     }
 
@@ -339,7 +330,7 @@ impl<const W: usize> Drbd<W> {
     pub(super) fn force(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes {
             step.cancel(self.timers.sync.at(node));
-            step.set_count(self.vars.source.at(node), 0);
+            step.set_node(self.vars.source.at(node), None);
             step.remove(self.signals.outdated, node);
             step.remove_private(self.vars.inconsistent, node);
             step.remove_private(self.vars.waiting, node);
@@ -378,7 +369,7 @@ impl<const W: usize> Drbd<W> {
         step.put_private(self.vars.failed, failed.with(node));
         step.remove_private(self.vars.newest, node);
         step.cancel(self.timers.sync.at(node));
-        step.set_count(self.vars.source.at(node), 0);
+        step.set_node(self.vars.source.at(node), None);
         for peer in step.get(self.vars.behind.at(node)) {
             self.mark_in_sync(node, peer, step);
         }

@@ -17,8 +17,8 @@
 use super::FailoverManager;
 use super::monitor::Choice;
 use crate::automaton::{
-    Blueprint, Command, Counters, Delay, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step,
-    Timer, Waits,
+    Blueprint, Counters, Delay, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step, Timer,
+    Waits,
 };
 use crate::protocol::daemons::Daemons;
 use crate::protocol::{ProtocolContext, by_node};
@@ -27,6 +27,7 @@ use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 use std::cmp::Reverse;
 
@@ -169,11 +170,7 @@ impl<const W: usize> FailoverManager<W> {
                 if let Some(name) = self.daemon().filter(|_| exits < MAX_EXITS) {
                     step.set_count(election.vars.exits.at(node), exits + 1);
                     let local = NodeSet::single(node);
-                    step.order(Command::Process(
-                        ProcessCommand::Exit,
-                        name.to_owned(),
-                        local,
-                    ));
+                    step.order_process(ProcessCommand::Exit, name, local);
                 }
             }
         }
@@ -184,11 +181,7 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn start_daemons(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let nodes = nodes & step.get(self.signals.exited);
         if let Some(name) = self.daemon().filter(|_| !nodes.is_empty()) {
-            step.order(Command::Process(
-                ProcessCommand::Start,
-                name.to_owned(),
-                nodes,
-            ));
+            step.order_process(ProcessCommand::Start, name, nodes);
         }
     }
 

@@ -6,6 +6,7 @@
 
 use crate::automaton::variables::{Variable, full_name};
 use crate::automaton::{Blueprint, Node, NodeSet, SetId, Sets, State, Step};
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 variables! {
@@ -89,7 +90,7 @@ impl Groups {
     pub fn form<const W: usize>(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         self.leave(nodes, step);
         self.keep(&nodes, &nodes, step);
-        step.put_private(self.all, step.get(self.all) | nodes);
+        step.insert_all_private(self.all, nodes);
     }
 
     /// Clears the groups of `nodes`. They stay in the groups of the others.
@@ -107,7 +108,7 @@ impl Groups {
             self.keep(&(cohort - nodes), &group, step);
             rest -= cohort;
         }
-        step.put_private(self.all, step.get(self.all) - nodes);
+        step.remove_all_private(self.all, nodes);
     }
 
     fn keep<const W: usize>(

@@ -1,7 +1,8 @@
 //! What an operator can do when no rule brings the primary component back.
 
 use super::Galera;
-use crate::automaton::{Command, KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::automaton::{KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Galera<W> {
     /// `nodes` are those that the operator named; empty: the operator chooses.
@@ -34,7 +35,7 @@ impl<const W: usize> Galera<W> {
         let stopped = (self.data & step.get(self.node_up)) - step.get(self.vars.present);
         if !stopped.is_empty() {
             let order = ProcessCommand::Start;
-            step.order(Command::Process(order, self.process.clone(), stopped));
+            step.order_process(order, &self.process, stopped);
         }
     }
 

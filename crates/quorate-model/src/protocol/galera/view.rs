@@ -2,6 +2,8 @@
 
 use super::Galera;
 use crate::automaton::{KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> Galera<W> {
     /// These nodes install a view together. A `broken` one was put together from
@@ -43,9 +45,7 @@ impl<const W: usize> Galera<W> {
 
     pub(super) fn leavers(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let left = |node| step.get(self.vars.left.at(node));
-        (nodes & step.get(self.vars.saw_leave))
-            .iter()
-            .fold(NodeSet::EMPTY, |all, node| all | left(node))
+        union_of(nodes & step.get(self.vars.saw_leave), left)
     }
 
     /// Two primary components meet, which only an operator or pc.ignore_quorum
@@ -165,11 +165,7 @@ impl<const W: usize> Galera<W> {
             &self.garbd_process
         };
         let nodes = NodeSet::single(node);
-        step.order(crate::automaton::Command::Process(
-            command,
-            name.clone(),
-            nodes,
-        ));
+        step.order_process(command, name, nodes);
     }
 
     /// Exit status 1, which `Restart=on-abnormal` does not answer with a restart.

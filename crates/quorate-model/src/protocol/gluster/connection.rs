@@ -3,6 +3,7 @@
 
 use super::Gluster;
 use crate::automaton::{Delay, Node, NodeSet, Step, Timer};
+use crate::world::step::StepExt;
 
 /// The state of the bricks, independent of any client.
 #[derive(Clone, Copy)]
@@ -93,9 +94,7 @@ impl<const W: usize> Gluster<W> {
             return;
         }
         if step.has(self.vars.starting, conn.node) {
-            if !step.is_armed(mount) {
-                step.arm(mount, self.settings.connect_mount);
-            }
+            step.arm_if_idle(mount, self.settings.connect_mount);
             return;
         }
         // A running kernel resets the connections of a process that has ended.

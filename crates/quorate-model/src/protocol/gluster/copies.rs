@@ -2,14 +2,12 @@
 
 use super::Gluster;
 use crate::automaton::{Delay, Node, NodeSet, Step};
+use crate::world::sets::union_of;
 
 impl<const W: usize> Gluster<W> {
     /// The bricks that one of `witnesses` accuses.
     fn accused_by(&self, witnesses: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        witnesses
-            .iter()
-            .map(|brick| step.get(self.vars.accuses.at(brick)))
-            .fold(NodeSet::EMPTY, |all, accused| all | accused)
+        union_of(witnesses, |brick| step.get(self.vars.accuses.at(brick)))
     }
 
     /// Whether one of the `linked` bricks has the newest data. Without an arbiter, the model

@@ -95,6 +95,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::sets::positions_of;
 use disks::SlowDisks;
 use quorate_core::{signals, variables};
 use settings::Settings;
@@ -235,10 +236,7 @@ impl<const W: usize> Gluster<W> {
         if let Some(mount) = mount {
             require_process(ctx, "mount", mount, clients, blueprint)?;
         }
-        let mut position = vec![0; blueprint.nodes()];
-        for (index, node) in ctx.nodes.iter().enumerate() {
-            position[node.index()] = index;
-        }
+        let position = positions_of(&ctx.nodes, blueprint.nodes());
         let settings = Settings::new(ctx, blueprint, ctx.nodes.len())?;
         ctx.may_need_somebody(blueprint);
         let timers = AllTimers::register(name, blueprint);

@@ -3,6 +3,7 @@
 use super::Gluster;
 use super::settings::Quorum;
 use crate::automaton::{NodeSet, Reason, Step};
+use crate::world::sets::union_of;
 
 impl<const W: usize> Gluster<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
@@ -18,8 +19,7 @@ impl<const W: usize> Gluster<W> {
         }
         reasons.extend(self.no_quorum(step));
         reasons.extend(self.only_stale_data(step));
-        let linked =
-            (self.clients.iter()).fold(NodeSet::EMPTY, |all, client| all | step.get(client.linked));
+        let linked = union_of(&self.clients, |client| step.get(client.linked));
         let awaited = self.slow_bricks(step) & self.working(step) & linked;
         if !awaited.is_empty() {
             reasons.push(Reason::keyed("gluster.slow_brick", awaited));

@@ -53,6 +53,8 @@ use crate::automaton::{
 };
 use crate::scenario::error::{Result, ScenarioError};
 use crate::sort::Sort;
+use crate::world::sets::first_listed;
+use crate::world::step::StepExt;
 use quorate_core::{signals, variables};
 use settings::{Consistency, Exit, Settings};
 
@@ -261,8 +263,7 @@ impl<const W: usize> GroupReplication<W> {
 
     /// The member of `among` that an election prefers.
     fn heaviest(&self, among: NodeSet<W>) -> NodeSet<W> {
-        let all = self.by_weight.iter().copied();
-        all.filter(|node| among.contains(*node)).take(1).collect()
+        first_listed(&self.by_weight, among, 1)
     }
 
     /// A primary that cannot commit, and that the others keep because the first member hears it.
@@ -381,11 +382,7 @@ impl<const W: usize> GroupReplication<W> {
             step.set_count(self.vars.tries.at(node), left);
             step.insert(among, node);
         } else if self.settings.exit == Exit::Abort && step.has(self.vars.failed, node) {
-            step.order(Command::Process(
-                ProcessCommand::Exit,
-                self.process.clone(),
-                NodeSet::single(node),
-            ));
+            step.order_process(ProcessCommand::Exit, &self.process, NodeSet::single(node));
         }
     }
 

@@ -77,6 +77,8 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::sets::first_listed;
+use crate::world::sets::positions_of;
 use check::Checks;
 use gray::Impaired;
 use quorate_core::{signals, variables};
@@ -237,10 +239,7 @@ impl<const W: usize> Haproxy<W> {
         let members = ctx.members();
         let all_servers = ctx.fixed_nodes("servers", blueprint)?;
         let servers: Vec<Node> = all_servers.iter().collect();
-        let mut position = vec![0; blueprint.nodes()];
-        for (index, server) in servers.iter().enumerate() {
-            position[server.index()] = index;
-        }
+        let position = positions_of(&servers, blueprint.nodes());
         let checks = Checks::read(ctx)?;
         let by_turns = params.word("balance", &BALANCES)?;
         let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
@@ -338,11 +337,7 @@ impl<const W: usize> Haproxy<W> {
         if !usual.is_empty() || self.all_backups {
             return if usual.is_empty() { believed } else { usual };
         }
-        let first = self
-            .servers
-            .iter()
-            .find(|server| believed.contains(**server));
-        first.map_or(NodeSet::EMPTY, |server| NodeSet::single(*server))
+        first_listed(&self.servers, believed, 1)
     }
 
     /// The `used` servers that get new requests while the others have connections open.

@@ -6,6 +6,7 @@ use super::servers::ServerStates;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 
 /// The rules that close persistent connections.
 pub struct Sessions {
@@ -63,11 +64,7 @@ impl<const W: usize> Haproxy<W> {
                 return;
             };
             let waits = held.contains(server) && (actual.vanished | actual.silent).contains(server);
-            if !waits {
-                step.cancel(timer);
-            } else if !step.is_armed(timer) {
-                step.arm(timer, Delay::Fixed(self.sessions.server_timeout));
-            }
+            step.arm_while(timer, waits, Delay::Fixed(self.sessions.server_timeout));
         }
     }
 

@@ -2,6 +2,8 @@
 
 use super::Kafka;
 use crate::automaton::{Delay, Nanos, NodeSet, Step};
+use crate::world::sets::first_listed;
+use crate::world::step::StepExt;
 
 /// Sessions that begin together expire in the order of the brokers' ids, which is not known.
 const SPREAD: Nanos = Nanos(1_000_000);
@@ -17,11 +19,7 @@ impl<const W: usize> Kafka<W> {
         }
         // If the whole ISR stops at once, the request that arrives last is drawn at random.
         let isr = step.get(self.signals.isr);
-        let mut last = isr.when(isr.is_subset(leaving));
-        if last.len() > 1 {
-            let index = step.choose(&vec![1.0; last.len()]);
-            last = last.iter().skip(index).take(1).collect();
-        }
+        let last = NodeSet::from_iter(step.choose_node(isr.when(isr.is_subset(leaving))));
         step.insert_all(self.signals.fenced, leaving - isr);
         for node in (leaving - last).iter().chain(last) {
             step.insert(self.signals.fenced, node);
@@ -70,11 +68,7 @@ impl<const W: usize> Kafka<W> {
     /// The first of these replicas that is not fenced.
     fn first_fit(&self, among: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let fit = among - step.get(self.signals.fenced);
-        let replicas = self.order.iter().copied();
-        replicas
-            .filter(|node| fit.contains(*node))
-            .take(1)
-            .collect()
+        first_listed(&self.order, fit, 1)
     }
 
     /// The replicas that may lead without an unclean election.

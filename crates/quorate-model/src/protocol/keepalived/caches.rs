@@ -15,6 +15,7 @@ use super::Keepalived;
 use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The caches, and the holders that clients reach.
@@ -29,7 +30,7 @@ pub struct Caches {
 
 variables! {
     struct Cached {
-        /// The index of the cached node, plus one; 0 if the caches are empty.
+        /// The cached node, if any.
         named: Counter,
         expiry: Timer = "arp_cache",
     }
@@ -68,15 +69,14 @@ impl<const W: usize> Keepalived<W> {
                 .as_ref()
                 .is_some_and(|net| net.reaches_clients(node, step))
         {
-            step.set_count(self.caches.state.named, u64::from(node.0) + 1);
+            step.set_node(self.caches.state.named, Some(node));
         } else if clients.is_empty() {
-            step.set_count(self.caches.state.named, 0);
+            step.set_node(self.caches.state.named, None);
         }
     }
 
     fn named(&self, step: &Step<'_, W>) -> Option<Node> {
-        let named = step.count(self.caches.state.named);
-        named.checked_sub(1).map(|index| Node(index as u16))
+        step.node(self.caches.state.named)
     }
 
     /// The holders that answer an ARP request of the clients.
@@ -109,11 +109,8 @@ impl<const W: usize> Keepalived<W> {
     pub(super) fn follow_caches(&self, step: &mut Step<'_, W>) {
         let missed = self.missed(step);
         let expiry = self.caches.state.expiry;
-        if missed.is_empty() && self.successors(step).is_empty() {
-            step.cancel(expiry);
-        } else if !step.is_armed(expiry) {
-            step.arm(expiry, self.caches.stale);
-        }
+        let is_stale = !missed.is_empty() || !self.successors(step).is_empty();
+        step.arm_while(expiry, is_stale, self.caches.stale);
         step.put(self.caches.reached, step.get(self.address) - missed);
         let receiver = match self.named(step) {
             Some(named) => step.get(self.address) & NodeSet::single(named),
@@ -127,8 +124,7 @@ impl<const W: usize> Keepalived<W> {
         let due = timer == self.caches.state.expiry;
         if due {
             let next = self.successors(step).first();
-            let named = next.map_or(0, |node| u64::from(node.0) + 1);
-            step.set_count(self.caches.state.named, named);
+            step.set_node(self.caches.state.named, next);
         }
         due
     }

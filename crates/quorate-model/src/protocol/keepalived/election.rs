@@ -2,6 +2,7 @@
 
 use super::Keepalived;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Keepalived<W> {
     pub(super) fn priority(&self, node: Node, step: &Step<'_, W>) -> u16 {
@@ -69,14 +70,14 @@ impl<const W: usize> Keepalived<W> {
 
     /// A backup hears an accepted holder: its timer starts again and again.
     fn hold(&self, backup: Node, holder: Node, step: &mut Step<'_, W>) {
-        let heard = u64::from(holder.0) + 1;
-        if step.has(self.vars.held, backup) && step.count(self.vars.heard.at(backup)) == heard {
+        let heard = Some(holder);
+        if step.has(self.vars.held, backup) && step.node(self.vars.heard.at(backup)) == heard {
             return;
         }
         self.stop_timers(backup, step);
         step.set_count(self.vars.skewed_by.at(backup), 0);
         step.insert(self.vars.held, backup);
-        step.set_count(self.vars.heard.at(backup), heard);
+        step.set_node(self.vars.heard.at(backup), heard);
     }
 
     /// A backup hears nobody whom it accepts: its timer runs. It was set by the last
@@ -84,7 +85,9 @@ impl<const W: usize> Keepalived<W> {
     fn release(&self, backup: Node, step: &mut Step<'_, W>) {
         if step.has(self.vars.held, backup) {
             step.remove(self.vars.held, backup);
-            let holder = Node((step.count(self.vars.heard.at(backup)) - 1) as u16);
+            let holder = step
+                .node(self.vars.heard.at(backup))
+                .expect("set by `hold`");
             if self.is_lossy(holder, backup, step) && !step.has(self.hears.at(backup), holder) {
                 return step.arm(
                     self.timers.wait.at(backup),
@@ -93,9 +96,7 @@ impl<const W: usize> Keepalived<W> {
             }
             step.insert(self.vars.awaiting_missed_advertisement, backup);
             let beat = self.timers.beat.at(holder);
-            if !step.is_armed(beat) {
-                step.arm(beat, Delay::phase(self.settings.advert_int));
-            }
+            step.arm_if_idle(beat, Delay::phase(self.settings.advert_int));
             return;
         }
         let waits = step.has(self.vars.awaiting_missed_advertisement, backup)
@@ -103,7 +104,7 @@ impl<const W: usize> Keepalived<W> {
             || step.is_armed(self.timers.wait.at(backup))
             || step.is_armed(self.timers.skew.at(backup));
         if !waits {
-            step.set_count(self.vars.heard.at(backup), 0);
+            step.set_node(self.vars.heard.at(backup), None);
             step.arm(
                 self.timers.wait.at(backup),
                 Delay::Fixed(self.settings.down),
@@ -113,9 +114,8 @@ impl<const W: usize> Keepalived<W> {
 
     /// Backups whose timer was set by an advertisement of this holder.
     fn timed_by(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        let mark = u64::from(holder.0) + 1;
         let runs = |backup: Node| {
-            step.count(self.vars.heard.at(backup)) == mark
+            step.node(self.vars.heard.at(backup)) == Some(holder)
                 && (step.has(self.vars.awaiting_missed_advertisement, backup)
                     || step.is_armed(self.timers.wait.at(backup))
                     || step.is_armed(self.timers.skew.at(backup)))
@@ -206,7 +206,7 @@ impl<const W: usize> Keepalived<W> {
                 continue;
             }
             self.stop_timers(backup, step);
-            step.set_count(self.vars.heard.at(backup), 0);
+            step.set_node(self.vars.heard.at(backup), None);
             self.arm_skew(backup, step);
         }
     }
@@ -234,9 +234,8 @@ impl<const W: usize> Keepalived<W> {
     /// its advertisements come its skew later, so the gaps are the skew and the rest of the
     /// interval.
     fn next_advert(&self, holder: Node, rival: Node, step: &mut Step<'_, W>) -> (Delay, bool) {
-        let follows = |later: Node, first: Node| {
-            step.count(self.vars.heard.at(later)) == u64::from(first.0) + 1
-        };
+        let follows =
+            |later: Node, first: Node| step.node(self.vars.heard.at(later)) == Some(first);
         let later = if follows(rival, holder) {
             rival
         } else if follows(holder, rival) {
@@ -325,7 +324,7 @@ impl<const W: usize> Keepalived<W> {
     /// Neither holder nor backup any more, and no timer of either runs.
     pub(super) fn drop_roles(&self, node: Node, step: &mut Step<'_, W>) {
         self.drop_roles_keep_timing(node, step);
-        step.set_count(self.vars.heard.at(node), 0);
+        step.set_node(self.vars.heard.at(node), None);
         step.set_count(self.vars.skewed_by.at(node), 0);
     }
 }

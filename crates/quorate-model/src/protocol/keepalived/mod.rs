@@ -71,6 +71,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use caches::Caches;
 use gray::Impaired;
 use process::TrackedProcess;
@@ -165,7 +166,7 @@ variables! {
         unheard: SetId,
         /// Holders whose script moves the address.
         notified: SetId,
-        /// The holder that a backup heard last, plus one; 0 for none. A holder keeps
+        /// The holder that a backup heard last. A holder keeps
         /// the one after whose silence it took over: that fixes their phases.
         heard: Counters,
         /// The priority with which the running skew was reckoned.
@@ -279,10 +280,7 @@ impl<const W: usize> Keepalived<W> {
         step.put(self.vars.held, eligible - holder);
         step.put(self.signals.fault, live - eligible);
         for backup in eligible - holder {
-            step.set_count(
-                self.vars.heard.at(backup),
-                best.map_or(0, |node| u64::from(node.0) + 1),
-            );
+            step.set_node(self.vars.heard.at(backup), best);
         }
         best.into_iter().for_each(|node| self.announce(node, step));
         self.follow_caches(step);

@@ -25,6 +25,7 @@ use crate::automaton::{Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, 
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The script, and what each daemon believes of it.
@@ -218,9 +219,7 @@ impl<const W: usize> Keepalived<W> {
         for node in self.live(step) & (self.daemons(step) - step.get(self.vars.starting)) {
             let check = script.runs.check.at(node);
             if script.undecided(node, step) {
-                if !step.is_armed(check) {
-                    step.arm(check, Delay::phase(script.interval));
-                }
+                step.arm_if_idle(check, Delay::phase(script.interval));
             } else if !step.has(script.runs.hung, node) {
                 step.cancel(check);
             }

@@ -13,6 +13,7 @@ use crate::automaton::{
 use crate::protocol::ProtocolContext;
 use crate::protocol::daemons::Daemons;
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// When Linux gives up a connection with `tcp_retries2` = 15.
@@ -29,7 +30,7 @@ pub(super) struct Connections<const W: usize> {
 
 variables! {
     struct Kept {
-        /// The API server of each kubelet, plus one.
+        /// The API server of each kubelet.
         server: Counters,
         dead_connection: Waits,
     }
@@ -97,24 +98,17 @@ impl<const W: usize> Connections<W> {
         let (ended, mut hanging) = (self.kubelets.ended(step), NodeSet::EMPTY);
         for node in self.kubelets.members {
             let runs = !ended.contains(node);
-            let is_dead = |server: u64| {
-                let path = self.gray.path(Some(node), Some(Node(server as u16)), step);
+            let is_dead = |server: Node| {
+                let path = self.gray.path(Some(node), Some(server), step);
                 runs && path.round_trip().loss >= 1.0
             };
-            if step
-                .count(kept.server.at(node))
-                .checked_sub(1)
-                .is_some_and(is_dead)
-            {
+            if step.node(kept.server.at(node)).is_some_and(is_dead) {
                 hanging.insert(node);
                 continue;
             }
             let usable = (servers & self.kubelets.reach(node, step)).when(runs);
             let server = self.choose(node, usable, step);
-            step.set_count(
-                kept.server.at(node),
-                server.map_or(0, |server| u64::from(server.0) + 1),
-            );
+            step.set_node(kept.server.at(node), server);
         }
         (kept.dead_connection).keep(hanging, Delay::Fixed(TCP_TIMEOUT), step);
     }
@@ -123,7 +117,7 @@ impl<const W: usize> Connections<W> {
         if let Some(kept) = &self.kept
             && let Some(node) = kept.dead_connection.over(timer, step)
         {
-            step.set_count(kept.server.at(node), 0);
+            step.set_node(kept.server.at(node), None);
         }
     }
 }

@@ -5,6 +5,8 @@ use super::zones::Zones;
 use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, Reason, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 pub struct Lifecycle<const W: usize> {
@@ -112,11 +114,8 @@ impl<const W: usize> Lifecycle<W> {
             self.taint(cluster, step);
         }
         let unseen = step.get(vars.overdue) | (lost - step.get(vars.queued) - self.tainted(step));
-        if unseen.is_empty() || !cluster.is_controlled {
-            step.cancel(vars.monitor);
-        } else if !step.is_armed(vars.monitor) {
-            step.arm(vars.monitor, Delay::phase(self.period));
-        }
+        let has_work = !unseen.is_empty() && cluster.is_controlled;
+        step.arm_while(vars.monitor, has_work, Delay::phase(self.period));
     }
 
     /// Taints the next node of each zone whose rate limit allows it.
@@ -162,9 +161,7 @@ impl<const W: usize> Lifecycle<W> {
     /// The NotReady nodes of all zones whose pods are not evicted.
     pub fn spared(&self, cluster: &Cluster<W>) -> NodeSet<W> {
         let zones = self.zones(cluster);
-        zones.fold(NodeSet::EMPTY, |all, zone| {
-            all | self.spared_in(zone, cluster)
-        })
+        union_of(zones, |zone| self.spared_in(zone, cluster))
     }
 
     pub fn explain(&self, cluster: &Cluster<W>) -> Vec<Reason<'_, W>> {

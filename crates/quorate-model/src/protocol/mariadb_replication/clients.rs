@@ -2,12 +2,12 @@
 
 use super::MariadbReplication;
 use crate::automaton::{Delay, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> MariadbReplication<W> {
     /// The server that a client node uses.
     fn server(&self, client: Node, step: &Step<'_, W>) -> Option<Node> {
-        let number = step.count(self.vars.server.at(client)).checked_sub(1)?;
-        Some(Node(number as u16))
+        step.node(self.vars.server.at(client))
     }
 
     /// Clients whose server has gone begin to notice.
@@ -21,7 +21,7 @@ impl<const W: usize> MariadbReplication<W> {
             step.remove_private(self.vars.established, node);
             step.remove_private(self.vars.refused, node);
             step.remove_private(self.vars.exiled, node);
-            step.set_count(self.vars.server.at(node), u64::from(self.order[0].0) + 1);
+            step.set_node(self.vars.server.at(node), Some(self.order[0]));
         }
         for node in alive {
             if let Some(away) = self.settings.away
@@ -85,22 +85,17 @@ impl<const W: usize> MariadbReplication<W> {
             .iter()
             .copied()
             .find(|server| self.can_use(client, *server, step));
-        step.set_count(
-            self.vars.server.at(client),
-            next.map_or(0, |node| u64::from(node.0) + 1),
-        );
+        step.set_node(self.vars.server.at(client), next);
         let Some(next) = next else {
             return;
         };
         step.insert_private(self.vars.established, client);
         step.remove_private(self.vars.exiled, client);
         let home = next == self.order[0];
-        let returned = step.get(self.vars.home);
+        step.assign_private(self.vars.home, client, home);
         if home {
             step.cancel(self.timers.away.at(client));
-            step.put_private(self.vars.home, returned.with(client));
         } else {
-            step.put_private(self.vars.home, returned.without(client));
             self.schedule_failback(client, step);
         }
     }
@@ -116,7 +111,7 @@ impl<const W: usize> MariadbReplication<W> {
     pub(super) fn fail_back(&self, client: Node, step: &mut Step<'_, W>) {
         let first = self.order[0];
         if self.can_use(client, first, step) {
-            step.set_count(self.vars.server.at(client), u64::from(first.0) + 1);
+            step.set_node(self.vars.server.at(client), Some(first));
             step.insert_private(self.vars.home, client);
         } else {
             step.insert_private(self.vars.exiled, client);

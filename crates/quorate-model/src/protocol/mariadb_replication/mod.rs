@@ -46,6 +46,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use quorate_core::{signals, variables};
 
 const ACTIONS: [&str; 2] = names(ABOUT.actions);
@@ -157,7 +158,7 @@ variables! {
         /// Client nodes whose attempts to return fail, and are not simulated, while the first
         /// server is down.
         exiled: SetId,
-        /// The server to which a client node has failed over, plus one.
+        /// The server to which a client node has failed over.
         server: Counters,
     }
 }
@@ -326,7 +327,7 @@ impl<const W: usize> MariadbReplication<W> {
         step.put_private(self.vars.works, self.works(step));
         step.put_private(self.vars.home, self.client_nodes);
         for node in self.client_nodes {
-            step.set_count(self.vars.server.at(node), u64::from(self.order[0].0) + 1);
+            step.set_node(self.vars.server.at(node), Some(self.order[0]));
         }
         for (index, (source, replica)) in self.streams.iter().enumerate() {
             let flows =
@@ -375,11 +376,7 @@ impl<const W: usize> MariadbReplication<W> {
             return;
         };
         let both = step.get(self.signals.written).len() > 1;
-        if !both {
-            step.cancel(self.conflict);
-        } else if !step.is_armed(self.conflict) {
-            step.arm(self.conflict, delay);
-        }
+        step.arm_while(self.conflict, both, delay);
     }
 
     fn conflict(&self, step: &mut Step<'_, W>) {

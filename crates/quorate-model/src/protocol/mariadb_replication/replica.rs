@@ -2,6 +2,7 @@
 
 use super::MariadbReplication;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 /// Failed reconnects that are simulated individually. After them only the timer's offset matters.
 pub(super) const ATTEMPTS_SIMULATED: u64 = 3;
@@ -32,7 +33,7 @@ impl<const W: usize> MariadbReplication<W> {
     /// START SLAVE.
     pub(super) fn start_replicas(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         step.remove_all(self.signals.stopped, nodes);
-        step.put_private(self.vars.gave_up, step.get(self.vars.gave_up) - nodes);
+        step.remove_all_private(self.vars.gave_up, nodes);
     }
 
     /// The replica has used up its attempts (`master-retry-count`).
@@ -59,10 +60,7 @@ impl<const W: usize> MariadbReplication<W> {
         if !lacking.is_empty() && !safe && step.chance(self.settings.loss) {
             // What the direct replica lacks, those behind it in the chain lack as well.
             let all = self.downstream(lacking, source);
-            step.put_private(
-                self.vars.ahead.at(source),
-                step.get(self.vars.ahead.at(source)) | all,
-            );
+            step.insert_all_private(self.vars.ahead.at(source), all);
         }
     }
 
@@ -208,10 +206,7 @@ impl<const W: usize> MariadbReplication<W> {
                     }
                 }
             }
-            step.put_private(
-                self.vars.ahead.at(origin),
-                step.get(self.vars.ahead.at(origin)) | (self.members - current),
-            );
+            step.insert_all_private(self.vars.ahead.at(origin), self.members - current);
         }
         self.propagate(step);
     }

@@ -2,6 +2,7 @@
 
 use super::Mongodb;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step, Timer};
+use crate::world::step::StepExt;
 
 /// The primary or primary-elect, and the members that know of it.
 #[derive(Clone, Copy)]
@@ -208,11 +209,7 @@ impl<const W: usize> Mongodb<W> {
     fn start_election(&self, node: Node, step: &mut Step<'_, W>) {
         let leadership = self.leadership(step);
         let is_hopeless = !self.is_backed(node, leadership, NodeSet::EMPTY, step);
-        let overdue = step.get(self.vars.overdue).without(node);
-        step.put_private(
-            self.vars.overdue,
-            overdue | NodeSet::single(node).when(is_hopeless),
-        );
+        step.assign_private(self.vars.overdue, node, is_hopeless);
         if self.is_backed(node, leadership, self.unaware(node, step), step) {
             self.win_election(node, step);
         }

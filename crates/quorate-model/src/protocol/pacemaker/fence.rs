@@ -27,6 +27,7 @@ use crate::automaton::{
 };
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The devices of a cluster and what they are doing.
@@ -49,7 +50,7 @@ variables! {
         waiting: Sets = "waits_for_shot",
         /// Per controller: the targets that it has failed to fence.
         given_up: Sets,
-        /// Per target: the requesting controller's index plus one (0: none), the tries so far, and
+        /// Per target: the requesting controller, if any, the tries so far, and
         /// the device that succeeded.
         by: Counters,
         tries: Counters,
@@ -132,7 +133,7 @@ impl<const W: usize> Fencing<W> {
     /// Cancels a node's pending requests. Those already sent to a device are carried out.
     pub fn forget(&self, node: Node, members: NodeSet<W>, step: &mut Step<'_, W>) {
         for target in members {
-            if step.count(self.vars.by.at(target)) == u64::from(node.0) + 1 {
+            if step.node(self.vars.by.at(target)) == Some(node) {
                 self.cancel_request(target, step);
             }
         }
@@ -141,7 +142,7 @@ impl<const W: usize> Fencing<W> {
 
     fn cancel_request(&self, target: Node, step: &mut Step<'_, W>) {
         step.cancel(self.timers.request.at(target));
-        step.set_count(self.vars.by.at(target), 0);
+        step.set_node(self.vars.by.at(target), None);
         step.set_count(self.vars.tries.at(target), 0);
     }
 
@@ -155,9 +156,7 @@ impl<const W: usize> Fencing<W> {
         step.insert_private(self.vars.given_up.at(controller), target);
         self.cancel_request(target, step);
         let recheck = self.timers.recheck.at(controller);
-        if !step.is_armed(recheck) {
-            step.arm(recheck, self.recheck);
-        }
+        step.arm_if_idle(recheck, self.recheck);
     }
 
     /// The key of the reason why a controller cannot fence a target in this state.
@@ -232,10 +231,9 @@ impl<const W: usize> Pacemaker<W> {
             Some(_) => unclean & partition,
         };
         let targets = targets - given_up;
-        let requester = u64::from(controller.0) + 1;
         let vars = &self.fencing.vars;
         let busy = |target: &Node, step: &Step<'_, W>| {
-            step.count(vars.by.at(*target)) == requester
+            step.node(vars.by.at(*target)) == Some(controller)
                 || step.has(vars.waiting.at(*target), controller)
         };
         let is_serial = !self.fencing.concurrent;
@@ -245,10 +243,10 @@ impl<const W: usize> Pacemaker<W> {
         // The controller fences itself last.
         let order = targets.without(controller).iter();
         for target in order.chain((targets & NodeSet::single(controller)).iter()) {
-            let taken = step.count(vars.by.at(target)) != 0;
+            let taken = step.node(vars.by.at(target)).is_some();
             if !taken && !busy(&target, step) {
                 self.schedule_request(controller, target, step);
-                if is_serial && step.count(vars.by.at(target)) != 0 {
+                if is_serial && step.node(vars.by.at(target)).is_some() {
                     return;
                 }
             }
@@ -262,15 +260,13 @@ impl<const W: usize> Pacemaker<W> {
                 // The target's watchdog is assumed to have reset it by then.
                 let partition = self.partition(controller, step).with(controller);
                 let waiting = fencing.vars.waiting.at(target);
-                step.put_private(waiting, step.get(waiting) | partition);
-                if !step.is_armed(fencing.timers.report.at(target)) {
-                    step.arm(fencing.timers.report.at(target), wait);
-                }
+                step.insert_all_private(waiting, partition);
+                step.arm_if_idle(fencing.timers.report.at(target), wait);
                 return;
             }
             return fencing.give_up(controller, target, step);
         };
-        step.set_count(fencing.vars.by.at(target), u64::from(controller.0) + 1);
+        step.set_node(fencing.vars.by.at(target), Some(controller));
         step.set_count(fencing.vars.tries.at(target), 0);
         let choices = vec![1.0; device.delay_choices];
         let extra = if choices.len() > 1 {
@@ -311,10 +307,9 @@ impl<const W: usize> Pacemaker<W> {
     /// Makes one try. Each attempt uses up the tries of every device in turn.
     fn call_device(&self, target: Node, step: &mut Step<'_, W>) {
         let fencing = &self.fencing;
-        let Some(number) = step.count(fencing.vars.by.at(target)).checked_sub(1) else {
+        let Some(controller) = step.node(fencing.vars.by.at(target)) else {
             return;
         };
-        let controller = Node(number as u16);
         let suicide = self.without_quorum(controller, step) == Some(NoQuorum::Suicide);
         if !step.has(self.vars.unclean.at(controller), target) && !suicide {
             return fencing.cancel_request(target, step);
@@ -337,7 +332,7 @@ impl<const W: usize> Pacemaker<W> {
             fencing.cancel_request(target, step);
             let waiting = fencing.vars.waiting.at(target);
             let partition = self.partition(controller, step).with(controller);
-            step.put_private(waiting, step.get(waiting) | partition);
+            step.insert_all_private(waiting, partition);
             let underway = [fencing.timers.shot, fencing.timers.report]
                 .map(|timers| step.is_armed(timers.at(target)));
             if underway == [false, false] {
@@ -382,10 +377,7 @@ impl<const W: usize> Pacemaker<W> {
     /// Cuts the power of a node.
     pub(super) fn switch_off(&self, target: Node, step: &mut Step<'_, W>) {
         step.insert(self.signals.off, target);
-        step.order(Command::Nodes(
-            NodeCommand::SwitchOff,
-            NodeSet::single(target),
-        ));
+        step.order_node(NodeCommand::SwitchOff, target);
     }
 
     fn on_report(&self, target: Node, step: &mut Step<'_, W>) {

@@ -75,6 +75,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::sets::union_of;
 use fence::Fencing;
 use quorate_core::{signals, variables};
 use resource::Resource;
@@ -281,10 +282,9 @@ impl<const W: usize> Pacemaker<W> {
         let online = step.get(self.vars.members) & self.stacks(step);
         step.put(self.signals.online, online);
         step.put(self.signals.controller, self.controllers(step));
-        let mut unclean = NodeSet::EMPTY;
-        for node in step.get(self.signals.online) {
-            unclean |= step.get(self.vars.unclean.at(node));
-        }
+        let unclean = union_of(step.get(self.signals.online), |node| {
+            step.get(self.vars.unclean.at(node))
+        });
         step.put(self.signals.unclean, unclean);
         step.put(
             self.signals.fencing,

@@ -3,6 +3,8 @@
 use super::Pacemaker;
 use super::settings::NoQuorum;
 use crate::automaton::{Delay, Mark, Nanos, Node, NodeSet, Step};
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> Pacemaker<W> {
     /// The state of a cluster that has been running for a long time.
@@ -27,7 +29,7 @@ impl<const W: usize> Pacemaker<W> {
             let places = self.places(controller, step);
             for (resource, placement) in self.resources.iter().zip(places) {
                 let (signals, vars) = (&resource.signals, &resource.vars);
-                step.put_private(vars.located, step.get(vars.located) | placement.nodes);
+                step.insert_all_private(vars.located, placement.nodes);
                 step.insert_all(vars.running, placement.nodes);
                 step.insert_all(signals.promoted, placement.promoted);
             }
@@ -89,8 +91,8 @@ impl<const W: usize> Pacemaker<W> {
                 self.ends_with_node(index, node, step);
             }
         }
-        step.put_private(self.vars.leaving, step.get(self.vars.leaving) - down);
-        step.put_private(self.vars.away, step.get(self.vars.away) - down);
+        step.remove_all_private(self.vars.leaving, down);
+        step.remove_all_private(self.vars.away, down);
     }
 
     /// Rings that have changed, and stacks that have started or ended.
@@ -113,10 +115,7 @@ impl<const W: usize> Pacemaker<W> {
         let quorate = step.get(self.membership.quorate) & self.members;
         changed |= quorate ^ step.get(self.vars.quorate);
         step.put_private(self.vars.quorate, quorate);
-        step.put_private(
-            self.vars.had_quorum,
-            step.get(self.vars.had_quorum) | quorate,
-        );
+        step.insert_all_private(self.vars.had_quorum, quorate);
         self.forget_lost(step);
         let concerned = |node: Node| self.partition(node, step).intersects(changed);
         let called = self.controllers(step).filter(concerned);
@@ -131,10 +130,7 @@ impl<const W: usize> Pacemaker<W> {
 
     /// Removes the members that are in no ring.
     fn forget_lost(&self, step: &mut Step<'_, W>) {
-        let mut in_rings = NodeSet::EMPTY;
-        for node in self.members {
-            in_rings |= self.ring(node, step);
-        }
+        let in_rings = union_of(self.members, |node| self.ring(node, step));
         step.put_private(self.vars.members, step.get(self.vars.members) & in_rings);
     }
 
@@ -183,15 +179,11 @@ impl<const W: usize> Pacemaker<W> {
         let (join, elect) = (self.timers.join.at(node), self.timers.elect.at(node));
         if self.controller(node, step).is_some() {
             step.cancel(elect);
-            if !step.is_armed(join) {
-                step.arm(join, self.settings.join);
-            }
+            step.arm_if_idle(join, self.settings.join);
         } else {
             step.cancel(join);
-            if !step.is_armed(elect) {
-                let wait = self.settings.dc_deadtime;
-                step.arm(elect, Delay::FixedThenDrawn(wait, self.settings.election));
-            }
+            let wait = self.settings.dc_deadtime;
+            step.arm_if_idle(elect, Delay::FixedThenDrawn(wait, self.settings.election));
         }
     }
 
@@ -279,23 +271,17 @@ impl<const W: usize> Pacemaker<W> {
             "confirm" => self.confirm(nodes - step.get(self.signals.online), step),
             "cleanup" => self.clean_up(nodes, step),
             "standby" => {
-                step.put_private(self.vars.standby, step.get(self.vars.standby) | nodes);
+                step.insert_all_private(self.vars.standby, nodes);
                 step.plan();
             }
             "unstandby" => {
-                step.put_private(self.vars.standby, step.get(self.vars.standby) - nodes);
+                step.remove_all_private(self.vars.standby, nodes);
             }
             "maintenance" => {
-                step.put_private(
-                    self.vars.maintenance,
-                    step.get(self.vars.maintenance) | nodes,
-                );
+                step.insert_all_private(self.vars.maintenance, nodes);
             }
             "manage" => {
-                step.put_private(
-                    self.vars.maintenance,
-                    step.get(self.vars.maintenance) - nodes,
-                );
+                step.remove_all_private(self.vars.maintenance, nodes);
                 for index in 0..self.resources.len() {
                     self.resume_monitors(index, nodes, step);
                 }

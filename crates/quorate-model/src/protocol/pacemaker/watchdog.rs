@@ -11,6 +11,7 @@ use super::device::{Agent, Device};
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// The watchdogs of all nodes.
@@ -76,11 +77,7 @@ impl<const W: usize> Pacemaker<W> {
         for node in self.members {
             let timer = self.watchdog.timers.at(node);
             let is_unfed = frozen.contains(node) || in_use.contains(node) && !fed.contains(node);
-            if !is_unfed {
-                step.cancel(timer);
-            } else if !step.is_armed(timer) {
-                step.arm(timer, self.watchdog.resets);
-            }
+            step.arm_while(timer, is_unfed, self.watchdog.resets);
         }
     }
 

@@ -10,6 +10,7 @@ use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use crate::scenario::expression::parse_set;
 use crate::scenario::parameters::LocatedSet;
+use crate::world::sets::union_of;
 
 /// The members that share a leader key.
 pub struct Cluster<const W: usize> {
@@ -101,8 +102,8 @@ pub fn read<const W: usize>(
 impl<const W: usize> Patroni<W> {
     /// All members of the clusters that contain any of `nodes`.
     pub(super) fn clusters_of(&self, nodes: NodeSet<W>) -> NodeSet<W> {
-        self.clusters.iter().fold(NodeSet::EMPTY, |all, cluster| {
-            all | cluster.members.when(cluster.members.intersects(nodes))
+        union_of(&self.clusters, |cluster| {
+            cluster.members.when(cluster.members.intersects(nodes))
         })
     }
 

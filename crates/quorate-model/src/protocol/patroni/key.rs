@@ -3,6 +3,7 @@
 use super::Patroni;
 use super::settings::Store;
 use crate::automaton::{Command, Delay, Node, NodeCommand, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Patroni<W> {
     /// Members that reach the store renew their keys and learn who leads. Returns the members whose
@@ -139,10 +140,7 @@ impl<const W: usize> Patroni<W> {
 
     /// Resets a node whose watchdog has expired.
     pub(super) fn reset(&self, node: Node, step: &mut Step<'_, W>) {
-        step.order(Command::Nodes(
-            NodeCommand::SwitchOff,
-            NodeSet::single(node),
-        ));
+        step.order_node(NodeCommand::SwitchOff, node);
         step.insert(self.vars.reset, node);
     }
 

@@ -1,7 +1,8 @@
 //! Patroni starts and stops its PostgreSQL.
 
 use super::Patroni;
-use crate::automaton::{Command, Delay, KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::automaton::{Delay, KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Patroni<W> {
     /// Handles exits of Patroni and PostgreSQL. Returns the members that were shut down gracefully
@@ -41,7 +42,7 @@ impl<const W: usize> Patroni<W> {
         let full = self.db.full(step) & step.get(self.db.signals.primary);
         if !full.is_empty() {
             let kill = ProcessCommand::Kill(KillTarget::All);
-            step.order(Command::Process(kill, self.postgres.clone(), full));
+            step.order_process(kill, &self.postgres, full);
         }
     }
 
@@ -87,10 +88,6 @@ impl<const W: usize> Patroni<W> {
         self.waits
             .recovery
             .keep(recovering, self.settings.recovery, step);
-        step.order(Command::Process(
-            ProcessCommand::Start,
-            self.postgres.clone(),
-            member,
-        ));
+        step.order_process(ProcessCommand::Start, &self.postgres, member);
     }
 }

@@ -3,6 +3,7 @@
 use super::Patroni;
 use super::settings::Mode;
 use crate::automaton::{Node, NodeSet, Step};
+use crate::world::sets::union_of;
 
 impl<const W: usize> Patroni<W> {
     /// Members that could be promoted by hand.
@@ -113,9 +114,7 @@ impl<const W: usize> Patroni<W> {
         // A primary whose Patroni answers takes the key again, or keeps them in failsafe mode.
         let managed = self.db.primaries(step) & self.looping(step);
         let running = step.get(self.db.signals.primary).iter();
-        let following = running.fold(NodeSet::EMPTY, |all, node| {
-            all | self.db.followers(node, step)
-        });
+        let following = union_of(running, |node| self.db.followers(node, step));
         let detached = ((losers & following) - step.get(self.signals.standby))
             .filter(|node| !(managed & self.peers(node)).intersects(self.agents.reach(node, step)));
         self.db.detach(detached, step);

@@ -5,9 +5,10 @@ use crate::automaton::{
     Blueprint, Command, Counter, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
     State, Step, Timer,
 };
-use crate::protocol::hosted::{Hosted, change, keep, least_loaded};
+use crate::protocol::hosted::{Hosted, least_loaded};
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// A virtual machine or container that HA manages.
@@ -111,12 +112,7 @@ impl<const W: usize> Guest<W> {
                 self.migration
             };
             self.hosted.launch(to, delay, step);
-            change(
-                vars.hung,
-                NodeSet::single(to).when(hung),
-                NodeSet::EMPTY,
-                step,
-            );
+            step.insert_all_private(vars.hung, NodeSet::single(to).when(hung));
         }
     }
 }
@@ -146,14 +142,9 @@ impl<const W: usize> Proxmox<W> {
 
     pub(super) fn freeze(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let frozen = nodes & self.with_vms(step);
-        change(self.vars.frozen_vms, frozen, NodeSet::EMPTY, step);
+        step.insert_all_private(self.vars.frozen_vms, frozen);
         for guest in &self.guests {
-            change(
-                guest.vars.frozen,
-                guest.managed(step) & nodes,
-                NodeSet::EMPTY,
-                step,
-            );
+            step.insert_all_private(guest.vars.frozen, guest.managed(step) & nodes);
         }
     }
 
@@ -204,7 +195,7 @@ impl<const W: usize> Proxmox<W> {
         // The nodes have heard the command first, so those that are still up were held up.
         let hanging = leaving & step.get(self.world.up);
         step.insert_all(self.signals.shutting_down, hanging);
-        change(self.vars.forced, NodeSet::EMPTY, nodes, step);
+        step.remove_all_private(self.vars.forced, nodes);
         if self.policy == Policy::Freeze || self.policy == Policy::Conditional && reboot {
             self.freeze(leaving, step);
         }
@@ -256,17 +247,17 @@ impl<const W: usize> Proxmox<W> {
         let mut busy = !(fenced | thawed).is_empty();
         if acts {
             self.release_vms(fenced, step);
-            change(self.vars.frozen_vms, NodeSet::EMPTY, thawed, step);
+            step.remove_all_private(self.vars.frozen_vms, thawed);
             step.remove_all(self.signals.fence, fenced);
             // The master now holds their locks, and lets them expire.
-            change(self.vars.agent_locked, fenced, NodeSet::EMPTY, step);
+            step.insert_all_private(self.vars.agent_locked, fenced);
         }
         for guest in &self.guests {
             let (hosted, vars) = (&guest.hosted, &guest.vars);
             let taken = (guest.managed(step) & fenced).when(acts);
             // The node may still run it, if it hangs or has a quorum of its own.
-            change(hosted.vars.home, NodeSet::EMPTY, taken - (lrm - ring), step);
-            change(vars.refused, NodeSet::EMPTY, taken, step);
+            step.remove_all_private(hosted.vars.home, taken - (lrm - ring));
+            step.remove_all_private(vars.refused, taken);
             let home = step.get(hosted.vars.home);
             let best = guest.best(online);
             let Some(node) = (home & ring).first() else {
@@ -299,8 +290,8 @@ impl<const W: usize> Proxmox<W> {
                 continue;
             }
             hosted.assign(copies, None, step);
-            change(vars.frozen, NodeSet::EMPTY, here.when(thaws) | copies, step);
-            change(vars.fallback, NodeSet::EMPTY, back, step);
+            step.remove_all_private(vars.frozen, here.when(thaws) | copies);
+            step.remove_all_private(vars.fallback, back);
             if refused {
                 self.relocate(guest, node, best, step);
             } else if let Some(target) = least_loaded(better, self.hosted(), step) {
@@ -374,28 +365,22 @@ impl<const W: usize> Proxmox<W> {
         let idle = (active - homes) & step.get(self.lrm.works) & step.get(self.membership.quorate);
         for node in self.members {
             let delay = times.rest_of(times.fence_delay);
-            keep(
-                vars.fence_delay.at(node),
-                missed.contains(node),
-                delay,
-                step,
-            );
-            keep(
+            step.arm_while(vars.fence_delay.at(node), missed.contains(node), delay);
+            step.arm_while(
                 vars.idle.at(node),
                 idle.contains(node),
                 Delay::Fixed(times.idle),
-                step,
             );
             // An LRM repeats a command only when the master has seen its result.
             let is_due = due.contains(node) && self.ring(node, step).intersects(masters);
             // An idle LRM looks twice as often.
             let round = Nanos(times.round.0 >> u32::from(!active.contains(node)));
-            keep(vars.lrm_round.at(node), is_due, Delay::phase(round), step);
+            step.arm_while(vars.lrm_round.at(node), is_due, Delay::phase(round));
         }
         let busy = masters
             .iter()
             .any(|master| self.manage(master, false, step));
-        keep(vars.crm_round, busy, Delay::phase(times.round), step);
+        step.arm_while(vars.crm_round, busy, Delay::phase(times.round));
     }
 
     pub(super) fn guest_timer(&self, timer: Timer, step: &mut Step<'_, W>) {

@@ -2,16 +2,16 @@
 
 use super::Proxmox;
 use crate::automaton::{Command, Delay, Nanos, NodeCommand, NodeSet, Step, Timer};
-use crate::protocol::hosted::{any_of, change, keep};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Proxmox<W> {
     /// Takes in nodes that went down, and daemons that were stopped or crashed.
     pub(super) fn follow_daemons(&self, step: &mut Step<'_, W>) {
-        let (vars, none) = (&self.vars, NodeSet::EMPTY);
+        let vars = &self.vars;
         let up = step.get(self.world.up) & self.members;
         let off = step.get(vars.resetting) - up;
         if !off.is_empty() {
-            step.put_private(vars.resetting, none);
+            step.put_private(vars.resetting, NodeSet::EMPTY);
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Release, off));
         }
@@ -25,7 +25,7 @@ impl<const W: usize> Proxmox<W> {
         let crm_stopped = step.get(self.crm.stopped);
         let resigning = step.get(vars.elected) & crm_stopped;
         let renewed = resigning.filter(|node| !step.is_armed(vars.manager_lock.at(node)));
-        change(vars.manager_locked, none, renewed, step);
+        step.remove_all_private(vars.manager_locked, renewed);
 
         // A client that disconnects without closing the watchdog ends its updates at once.
         let (lrm, crm) = (step.get(self.lrm.present), step.get(self.crm.present));
@@ -51,7 +51,7 @@ impl<const W: usize> Proxmox<W> {
     /// These LRMs close their watchdogs and give up their locks.
     pub(super) fn release(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let active = nodes & step.get(self.signals.active);
-        change(self.vars.agent_locked, NodeSet::EMPTY, active, step);
+        step.remove_all_private(self.vars.agent_locked, active);
         step.remove_all(self.signals.active, active);
     }
 
@@ -82,14 +82,13 @@ impl<const W: usize> Proxmox<W> {
             (vars.manager_locked, vars.manager_lock, crm & heard),
             (vars.agent_locked, vars.agent_lock, lrm & heard),
         ] {
-            change(locked, renewed, NodeSet::EMPTY, step);
+            step.insert_all_private(locked, renewed);
             let expiring = (step.get(locked) - renewed).when(ageing);
             for node in self.members {
-                keep(
+                step.arm_while(
                     timers.at(node),
                     expiring.contains(node),
                     times.rest_of(times.lock),
-                    step,
                 );
             }
         }
@@ -100,22 +99,20 @@ impl<const W: usize> Proxmox<W> {
             false => expired & running,
         };
         for node in self.members {
-            keep(
+            step.arm_while(
                 vars.watchdog.at(node),
                 unfed.contains(node),
                 times.rest_of(times.watchdog),
-                step,
             );
-            keep(
+            step.arm_while(
                 vars.reset.at(node),
                 resets.contains(node),
                 Delay::Fixed(times.reset),
-                step,
             );
         }
         // The other CRMs try to take the lock once a second.
         let elects = !self.candidates(step).is_empty();
-        keep(vars.election, elects, Delay::Fixed(Nanos::SECOND), step);
+        step.arm_while(vars.election, elects, Delay::Fixed(Nanos::SECOND));
     }
 
     pub(super) fn lock_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
@@ -131,14 +128,11 @@ impl<const W: usize> Proxmox<W> {
             step.insert_private(vars.expired, node);
         } else if let Some(node) = vars.reset.node(timer) {
             step.insert_private(vars.resetting, node);
-            step.order(Command::Nodes(
-                NodeCommand::SwitchOff,
-                NodeSet::single(node),
-            ));
+            step.order_node(NodeCommand::SwitchOff, node);
         } else if let Some(node) = vars.idle.node(timer) {
             self.release(NodeSet::single(node), step);
         } else if timer == vars.election
-            && let Some(master) = any_of(self.candidates(step), step)
+            && let Some(master) = step.choose_node(self.candidates(step))
         {
             step.insert_private(vars.elected, master);
             // A new master does not know how long a node has been offline.

@@ -3,7 +3,8 @@
 
 use super::Proxmox;
 use crate::automaton::{Node, NodeSet, Reason, Step};
-use crate::protocol::hosted::change;
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> Proxmox<W> {
     pub(super) fn with_vms(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -43,9 +44,9 @@ impl<const W: usize> Proxmox<W> {
         let empty = self.members - step.get(vms.occupied);
         step.remove_all(vms.released, empty);
         step.retain(vms.starting, step.get(vms.waiting));
-        change(self.vars.frozen_vms, NodeSet::EMPTY, empty, step);
+        step.remove_all_private(self.vars.frozen_vms, empty);
         let masters = step.get(self.signals.master) & self.writing(self.crm, step);
-        let online = (masters.iter()).fold(NodeSet::EMPTY, |all, crm| all | self.ring(crm, step));
+        let online = union_of(masters, |crm| self.ring(crm, step));
         let leaving = step.get(self.signals.shutting_down);
         step.put(vms.vacated, leaving & step.get(self.vars.reporting));
         let unavailable = step.get(self.signals.fence) | step.get(vms.released) | leaving;

@@ -12,6 +12,8 @@ use super::Raft;
 use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// `DefaultReconcileInterval`.
@@ -73,8 +75,7 @@ impl<const W: usize> Raft<W> {
             for node in self.servers {
                 match delay.filter(|_| nodes.contains(node)) {
                     None => step.cancel(row.at(node)),
-                    Some(_) if step.is_armed(row.at(node)) => {}
-                    Some(delay) => step.arm(row.at(node), delay),
+                    Some(delay) => step.arm_if_idle(row.at(node), delay),
                 }
             }
         }
@@ -102,8 +103,7 @@ impl<const W: usize> Raft<W> {
         if !pilot.cleanup_dead_servers || group == members {
             return NodeSet::EMPTY;
         }
-        let seen = |all, node| all | self.in_reach(node, step);
-        let failed = members - group.iter().fold(NodeSet::EMPTY, seen);
+        let failed = members - union_of(group, |node| self.in_reach(node, step));
         let (voters, non_voting) = (step.get(self.signals.voter), step.get(self.vars.non_voting));
         let potential = (members - non_voting).len();
         let others = (failed - voters.when(potential < 3)).when(potential > pilot.min_quorum);

@@ -6,19 +6,8 @@
 use super::Raft;
 use super::settings::System;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
-
-/// The value of a counter that holds no node.
-const NO_NODE: u64 = 0;
-
-/// Encodes a node for a counter, avoiding [`NO_NODE`].
-pub(super) fn code(node: Node) -> u64 {
-    u64::from(node.0) + 1
-}
-
-/// The inverse of [`code`].
-fn decode(count: u64) -> Option<Node> {
-    count.checked_sub(1).map(|index| Node(index as u16))
-}
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> Raft<W> {
     /// Handles the processes that have ended or started. Returns whether any has started.
@@ -89,8 +78,8 @@ impl<const W: usize> Raft<W> {
 
     /// Makes a node forget its leader, before it gets a new timeout.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
-        step.set_count(self.vars.known_leader.at(node), NO_NODE);
-        step.set_count(self.vars.slot.at(node), NO_NODE);
+        step.set_node(self.vars.known_leader.at(node), None);
+        step.set_node(self.vars.slot.at(node), None);
         step.remove_private(self.vars.awaiting, node);
         step.remove_private(self.vars.parked, node);
     }
@@ -117,7 +106,7 @@ impl<const W: usize> Raft<W> {
     fn adopt_term(&self, node: Node, other: Node, step: &mut Step<'_, W>) -> bool {
         let is_higher = self.vars.terms.follow(node, other, step);
         if is_higher {
-            step.set_count(self.vars.vote.at(node), NO_NODE);
+            step.set_node(self.vars.vote.at(node), None);
         }
         is_higher
     }
@@ -140,14 +129,9 @@ impl<const W: usize> Raft<W> {
         }
         let (timers, peers) = (&self.timers, self.peers(leader, step));
         let (newer, same) = self.vars.terms.against(leader, peers, step);
-        if newer.is_empty() {
-            step.cancel(timers.overruled.at(leader));
-        } else if !step.is_armed(timers.overruled.at(leader)) {
-            step.arm(
-                timers.overruled.at(leader),
-                Delay::phase(self.timing.heartbeat),
-            );
-        }
+        let next_heartbeat = Delay::phase(self.timing.heartbeat);
+        let overruled = timers.overruled.at(leader);
+        step.arm_while(overruled, !newer.is_empty(), next_heartbeat);
         let before = step.get(self.vars.followers.at(leader));
         // Peers in a higher term, and rival leaders in this term, do not follow.
         let now = peers - newer - (same & step.get(self.signals.leader));
@@ -157,7 +141,7 @@ impl<const W: usize> Raft<W> {
         for node in joining | self.listeners(leader, step) {
             self.adopt_term(node, leader, step);
             self.reset(node, step);
-            step.set_count(self.vars.known_leader.at(node), code(leader));
+            step.set_node(self.vars.known_leader.at(node), Some(leader));
         }
         if self.has_quorum(leader, now, step) {
             // What is committed from now on is newer than the log of those that have gone, also
@@ -179,8 +163,8 @@ impl<const W: usize> Raft<W> {
     /// Leaders and those that hear them.
     fn led(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let leaders = step.get(self.signals.leader).iter();
-        leaders.fold(NodeSet::EMPTY, |all, leader| {
-            all | self.group_of(leader, step) | self.listeners(leader, step)
+        union_of(leaders, |leader| {
+            self.group_of(leader, step) | self.listeners(leader, step)
         })
     }
 
@@ -206,7 +190,7 @@ impl<const W: usize> Raft<W> {
             if step.is_armed(timer) {
                 continue;
             }
-            let Some(leader) = decode(step.count(self.vars.known_leader.at(node))) else {
+            let Some(leader) = step.node(self.vars.known_leader.at(node)) else {
                 step.arm(timer, self.timing.wait);
                 continue;
             };
@@ -220,17 +204,16 @@ impl<const W: usize> Raft<W> {
                 };
                 batch = Some((leader, slot));
                 step.insert_private(self.vars.awaiting, node);
-                step.set_count(self.vars.slot.at(node), code(slot));
+                step.set_node(self.vars.slot.at(node), Some(slot));
             }
         }
     }
 
     /// Arms a timer that no follower of an earlier loss is waiting for, and returns its slot.
     fn begin_silence(&self, leader: Node, step: &mut Step<'_, W>) -> Node {
-        let mut free = self.servers;
-        for node in step.get(self.vars.awaiting) {
-            free.remove(Node(step.count(self.vars.slot.at(node)) as u16 - 1));
-        }
+        let awaiting = step.get(self.vars.awaiting).iter();
+        let taken = awaiting.filter_map(|node| step.node(self.vars.slot.at(node)));
+        let free = self.servers - taken.collect();
         let slot = match free.contains(leader) {
             true => leader,
             false => free.first().unwrap_or(leader),
@@ -255,11 +238,11 @@ impl<const W: usize> Raft<W> {
     /// The followers that wait for this slot have missed their leader.
     pub(super) fn miss_leader(&self, slot: Node, step: &mut Step<'_, W>) {
         for node in step.get(self.vars.awaiting) {
-            if step.count(self.vars.slot.at(node)) == code(slot) {
-                let leader = step.count(self.vars.known_leader.at(node));
+            if step.node(self.vars.slot.at(node)) == Some(slot) {
+                let leader = step.node(self.vars.known_leader.at(node));
                 self.forget(node, step);
                 if self.settings.has_own_timer {
-                    step.set_count(self.vars.known_leader.at(node), leader);
+                    step.set_node(self.vars.known_leader.at(node), leader);
                 }
                 step.arm(self.timers.election.at(node), self.timing.after_silence);
             }
@@ -297,19 +280,17 @@ impl<const W: usize> Raft<W> {
         }
         // A higher term also deposes leaders and delays the elections of others.
         let electorate = |node| (self.peers(node, step) & self.voters_of(node, step)) - deaf;
-        let near = nodes
-            .iter()
-            .fold(NodeSet::EMPTY, |all, node| all | electorate(node));
+        let near = union_of(nodes, electorate);
         let disturbed = near.filter(|node| led.contains(node) || self.can_win(node, deaf, step));
         winners | nodes.filter(|node| electorate(node).intersects(disturbed))
     }
 
     /// Whether a member ignores a candidate because it believes in another leader.
     fn ignores(&self, member: Node, candidate: Node, step: &Step<'_, W>) -> bool {
-        let believed = step.count(self.vars.known_leader.at(member));
+        let believed = step.node(self.vars.known_leader.at(member));
         self.settings.is_sticky
             && (step.has(self.signals.leader, member)
-                || believed != NO_NODE && believed != code(candidate))
+                || believed.is_some_and(|leader| leader != candidate))
     }
 
     /// The election timeout of a node has expired.
@@ -325,7 +306,7 @@ impl<const W: usize> Raft<W> {
             // Without pre-vote, each futile election raises the term. One jump stands for all.
             if !self.settings.pre_vote && self.abstaining(alone, step).is_empty() {
                 self.vars.terms.renew(alone, self.servers, step);
-                step.set_count(self.vars.vote.at(node), code(node));
+                step.set_node(self.vars.vote.at(node), Some(node));
                 step.insert_private(self.vars.inflated, node);
                 step.insert(self.signals.candidate, node);
             }
@@ -351,7 +332,7 @@ impl<const W: usize> Raft<W> {
         if !ahead.is_empty() {
             self.vars.terms.renew(ahead, self.servers, step);
         }
-        step.set_count(self.vars.vote.at(node), code(node));
+        step.set_node(self.vars.vote.at(node), Some(node));
         step.insert(self.signals.candidate, node);
         step.arm(self.timers.election.at(node), self.timing.retry);
         step.cancel(self.timers.answer.at(node));
@@ -371,11 +352,11 @@ impl<const W: usize> Raft<W> {
                 // becomeFollower of etcd resets the timer, even if the vote is then refused.
                 restarts_wait = self.settings.system == System::Etcd
                     || !step.is_armed(timer)
-                    || step.count(self.vars.known_leader.at(peer)) != NO_NODE;
+                    || step.node(self.vars.known_leader.at(peer)).is_some();
                 self.step_down(peer, step);
             }
-            if step.count(self.vars.vote.at(peer)) == NO_NODE && !logs.is_newer(peer, node, step) {
-                step.set_count(self.vars.vote.at(peer), code(node));
+            if step.node(self.vars.vote.at(peer)).is_none() && !logs.is_newer(peer, node, step) {
+                step.set_node(self.vars.vote.at(peer), Some(node));
                 restarts_wait = true;
             }
             if restarts_wait {
@@ -391,7 +372,7 @@ impl<const W: usize> Raft<W> {
     pub(super) fn count_votes(&self, node: Node, step: &mut Step<'_, W>) {
         let peers = self.peers(node, step);
         let (newer, same) = self.vars.terms.against(node, peers, step);
-        let votes = same.filter(|peer| step.count(self.vars.vote.at(peer)) == code(node));
+        let votes = same.filter(|peer| step.node(self.vars.vote.at(peer)) == Some(node));
         if !self.has_quorum(node, votes, step) {
             // A refusal carries the higher term.
             if let Some(ahead) = self.vars.terms.newest(newer, step).first() {

@@ -12,6 +12,7 @@
 use super::Raft;
 use super::settings::System;
 use crate::automaton::{Mark, Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> Raft<W> {
     pub(super) fn operate(&self, action: &str, named: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -115,11 +116,7 @@ impl<const W: usize> Raft<W> {
         // It starts with an empty data directory.
         self.rejoin_history(node, leader, step);
         self.vars.logs.renew(group, self.servers, step);
-        let non_voting = step.get(self.vars.non_voting).without(node);
-        step.put_private(
-            self.vars.non_voting,
-            non_voting | NodeSet::single(node).when(!votes),
-        );
+        step.assign_private(self.vars.non_voting, node, !votes);
         match self.autopilot {
             Some(_) => step.insert(self.signals.pending, node),
             None => {
@@ -136,7 +133,7 @@ impl<const W: usize> Raft<W> {
         step.remove(self.vars.abandoned, node);
         step.remove_private(self.vars.inflated, node);
         step.remove_private(self.vars.hung_leaders, node);
-        step.set_count(self.vars.vote.at(node), 0);
+        step.set_node(self.vars.vote.at(node), None);
         for numbers in [self.vars.terms, self.vars.logs] {
             numbers.copy(member, NodeSet::single(node), step);
         }
@@ -239,10 +236,7 @@ impl<const W: usize> Raft<W> {
         step.put(self.signals.voter, chosen);
         step.put(self.vars.abandoned, former - chosen);
         step.put_private(self.vars.former, former);
-        step.put_private(
-            self.vars.non_voting,
-            step.get(self.vars.non_voting) - chosen,
-        );
+        step.remove_all_private(self.vars.non_voting, chosen);
         for node in chosen & live {
             self.arm_first_timeout(node, step);
         }

@@ -63,6 +63,7 @@ use crate::data::operations;
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use autopilot::Autopilot;
 use gray::Impairments;
 use leases::Leases;
@@ -173,7 +174,7 @@ variables! {
         live: SetId,
         /// Followers that have not yet missed the leader that they lost.
         awaiting: SetId,
-        /// Per awaiting follower: the slot of the `heartbeat` timer that it waits for, plus one.
+        /// Per awaiting follower: the slot of the `heartbeat` timer that it waits for.
         slot: Counters,
         /// Members whose elections cannot succeed, and are not simulated.
         parked: SetId,
@@ -195,9 +196,9 @@ variables! {
         logs: Generations,
         /// Members that have sent or received a vote request since the last reaction.
         in_election: SetId = "stirred",
-        /// For whom a node has voted in its term, plus one.
+        /// For whom a node has voted in its term.
         vote: Counters,
-        /// The leader that a node still believes in, plus one.
+        /// The leader that a node still believes in.
         known_leader: Counters = "heard",
         /// Servers that are meant to stay without a vote.
         non_voting: SetId,
@@ -360,10 +361,7 @@ impl<const W: usize> Raft<W> {
             let led = followers.when(leader == Some(node));
             step.put_private(self.vars.followers.at(node), led);
             let follows = leader.filter(|_| followers.contains(node));
-            step.set_count(
-                self.vars.known_leader.at(node),
-                follows.map_or(0, election::code),
-            );
+            step.set_node(self.vars.known_leader.at(node), follows);
         }
         self.publish(step);
     }

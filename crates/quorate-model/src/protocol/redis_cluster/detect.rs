@@ -3,6 +3,8 @@
 use super::layout::MAX_INSTANCES;
 use super::{Instance, RedisCluster};
 use crate::automaton::{Delay, NodeSet, Step};
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> RedisCluster<W> {
     /// The instances that execute, and those whose process exists.
@@ -123,9 +125,7 @@ impl<const W: usize> RedisCluster<W> {
         let silent = self.all.without(i) - step.get(self.opinions.linked.at(i)) - noticed;
         for x in silent {
             let watch = self.timers.watch.nth(self.pair(i, x));
-            if !step.is_armed(watch) {
-                step.arm(watch, delay);
-            }
+            step.arm_if_idle(watch, delay);
         }
     }
 
@@ -274,10 +274,7 @@ impl<const W: usize> RedisCluster<W> {
     /// Keeps an exchange on its way between every pair that has news.
     pub(super) fn update_gossip(&self, step: &mut Step<'_, W>) {
         let (opinions, alive) = (&self.opinions, step.get(self.vars.alive));
-        let mut accused = NodeSet::EMPTY;
-        for i in alive {
-            accused |= self.accused(i, step);
-        }
+        let accused = union_of(alive, |i| self.accused(i, step));
         // A pair is stored under its lower index: `news` holds the higher peers as bits, and
         // `first` the instances that have or had any.
         let (mut news, mut first) = ([0u64; MAX_INSTANCES], step.get(self.vars.gossiping));

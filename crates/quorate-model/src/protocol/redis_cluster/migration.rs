@@ -3,6 +3,7 @@
 use super::election::View;
 use super::{Instance, RedisCluster};
 use crate::automaton::{NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> RedisCluster<W> {
     /// The replicas of a shard that `i` takes for working, and whether there are others.
@@ -49,11 +50,8 @@ impl<const W: usize> RedisCluster<W> {
         }
         let timer = self.timers.migration.at(i);
         let possible = self.settings.migration && self.should_migrate(i, step);
-        if !possible || self.orphan(i, step).is_none() {
-            step.cancel(timer);
-        } else if !step.is_armed(timer) {
-            step.arm(timer, self.settings.migration_delay);
-        }
+        let is_wanted = possible && self.orphan(i, step).is_some();
+        step.arm_while(timer, is_wanted, self.settings.migration_delay);
     }
 
     /// `i` follows the orphaned master from now on, and needs all its data.

@@ -2,6 +2,7 @@
 
 use super::{OWNER_BITS, RedisSentinel, claimed};
 use crate::automaton::{Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> RedisSentinel<W> {
     pub(super) fn hears_master(&self, sentinel: Node, step: &Step<'_, W>) -> bool {
@@ -109,13 +110,10 @@ impl<const W: usize> RedisSentinel<W> {
 
     /// Begins to promote one of the best replicas. Among equals the run ID decides, which is random.
     pub(super) fn promote_one(&self, sentinel: Node, step: &mut Step<'_, W>) {
-        let best = Vec::from_iter(self.best_replicas(sentinel, step));
-        let replica = match best[..] {
-            [] => return,
-            [only] => only,
-            _ => best[step.choose(&vec![1.0; best.len()])],
+        let Some(replica) = step.choose_node(self.best_replicas(sentinel, step)) else {
+            return;
         };
-        step.set_count(self.vars.chosen.at(sentinel), u64::from(replica.0) + 1);
+        step.set_node(self.vars.chosen.at(sentinel), Some(replica));
         step.arm(self.timers.promote.at(sentinel), self.settings.promote);
     }
 
@@ -150,12 +148,10 @@ impl<const W: usize> RedisSentinel<W> {
     /// Promotes the chosen replica, if it is still reachable.
     pub(super) fn promoted(&self, sentinel: Node, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        let chosen = step.count(self.vars.chosen.at(sentinel));
-        step.set_count(self.vars.chosen.at(sentinel), 0);
-        if chosen == 0 {
+        let Some(node) = step.node(vars.chosen.at(sentinel)) else {
             return;
-        }
-        let node = Node((chosen - 1) as u16);
+        };
+        step.set_node(vars.chosen.at(sentinel), None);
         let reachable = step.get(vars.redis) & step.get(self.reach.at(sentinel));
         if !reachable.contains(node) {
             return;

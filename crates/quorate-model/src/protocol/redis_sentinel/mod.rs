@@ -181,7 +181,7 @@ freshest: SetId,
         needs_resync: SetId = "full",
         /// The master that each sentinel believes in, with the epoch of that claim.
         config: Counters,
-        /// The replica that each leader is about to promote, plus one.
+        /// The replica that each leader is about to promote.
         chosen: Counters,
     }
 }

@@ -2,6 +2,7 @@
 
 use super::{RedisSentinel, claimed};
 use crate::automaton::{Node, NodeSet, Step};
+use crate::world::step::StepExt;
 
 impl<const W: usize> RedisSentinel<W> {
     /// Keeps the configuration and the synchronisation of a data node going.
@@ -22,19 +23,12 @@ impl<const W: usize> RedisSentinel<W> {
             let guided = (reach & step.get(vars.sentinel))
                 .iter()
                 .any(|peer| self.config(peer, step) == newest && self.hears_master(peer, step));
-            if !guided {
-                step.cancel(convert);
-            } else if !step.is_armed(convert) {
-                let (settings, is_master) = (&self.settings, step.has(vars.masters, node));
-                step.arm(
-                    convert,
-                    if is_master {
-                        settings.convert
-                    } else {
-                        settings.repoint
-                    },
-                );
-            }
+            let delay = if step.has(vars.masters, node) {
+                self.settings.convert
+            } else {
+                self.settings.repoint
+            };
+            step.arm_while(convert, guided, delay);
             return;
         }
         let linked = step.has(vars.redis, master) && reach.contains(master);
@@ -42,16 +36,12 @@ impl<const W: usize> RedisSentinel<W> {
             step.cancel(sync);
             step.remove(vars.synced, node);
         } else if !step.has(vars.synced, node) && !step.is_armed(sync) {
-            let needs_resync = step.has(vars.needs_resync, node);
-            let settings = &self.settings;
-            step.arm(
-                sync,
-                if needs_resync {
-                    settings.sync_full
-                } else {
-                    settings.sync_partial
-                },
-            );
+            let delay = if step.has(vars.needs_resync, node) {
+                self.settings.sync_full
+            } else {
+                self.settings.sync_partial
+            };
+            step.arm(sync, delay);
         }
     }
 

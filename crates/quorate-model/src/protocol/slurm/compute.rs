@@ -2,6 +2,7 @@
 
 use super::Slurm;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
+use crate::world::sets::union_of;
 
 /// How often the reply to a ping comes in a later second than the ping, where it takes up to 0.3 s.
 const LATE_REPLIES: f64 = 0.15;
@@ -29,11 +30,9 @@ impl<const W: usize> Slurm<W> {
 
     /// Compute nodes that some controller exchanges packets with.
     fn in_touch(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        step.get(self.signals.controller)
-            .iter()
-            .fold(NodeSet::EMPTY, |all, node| {
-                all | step.get(self.world.reach.at(node))
-            })
+        union_of(step.get(self.signals.controller), |node| {
+            step.get(self.world.reach.at(node))
+        })
     }
 
     /// Silence, registrations, and what follows from them.

@@ -1,7 +1,8 @@
 //! How a slurmctld gains and loses control.
 
 use super::Slurm;
-use crate::automaton::{Command, Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Step};
+use crate::automaton::{Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Step};
+use crate::world::step::StepExt;
 
 /// The daemon reads its configuration.
 const LOADING: u64 = 1;
@@ -49,7 +50,7 @@ impl<const W: usize> Slurm<W> {
         }
         let kill = ProcessCommand::Kill(KillTarget::All);
         for order in [kill, ProcessCommand::Start] {
-            step.order(Command::Process(order, self.process_name.clone(), chosen));
+            step.order_process(order, &self.process_name, chosen);
         }
         // A restart within one instant would be invisible to `follow_daemons`.
         for node in chosen {
@@ -112,11 +113,11 @@ impl<const W: usize> Slurm<W> {
     /// slurmctld ends itself; systemd sees a failure.
     fn fatal(&self, node: Node, step: &mut Step<'_, W>) {
         self.forget(node, step);
-        step.order(Command::Process(
+        step.order_process(
             ProcessCommand::Kill(KillTarget::All),
-            self.process_name.clone(),
+            &self.process_name,
             NodeSet::single(node),
-        ));
+        );
     }
 
     fn stand_by(&self, node: Node, fresh: bool, step: &mut Step<'_, W>) {

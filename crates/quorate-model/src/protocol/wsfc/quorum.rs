@@ -3,9 +3,9 @@
 use super::{Witness, Wsfc};
 use crate::automaton::voting::{Ballot, Voter, Voting};
 use crate::automaton::{
-    Command, Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Reason, Step, Timer,
+    Delay, KillTarget, Nanos, Node, NodeSet, ProcessCommand, Reason, Step, Timer,
 };
-use crate::protocol::hosted::{any_of, change, keep};
+use crate::world::step::StepExt;
 
 /// The time in which `quarantine_threshold` is counted.
 const HOUR: Nanos = Nanos(3600 * Nanos::SECOND.0);
@@ -103,7 +103,7 @@ impl<const W: usize> Wsfc<W> {
             } else {
                 voters
             };
-            voters -= any_of(spare, step).into_iter().collect();
+            voters -= step.choose_node(spare).into_iter().collect();
         }
         step.put(self.signals.voter, voters);
         step.put_private(self.vars.witness_votes, self.members.when(witness));
@@ -195,12 +195,7 @@ impl<const W: usize> Wsfc<W> {
         for node in dropped.when(self.quarantine_threshold > 0) {
             let drops = (step.count(self.vars.drops.at(node)) + 1).min(self.quarantine_threshold);
             step.set_count(self.vars.drops.at(node), drops);
-            keep(
-                self.vars.quarantine_window.at(node),
-                true,
-                Delay::Fixed(HOUR),
-                step,
-            );
+            step.arm_if_idle(self.vars.quarantine_window.at(node), Delay::Fixed(HOUR));
             let has_room =
                 step.get(self.signals.quarantined).len() < (self.members.len() / 4).max(1);
             if drops == self.quarantine_threshold && has_room {
@@ -240,12 +235,7 @@ impl<const W: usize> Wsfc<W> {
             (named & free).at_most(1)
         };
         if !nodes.is_empty() {
-            change(
-                self.vars.forced,
-                self.extend(nodes, free, step),
-                NodeSet::EMPTY,
-                step,
-            );
+            step.insert_all_private(self.vars.forced, self.extend(nodes, free, step));
         }
     }
 
@@ -265,7 +255,7 @@ impl<const W: usize> Wsfc<W> {
             step.get(self.process.present),
             step.get(self.process.stopped),
         );
-        change(vars.forced, NodeSet::EMPTY, stopped, step);
+        step.remove_all_private(vars.forced, stopped);
         let cluster = step.get(vars.cluster);
         let leaving = (cluster & stopped) - step.get(vars.lost);
         // A shutdown during an undetected failure cannot hand over its vote.
@@ -302,43 +292,39 @@ impl<const W: usize> Wsfc<W> {
         // A cluster whose members all hang ends too, so that other nodes can form one.
         let all_hang = !cluster.is_empty() && !cluster.intersects(beating);
         let delay = detection.unwrap_or(times.same_subnet);
-        keep(vars.heartbeat, detection.is_some() || all_hang, delay, step);
+        step.arm_while(vars.heartbeat, detection.is_some() || all_hang, delay);
         let crashed = lost.intersects(step.get(self.world.up));
-        keep(vars.regroup, crashed, Delay::Fixed(times.regroup), step);
+        step.arm_while(vars.regroup, crashed, Delay::Fixed(times.regroup));
 
         let whole = !step.is_armed(vars.heartbeat);
         let grows = self.can_grow(step);
-        keep(vars.join, grows && whole, times.join, step);
+        step.arm_while(vars.join, grows && whole, times.join);
         let waiting = self.ready(step).when(cluster.is_empty() && !grows);
         step.put(self.signals.no_quorum, waiting);
         let online = !step.get(vars.witness_online).is_empty();
         let reached = self.reaches_witness(cluster, step);
-        keep(
+        step.arm_while(
             vars.witness_check,
             online && !reached,
             Delay::phase(times.witness_check),
-            step,
         );
-        keep(
+        step.arm_while(
             vars.witness_retry,
             !online && reached,
             Delay::phase(times.witness_retry),
-            step,
         );
         let hung = (step.get(self.signals.member) & beating) - step.get(self.process.works);
         for node in self.members {
-            keep(
+            step.arm_while(
                 vars.hang.at(node),
                 hung.contains(node),
                 Delay::Fixed(times.hang),
-                step,
             );
             let barred = step.has(self.signals.quarantined, node);
-            keep(
+            step.arm_while(
                 vars.quarantine.at(node),
                 barred,
                 Delay::Fixed(times.quarantine),
-                step,
             );
         }
     }
@@ -368,11 +354,7 @@ impl<const W: usize> Wsfc<W> {
             self.on_join(cluster - before, step);
         } else if let Some(node) = vars.hang.node(timer) {
             let kill = ProcessCommand::Kill(KillTarget::All);
-            step.order(Command::Process(
-                kill,
-                self.process_name.clone(),
-                NodeSet::single(node),
-            ));
+            step.order_process(kill, &self.process_name, NodeSet::single(node));
         } else if let Some(node) = vars.quarantine.node(timer) {
             step.remove(self.signals.quarantined, node);
         } else if let Some(node) = vars.quarantine_window.node(timer) {

@@ -5,8 +5,9 @@ use crate::automaton::{
     Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, Step, Timer,
 };
 use crate::protocol::ProtocolContext;
-use crate::protocol::hosted::{Hosted, keep, least_loaded};
+use crate::protocol::hosted::{Hosted, least_loaded};
 use crate::scenario::error::Result;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// A group of resources that moves as a whole.
@@ -49,7 +50,7 @@ impl Limit {
         let count = step.count(self.count);
         if count < self.max {
             step.set_count(self.count, count + 1);
-            keep(self.timer, true, Delay::Fixed(self.period), step);
+            step.arm_if_idle(self.timer, Delay::Fixed(self.period));
         }
         count < self.max
     }
@@ -289,29 +290,26 @@ impl<const W: usize> Wsfc<W> {
             }
             hosted.publish(member & step.get(self.world.running), step);
             let is_failing = !self.failing(role, step).is_empty();
-            keep(
+            step.arm_while(
                 role.vars.health_check,
                 is_failing,
                 Delay::phase(role.looks_alive),
-                step,
             );
             // Retries that must fail are not simulated; the first that can succeed comes at any time.
             let failed = !step.get(hosted.signals.failed).is_empty();
             let can_start = (member & role.possible).intersects(hosted.needs.value(step));
-            keep(
+            step.arm_while(
                 role.vars.retry,
                 failed && can_start,
                 Delay::phase(role.retry),
-                step,
             );
         }
         for node in self.members {
             let delay = Delay::Fixed(self.times.resiliency);
-            keep(
+            step.arm_while(
                 self.vars.resiliency.at(node),
                 isolated.contains(node),
                 delay,
-                step,
             );
         }
     }

@@ -9,6 +9,7 @@ use crate::automaton::{
 use crate::scenario::ProcessSpec;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use crate::world::versions::Defects;
 use quorate_core::variables;
 
@@ -125,7 +126,7 @@ impl Affected {
         step: &mut Step<'_, W>,
     ) {
         if !nodes.is_empty() {
-            step.order(Command::Process(command, self.name.clone(), nodes));
+            step.order_process(command, &self.name, nodes);
         }
     }
 

@@ -18,6 +18,8 @@ use crate::automaton::{
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
+use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 use quorate_core::variables;
 
 /// Assumed: a manager checks its VMs as often as Proxmox VE does.
@@ -46,7 +48,7 @@ impl<const W: usize> Guests<W> {
         let each = (nodes & self.hosts)
             .iter()
             .map(|host| self.of_host.at(host));
-        each.fold(NodeSet::EMPTY, |all, guests| all | step.get(guests))
+        union_of(each, |guests| step.get(guests))
     }
 
     /// The hosts in `among` that have any of `vms`.
@@ -350,17 +352,16 @@ impl<const W: usize> VirtualMachines<W> {
     fn restartable(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let dead = step.get(self.vars.dead);
         let managers = self.managers.iter().filter(|(_, vms)| vms.intersects(dead));
-        managers.fold(NodeSet::EMPTY, |all, (manager, vms)| {
-            all | (dead & *vms & self.guests.on(step.get(manager.eligible), step))
+        union_of(managers, |(manager, vms)| {
+            dead & *vms & self.guests.on(step.get(manager.eligible), step)
         })
     }
 
     fn keep_timers(&self, step: &mut Step<'_, W>) {
-        super::timer::keep(
+        step.arm_while(
             self.vars.monitor,
             !self.restartable(step).is_empty(),
             Delay::phase(MONITOR_INTERVAL),
-            step,
         );
         let started = step.get(self.vars.started);
         for group in &self.groups {

@@ -3,7 +3,7 @@
 use super::{Group, VirtualMachines};
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
 use crate::scenario::vms::{Allocation, Strategy};
-use crate::world::timer::keep;
+use crate::world::step::StepExt;
 
 impl<const W: usize> VirtualMachines<W> {
     pub(super) fn home(&self, vm: Node) -> Node {
@@ -187,7 +187,7 @@ impl<const W: usize> VirtualMachines<W> {
         step.put_private(self.vars.abandoned, abandoned);
         step.put_private(self.vars.abandoned_on, hosts.when(!abandoned.is_empty()));
         let waits = !abandoned.is_empty();
-        keep(failures.intervention, waits, failures.intervenes, step);
+        step.arm_while(failures.intervention, waits, failures.intervenes);
     }
 
     /// Hosts shut down gracefully: their VMs are migrated, and the others are shut down too.
@@ -270,7 +270,7 @@ impl<const W: usize> VirtualMachines<W> {
         for group in &self.groups {
             let (timer, delay) = group.failback;
             let waits = waiting.iter().any(|(vm, _)| group.nodes.contains(*vm));
-            keep(timer, waits, delay, step);
+            step.arm_while(timer, waits, delay);
         }
     }
 }

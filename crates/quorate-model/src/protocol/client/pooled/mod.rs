@@ -6,6 +6,7 @@ use super::leg::{EntryKind, frozen, listening};
 use super::{Client, keep};
 use crate::automaton::{Blueprint, Counter, Delay, Node, NodeSet, SetId, Step, Timer};
 use crate::world::process::ProcessSignals;
+use crate::world::step::StepExt;
 use attempts::Attempt;
 use quorate_core::variables;
 
@@ -348,10 +349,7 @@ impl<const W: usize> Client<W> {
                 self.reconnect(step);
             }
         } else if timer == pooled.connect {
-            step.put_private(
-                pooled.skipped,
-                step.get(pooled.skipped) | step.get(pooled.entry),
-            );
+            step.insert_all_private(pooled.skipped, step.get(pooled.entry));
             let timeouts = step.count(pooled.timeouts) + 1;
             if self.attempt(step) != Attempt::Waits(ends) {
                 self.reconnect(step);

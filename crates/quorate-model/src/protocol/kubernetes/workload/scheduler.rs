@@ -3,6 +3,7 @@
 use super::super::zones::Zones;
 use super::pods::Pods;
 use crate::automaton::{Node, NodeSet, Step};
+use crate::world::sets::union_of;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Topology {
@@ -119,9 +120,7 @@ impl<const W: usize> Scheduler<W> {
         let pods = |domain: &NodeSet<W>| view.bound.among(*domain, step);
         let min_pods = domains.iter().map(pods).min().unwrap_or(0);
         domains.retain(|domain| pods(domain) < min_pods + spread.max_skew);
-        domains
-            .iter()
-            .fold(NodeSet::EMPTY, |all, domain| all | *domain)
+        union_of(&domains, |domain| *domain)
     }
 
     /// The first node with the best score.
