@@ -65,7 +65,7 @@ pub(crate) fn names<'a>(
     }
     for name in names {
         let is_signal = taken.iter().any(|(signal, _)| signal == name);
-        if is_signal || ctx.processes.iter().any(|(process, _)| process == name) {
+        if is_signal || ctx.process_named(name).is_some() {
             let message = format!("`{name}` is already the name of a signal or a process");
             let error = params.error(&format!("{family}.{name}.start"), message);
             return Err(error.help(format!("rename the {family}; it needs no [process] table")));

@@ -44,13 +44,16 @@ pub mod membership;
 pub mod mongodb;
 pub mod optional_set;
 pub mod pacemaker;
+mod pair_timers;
 pub mod patroni;
+mod phases;
 mod placement;
 pub(crate) mod pool;
 pub mod prometheus;
 pub(crate) mod proxmox;
 pub mod rabbitmq;
 pub mod raft;
+mod redis_claim;
 pub mod redis_cluster;
 mod redis_persistence;
 pub mod redis_sentinel;
@@ -414,12 +417,25 @@ impl ProtocolContext<'_> {
         })
     }
 
+    /// The signals of the scenario's process with this name.
+    pub(crate) fn process_named(&self, name: &str) -> Option<ProcessSignals> {
+        let entry = self.processes.iter().find(|(key, _)| *key == name);
+        entry.map(|(_, signals)| *signals)
+    }
+
+    /// Like [`process`](Self::process), but `None` for an empty parameter.
+    pub(crate) fn process_if_any(&self, path: &str) -> Result<Option<ProcessSignals>> {
+        match self.parameters.text(path)? {
+            "" => Ok(None),
+            _ => self.process(path).map(Some),
+        }
+    }
+
     /// The signals of the process that the parameter `path` names.
     pub fn process(&self, path: &str) -> Result<ProcessSignals> {
         let name = self.parameters.text(path)?;
-        let entry = self.processes.iter().find(|(key, _)| *key == name);
-        if let Some((_, signals)) = entry {
-            return Ok(*signals);
+        if let Some(signals) = self.process_named(name) {
+            return Ok(signals);
         }
         let needs = format!("`{}` needs a process `{name}`", self.name);
         let table = format!("[process.{name}]");

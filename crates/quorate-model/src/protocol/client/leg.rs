@@ -113,10 +113,7 @@ impl<const W: usize> Leg<W> {
                 Some(receiver.clone()),
             ),
         };
-        let process = |name: Option<&str>| {
-            let entry = ctx.processes.iter().find(|entry| Some(entry.0) == name);
-            entry.map(|(_, signals)| *signals)
-        };
+        let process = |name: Option<&str>| ctx.process_named(name?);
         let listener = process(leg.listener(ctx.protocols));
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));

@@ -44,32 +44,24 @@ impl ChangeSteps {
         self.ends_s.len() as u64
     }
 
+    fn begin_s(&self, index: usize) -> f64 {
+        self.ends_s[..index].last().copied().unwrap_or(0.0)
+    }
+
     /// How long a step is; none for the last one.
     pub fn length(&self, step: u64) -> Option<Nanos> {
         let index = usize::try_from(step).ok()?;
         let end_s = self.ends_s.get(index)?;
-        let begin_s = if index == 0 {
-            0.0
-        } else {
-            self.ends_s[index - 1]
-        };
+        let begin_s = self.begin_s(index);
         Some(Nanos::from_seconds(end_s - begin_s))
     }
 
     /// The time that it takes to copy what has changed by a step.
     pub fn resync(&self, step: u64) -> Nanos {
         let index = step as usize;
-        let end_s = |i: usize| self.ends_s.get(i).copied();
-        let bytes = match end_s(index) {
+        let bytes = match self.ends_s.get(index) {
             None => self.size,
-            Some(end_s_now) => {
-                let begin_s = if index == 0 {
-                    0.0
-                } else {
-                    self.ends_s[index - 1]
-                };
-                (self.changes * (begin_s + end_s_now) / 2.0).min(self.size)
-            }
+            Some(end_s) => (self.changes * (self.begin_s(index) + end_s) / 2.0).min(self.size),
         };
         Nanos::from_seconds(bytes / self.rate)
     }

@@ -290,11 +290,7 @@ impl<const W: usize> Galera<W> {
     pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
         let mariadb = ctx.process("process")?;
         let garbd_process = ctx.parameters.text("arbitrators")?.to_owned();
-        let garbd = if garbd_process.is_empty() {
-            None
-        } else {
-            Some(ctx.process("arbitrators")?)
-        };
+        let garbd = ctx.process_if_any("arbitrators")?;
         let domain = |blueprint: &Blueprint<W>, process: ProcessSignals| {
             blueprint.set_info(process.works).domain
         };

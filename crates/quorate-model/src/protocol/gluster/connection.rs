@@ -25,7 +25,7 @@ impl<const W: usize> Gluster<W> {
     /// until one that is not connected answers.
     pub(super) fn link_timer(&self, client: usize, brick: Node) -> Timer {
         let pair = client * self.bricks.len() + self.position[brick.index()];
-        Timer(self.first_link.0 + pair as u32)
+        self.links.nth(pair)
     }
 
     /// Follows a mount and what it can reach; true where something has changed.

@@ -90,8 +90,9 @@ use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
     Automaton, Blueprint, Command, Node, NodeSet, Reason, Replication, SetId, Sets, Step, Timer,
-    TimerClass, Timers,
+    Timers,
 };
+use crate::protocol::pair_timers::PairTimers;
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
@@ -118,7 +119,7 @@ pub struct Gluster<const W: usize> {
     slow_disks: Option<SlowDisks<W>>,
     vars: Variables,
     timers: AllTimers,
-    first_link: Timer,
+    links: PairTimers,
     signals: Signals,
 }
 
@@ -229,10 +230,7 @@ impl<const W: usize> Gluster<W> {
         let all_bricks = ctx.members::<W>();
         require_process(ctx, "process", brick, all_bricks, blueprint)?;
         let clients = ctx.nodes_or("clients", all_bricks, blueprint)?;
-        let mount = match ctx.parameters.text("mount")? {
-            "" => None,
-            _ => Some(ctx.process("mount")?),
-        };
+        let mount = ctx.process_if_any("mount")?;
         if let Some(mount) = mount {
             require_process(ctx, "mount", mount, clients, blueprint)?;
         }
@@ -240,7 +238,8 @@ impl<const W: usize> Gluster<W> {
         let settings = Settings::new(ctx, blueprint, ctx.nodes.len())?;
         ctx.may_need_somebody(blueprint);
         let timers = AllTimers::register(name, blueprint);
-        let first_link = register_links(name, clients, &ctx.nodes, blueprint);
+        let mounts = Vec::from_iter(clients);
+        let links = PairTimers::register(name, "link_of", &mounts, &ctx.nodes, blueprint);
         let signals = Signals::register(name, clients, blueprint);
         let of_bricks = [signals.bricks, signals.seen, signals.healing];
         for id in of_bricks
@@ -271,8 +270,7 @@ impl<const W: usize> Gluster<W> {
             settings,
             slow_disks: SlowDisks::new(name, blueprint),
             vars: Variables::register(name, blueprint),
-            // Members and clients are never empty.
-            first_link: first_link.unwrap_or(timers.mount.nth(0)),
+            links,
             timers,
             signals,
         })
@@ -385,27 +383,6 @@ fn require_process<const W: usize>(
     Err(ctx.parameters.error(path, message))
 }
 
-/// A row of timers, by client and brick; the first of them. The stream of each
-/// belongs to its brick, so that designs of different size can be compared.
-fn register_links<const W: usize>(
-    name: &str,
-    clients: NodeSet<W>,
-    bricks: &[Node],
-    blueprint: &mut Blueprint<W>,
-) -> Option<Timer> {
-    let mut first = None;
-    for client in clients {
-        let client = blueprint.node_name(client).to_owned();
-        for brick in bricks {
-            let brick = blueprint.node_name(*brick).to_owned();
-            let purpose = format!("{name}.link_of.{client}");
-            let timer = blueprint.timer(&brick, &purpose, TimerClass::Reaction);
-            first.get_or_insert(timer);
-        }
-    }
-    first
-}
-
 impl<const W: usize> Protocol<W> for Gluster<W> {}
 
 impl<const W: usize> Automaton<W> for Gluster<W> {
@@ -481,10 +458,8 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
-        let bricks = self.bricks.len();
-        let pair = timer.0.wrapping_sub(self.first_link.0) as usize;
-        if pair < self.clients.len() * bricks {
-            self.link_expires(pair / bricks, self.bricks[pair % bricks], step);
+        if let Some((client, brick)) = self.links.ends(timer) {
+            self.link_expires(client, self.bricks[brick], step);
         } else if let Some(node) = self.timers.settle.node(timer) {
             step.remove(self.vars.settling, node);
         } else if let Some(node) = self.timers.heal.node(timer) {

@@ -6,9 +6,11 @@
 //! usable.
 
 use super::servers::ServerStates;
-use super::{Haproxy, View, register_checks};
+use super::{Haproxy, View};
 use crate::automaton::gray::{Gray, Path, Wired};
 use crate::automaton::{Blueprint, Delay, Distribution, Node, NodeSet, SetId, Step, Timer};
+use crate::protocol::ProtocolContext;
+use crate::protocol::pair_timers::PairTimers;
 
 /// A check whose outcome is this close to certain is not drawn.
 const NEGLIGIBLE: f64 = 1e-6;
@@ -17,23 +19,23 @@ const NEGLIGIBLE: f64 = 1e-6;
 pub(super) struct Impaired<const W: usize> {
     gray: Gray<W>,
     wired: Wired,
-    /// The first of a row of timers, by balancer and server: the next check that is lost.
-    first_loss: Timer,
+    /// By balancer and server: the next check that is lost.
+    losses: PairTimers,
     /// An exponential wait with the check interval as its mean.
     interval: Delay,
 }
 
 impl<const W: usize> Impaired<W> {
     pub fn new(
-        name: &str,
-        (views, servers): (&[View], &[Node]),
+        ctx: &ProtocolContext<'_>,
+        servers: &[Node],
         inter_s: f64,
         blueprint: &mut Blueprint<W>,
     ) -> Option<Self> {
         Some(Impaired {
             wired: blueprint.gray.wired?,
             gray: blueprint.gray.clone(),
-            first_loss: register_checks((name, "lost_check_by"), views, servers, blueprint)?,
+            losses: PairTimers::register(ctx.name, "lost_check_by", &ctx.nodes, servers, blueprint),
             interval: blueprint.delay(&Distribution::Exponential { mean: inter_s }),
         })
     }
@@ -90,7 +92,7 @@ impl<const W: usize> Haproxy<W> {
         for (view, balancer) in self.views.iter().enumerate() {
             for server in self.all_servers {
                 let pair = self.pair(view, server);
-                let timer = Timer(net.first_loss.0 + pair as u32);
+                let timer = net.losses.nth(pair);
                 let loss = self.check_loss(view, server, step);
                 if loss > NEGLIGIBLE
                     && self.works(view, step)
@@ -108,8 +110,7 @@ impl<const W: usize> Haproxy<W> {
 
     /// The balancer and server whose check is lost at this timer; none for another timer.
     pub(super) fn lost_check(&self, timer: Timer) -> Option<(usize, Node)> {
-        let pair = timer.0.checked_sub(self.impaired.as_ref()?.first_loss.0)? as usize;
-        let (view, server) = (pair / self.servers.len(), pair % self.servers.len());
-        (view < self.views.len()).then(|| (view, self.servers[server]))
+        let (view, server) = self.impaired.as_ref()?.losses.ends(timer)?;
+        Some((view, self.servers[server]))
     }
 }

@@ -74,6 +74,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
     Timer, TimerClass, Timers,
 };
+use crate::protocol::pair_timers::PairTimers;
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
@@ -121,8 +122,8 @@ pub struct Haproxy<const W: usize> {
     health: Counters,
     /// How many retransmissions a stalled connection has behind it, `ANSWER` or `LOST`.
     stage: Counters,
-    first_check: Timer,
-    first_session: Option<Timer>,
+    check_timers: PairTimers,
+    session_timers: Option<PairTimers>,
     impaired: Option<Impaired<W>>,
     /// The balancers that refuse new connections, if any can.
     refusing: Option<SetId>,
@@ -183,27 +184,6 @@ const BALANCES: [(&str, bool); 6] = [
     ("source", false),
     ("first", true),
 ];
-
-/// A row of timers, by balancer and server; the first of them. The stream of
-/// each belongs to its server, so that designs of different size can be compared.
-fn register_checks<const W: usize>(
-    (name, purpose): (&str, &str),
-    views: &[View],
-    servers: &[Node],
-    blueprint: &mut Blueprint<W>,
-) -> Option<Timer> {
-    let mut first = None;
-    for view in views {
-        let balancer = blueprint.node_name(view.node).to_owned();
-        for server in servers {
-            let server = blueprint.node_name(*server).to_owned();
-            let purpose = format!("{name}.{purpose}.{balancer}");
-            let timer = blueprint.timer(&server, &purpose, TimerClass::Reaction);
-            first.get_or_insert(timer);
-        }
-    }
-    first
-}
 
 variables! {
     /// What one balancer knows.
@@ -272,10 +252,10 @@ impl<const W: usize> Haproxy<W> {
             })
             .collect();
         let pairs = views.len() * servers.len();
-        let first_check = register_checks((name, "check_by"), &views, &servers, blueprint);
-        let first_session = (sessions.followed)
-            .then(|| register_checks((name, "session_by"), &views, &servers, blueprint))
-            .flatten();
+        let mut timers =
+            |purpose| PairTimers::register(name, purpose, &ctx.nodes, &servers, blueprint);
+        let check_timers = timers("check_by");
+        let session_timers = sessions.followed.then(|| timers("session_by"));
         let hung_fills_up = busy && maxconn > 0;
         let queue_timeout = match params.text_if_any("timeout.queue") {
             Some("") => connect_timeout,
@@ -287,7 +267,7 @@ impl<const W: usize> Haproxy<W> {
             (queue_timeout, timers)
         });
         Ok(Haproxy {
-            impaired: Impaired::new(name, (&views, &servers), checks.inter.seconds(), blueprint),
+            impaired: Impaired::new(ctx, &servers, checks.inter.seconds(), blueprint),
             refusing: blueprint.gray.refusing(process.works),
             name: name.to_owned(),
             servers,
@@ -313,9 +293,8 @@ impl<const W: usize> Haproxy<W> {
             signals,
             health: blueprint.counters(pairs),
             stage: blueprint.counters(pairs),
-            // Members and servers are never empty.
-            first_check: first_check.unwrap_or(Timer(0)),
-            first_session,
+            check_timers,
+            session_timers,
         })
     }
 
@@ -324,11 +303,11 @@ impl<const W: usize> Haproxy<W> {
     }
 
     fn timer(&self, pair: usize) -> Timer {
-        Timer(self.first_check.0 + pair as u32)
+        self.check_timers.nth(pair)
     }
 
     fn session_timer(&self, pair: usize) -> Option<Timer> {
-        self.first_session.map(|first| Timer(first.0 + pair as u32))
+        self.session_timers.map(|timers| timers.nth(pair))
     }
 
     /// The servers that get requests, out of those believed UP.
@@ -638,14 +617,10 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
         if let Some((view, server)) = self.lost_check(timer) {
             return self.lose_check(view, server, step);
         }
-        let pair = timer.0.wrapping_sub(self.first_check.0) as usize;
-        if pair < self.views.len() * self.servers.len() {
-            let (view, server) = (pair / self.servers.len(), pair % self.servers.len());
+        if let Some((view, server)) = self.check_timers.ends(timer) {
             self.check(view, self.servers[server], step);
             self.publish(step);
-        } else if let Some(first) = self.first_session {
-            let pair = (timer.0 - first.0) as usize;
-            let (view, server) = (pair / self.servers.len(), pair % self.servers.len());
+        } else if let Some((view, server)) = self.session_timers.and_then(|row| row.ends(timer)) {
             self.sessions_time_out(view, self.servers[server], step);
             self.publish(step);
         }

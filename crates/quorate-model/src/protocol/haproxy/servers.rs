@@ -158,19 +158,15 @@ fn front(ctx: &ProtocolContext<'_>) -> Result<Option<ProcessSignals>> {
     };
     let mut names = Vec::new();
     ok.expression.names(&mut names);
-    let process = |name: &str| {
-        let entry = ctx.processes.iter().find(|(process, _)| *process == name);
-        entry.map(|(_, signals)| *signals)
-    };
     let parts = || names.iter().filter_map(|name| name.text.split_once('.'));
     let named = parts().find_map(|(before, rest)| {
         let name = rest.split('.').next().filter(|_| before == "proc")?;
-        process(name)
+        ctx.process_named(name)
     });
     let behind = || {
         parts().find_map(|(before, _)| {
             let spec = ctx.protocols.iter().find(|spec| spec.name == before)?;
-            process(spec.parameters.text_if_any("process")?)
+            ctx.process_named(spec.parameters.text_if_any("process")?)
         })
     };
     Ok(named.or_else(behind))

@@ -2,6 +2,7 @@
 
 use crate::automaton::{Blueprint, Delay, Nanos, Node};
 use crate::protocol::ProtocolContext;
+use crate::protocol::phases::smaller_of_two;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
@@ -93,7 +94,7 @@ impl Settings {
             respawn: delay("respawn")?,
             start_flush: delay("start.flush")?,
             start_settle: delay("start.settle")?,
-            first_advert: first_advert(advert_int, blueprint),
+            first_advert: blueprint.delay(&smaller_of_two(advert_int.seconds())),
         })
     }
 
@@ -117,16 +118,6 @@ impl Settings {
         };
         Nanos((u128::from(scale.0) * u128::from(256 - priority) / 256) as u64)
     }
-}
-
-/// The smaller of two independent uniform phases: F(x) = 1 - (1 - x/a)^2.
-fn first_advert<const W: usize>(advert_int: Nanos, blueprint: &mut Blueprint<W>) -> Delay {
-    const POINTS: u32 = 256;
-    let sorted = (0..POINTS)
-        .map(|i| 1.0 - (1.0 - (f64::from(i) + 0.5) / f64::from(POINTS)).sqrt())
-        .map(|share| share * advert_int.seconds())
-        .collect();
-    blueprint.delay(&crate::automaton::Distribution::Empirical { sorted })
 }
 
 /// `nopreempt` and `preempt_delay` hold only where the initial state is BACKUP.

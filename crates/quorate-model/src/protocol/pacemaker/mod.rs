@@ -207,7 +207,7 @@ impl<const W: usize> Pacemaker<W> {
                     params.error(&path, format!("a resource cannot be called `{resource}`"))
                 );
             }
-            if ctx.processes.iter().any(|(process, _)| process == resource) {
+            if ctx.process_named(resource).is_some() {
                 let message = format!("`{resource}` is a process and a resource");
                 let path = format!("resource.{resource}.start");
                 return Err(params

@@ -443,9 +443,7 @@ impl<const W: usize> Pacemaker<W> {
         step.remove_private(vars.lost_promoted, node);
         step.remove_private(vars.hung, node);
         step.cancel(resource.timers.detect.at(node));
-        if let Some((life, _)) = &resource.life {
-            step.cancel(life.at(node));
-        }
+        resource.cancel_failure(node, step);
     }
 
     /// Schedules the next random failure of a working instance.
@@ -459,9 +457,7 @@ impl<const W: usize> Pacemaker<W> {
     pub(super) fn fail(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         step.remove(resource.vars.running, node);
-        if let Some((life, _)) = &resource.life {
-            step.cancel(life.at(node));
-        }
+        resource.cancel_failure(node, step);
         self.arm_monitor(index, node, step);
     }
 
@@ -558,23 +554,15 @@ impl<const W: usize> Pacemaker<W> {
         step.set_count(resource.vars.fails.at(node), fails);
         if fails == threshold {
             self.ban(index, node, step);
-        } else if resource.failure_timeout.0 > 0 {
-            step.arm(
-                resource.timers.failure_expiry.at(node),
-                Delay::Fixed(resource.failure_timeout),
-            );
+        } else {
+            resource.arm_failure_expiry(node, step);
         }
     }
 
     fn ban(&self, index: usize, node: Node, step: &mut Step<'_, W>) {
         let resource = &self.resources[index];
         step.insert(resource.signals.banned, node);
-        if resource.failure_timeout.0 > 0 {
-            step.arm(
-                resource.timers.failure_expiry.at(node),
-                Delay::Fixed(resource.failure_timeout),
-            );
-        }
+        resource.arm_failure_expiry(node, step);
     }
 
     fn clear_failures(&self, index: usize, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -618,9 +606,7 @@ impl<const W: usize> Pacemaker<W> {
             step.insert_private(resource.vars.lost_promoted, node);
         }
         step.remove(resource.signals.promoted, node);
-        if let Some((life, _)) = &resource.life {
-            step.cancel(life.at(node));
-        }
+        resource.cancel_failure(node, step);
         self.cancel_operations(index, node, step);
     }
 

@@ -230,6 +230,21 @@ impl<const W: usize> Resource<W> {
         self.preferred.link(resolve)
     }
 
+    /// Starts `failure-timeout`, unless it is zero: then failures never expire.
+    pub fn arm_failure_expiry(&self, node: Node, step: &mut Step<'_, W>) {
+        if self.failure_timeout > Nanos::ZERO {
+            let timer = self.timers.failure_expiry.at(node);
+            step.arm(timer, Delay::Fixed(self.failure_timeout));
+        }
+    }
+
+    /// Cancels the next random failure of an instance.
+    pub fn cancel_failure(&self, node: Node, step: &mut Step<'_, W>) {
+        if let Some((timers, _)) = &self.life {
+            step.cancel(timers.at(node));
+        }
+    }
+
     /// The nodes on which a monitor would succeed.
     pub fn healthy(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.vars.running) - step.get(self.vars.ailing)

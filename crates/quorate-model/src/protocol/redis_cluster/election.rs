@@ -2,32 +2,7 @@
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Counter, Delay, Node, NodeSet, Step};
-
-/// What an instance believes of a shard: its owner, and the epoch of that claim. The
-/// newer claim is the larger number.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct View(pub u64);
-
-impl View {
-    const OWNER_BITS: u32 = 10;
-
-    pub fn new(epoch: u64, owner: Instance) -> View {
-        View(epoch << Self::OWNER_BITS | u64::from(owner.0))
-    }
-
-    /// The claim of the first owner of a shard.
-    pub fn first(shard: usize) -> View {
-        View::new(shard as u64 + 1, Node(shard as u16))
-    }
-
-    pub fn owner(self) -> Instance {
-        Node((self.0 & ((1 << Self::OWNER_BITS) - 1)) as u16)
-    }
-
-    pub fn epoch(self) -> u64 {
-        self.0 >> Self::OWNER_BITS
-    }
-}
+use crate::protocol::redis_claim::Claim;
 
 impl<const W: usize> RedisCluster<W> {
     #[inline(always)]
@@ -36,11 +11,11 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     #[inline]
-    pub(super) fn view(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> View {
-        View(step.count(self.view_at(i, shard)))
+    pub(super) fn view(&self, i: Instance, shard: usize, step: &Step<'_, W>) -> Claim {
+        Claim(step.count(self.view_at(i, shard)))
     }
 
-    pub(super) fn set_view(&self, i: Instance, shard: usize, view: View, step: &mut Step<'_, W>) {
+    pub(super) fn set_view(&self, i: Instance, shard: usize, view: Claim, step: &mut Step<'_, W>) {
         step.set_count(self.view_at(i, shard), view.0);
         self.update_owners(i, step);
     }
@@ -92,8 +67,8 @@ impl<const W: usize> RedisCluster<W> {
 
     /// The newest claim to a shard that any instance knows, running or not.
     #[inline]
-    pub(super) fn newest_view(&self, shard: usize, step: &Step<'_, W>) -> View {
-        let mut newest = View(0);
+    pub(super) fn newest_view(&self, shard: usize, step: &Step<'_, W>) -> Claim {
+        let mut newest = Claim(0);
         for i in 0..self.count() {
             newest = newest.max(self.view(Node(i as u16), shard, step));
         }
@@ -110,7 +85,7 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     /// Adopts a claim if it is newer. A master that loses its last slots becomes a replica.
-    pub(super) fn adopt(&self, i: Instance, shard: usize, claim: View, step: &mut Step<'_, W>) {
+    pub(super) fn adopt(&self, i: Instance, shard: usize, claim: Claim, step: &mut Step<'_, W>) {
         let before = self.view(i, shard, step);
         if claim <= before {
             return;
@@ -355,11 +330,11 @@ impl<const W: usize> RedisCluster<W> {
         }
         for shard in 0..shards {
             let view = self.view(any, shard, step);
-            if view.epoch() == View::first(shard).epoch() {
+            if view.epoch() == Claim::first(shard).epoch() {
                 continue;
             }
             for i in self.all {
-                step.set_count(self.view_at(i, shard), View::new(moved, view.owner()).0);
+                step.set_count(self.view_at(i, shard), Claim::new(moved, view.owner()).0);
             }
         }
         for i in self.all {
@@ -384,7 +359,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// `i` takes a shard and tells everybody whom it reaches.
     pub(super) fn claim(&self, i: Instance, shard: usize, epoch: u64, step: &mut Step<'_, W>) {
-        let claim = View::new(epoch, i);
+        let claim = Claim::new(epoch, i);
         self.adopt(i, shard, claim, step);
         for other in step.get(self.opinions.contact.at(i)) {
             self.adopt(other, shard, claim, step);

@@ -1,8 +1,8 @@
 //! Where writes go: from the owner of each shard to its replicas. Copies are instances here.
 
 use super::RedisCluster;
-use super::election::View;
 use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
+use crate::protocol::redis_claim::Claim;
 
 impl<const W: usize> Replication<W> for RedisCluster<W> {
     fn watched(&self) -> Vec<SetId> {
@@ -26,10 +26,10 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         let alive = state.set(vars.alive);
         let accepting = state.set(vars.ok) - state.set(vars.refusing);
         for shard in 0..self.layout.shards {
-            let view = |i| View(state.counter(self.view_at(i, shard)));
-            let newest = self.all.iter().map(view).max().map(View::owner);
+            let view = |i| Claim(state.counter(self.view_at(i, shard)));
+            let newest = self.all.iter().map(view).max().map(Claim::owner);
             let master = |i| {
-                View(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
+                Claim(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
                     .owner()
             };
             for last in self.last_writes.flows(alive, state) {

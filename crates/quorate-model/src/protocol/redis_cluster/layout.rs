@@ -198,9 +198,8 @@ fn processes(ctx: &ProtocolContext<'_>) -> Result<Vec<(String, ProcessSignals)>>
         .iter()
         .map(|item| {
             let name = reader::text(item)?;
-            let signals = ctx.processes.iter().find(|(other, _)| *other == name);
-            match signals {
-                Some((_, signals)) => Ok((name.to_owned(), *signals)),
+            match ctx.process_named(name) {
+                Some(signals) => Ok((name.to_owned(), signals)),
                 None => Err(ctx
                     .parameters
                     .error(PATH, format!("`{}` needs a process `{name}`", ctx.name))

@@ -1,8 +1,8 @@
 //! Replica migration: a master that has lost all its replicas gets one from a master with several.
 
-use super::election::View;
 use super::{Instance, RedisCluster};
 use crate::automaton::{NodeSet, Step};
+use crate::protocol::redis_claim::Claim;
 use crate::world::step::StepExt;
 
 impl<const W: usize> RedisCluster<W> {
@@ -24,7 +24,7 @@ impl<const W: usize> RedisCluster<W> {
             let view = self.view(i, *shard, step);
             let (working, missing) = self.replicas_of(*shard, i, step);
             // A master that never had a replica is left alone.
-            let had_one = missing || view.epoch() != View::first(*shard).epoch();
+            let had_one = missing || view.epoch() != Claim::first(*shard).epoch();
             heard.contains(view.owner()) && working.is_empty() && had_one
         })
     }

@@ -99,6 +99,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, TimerClass, Timers,
 };
+use crate::protocol::redis_claim::Claim;
 use crate::scenario::error::Result;
 use crate::sort::Sort;
 use layout::Layout;
@@ -131,7 +132,7 @@ pub struct RedisCluster<const W: usize> {
     never_promoted: NodeSet<W>,
     opinions: Opinions,
     vars: Variables,
-    /// What instance i believes of shard s, at i x shards + s: see `election::View`.
+    /// What instance i believes of shard s, at i x shards + s: see `Claim`.
     views: Counters,
     /// The shard of which each instance is an owner or a replica.
     shard: Counters,
@@ -493,7 +494,7 @@ impl<const W: usize> Automaton<W> for RedisCluster<W> {
         let shards = self.layout.shards;
         for i in self.all {
             for shard in 0..shards {
-                let view = election::View::first(shard);
+                let view = Claim::first(shard);
                 step.set_count(self.view_at(i, shard), view.0);
             }
             self.update_owners(i, step);

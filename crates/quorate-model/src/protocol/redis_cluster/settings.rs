@@ -5,6 +5,7 @@ use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::special::pow;
 use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos};
 use crate::protocol::ProtocolContext;
+use crate::protocol::phases::smaller_of_two;
 use crate::scenario::error::Result;
 use crate::sort::sort_numbers;
 
@@ -175,16 +176,6 @@ fn sum_of_uniforms(widths: &[f64]) -> Distribution {
     Distribution::Empirical {
         sorted: sums.into(),
     }
-}
-
-/// The smaller of two independent uniform phases: F(x) = 1 - (1 - x/a)^2.
-fn smaller_of_two(width: f64) -> Distribution {
-    const POINTS: u32 = 256;
-    let sorted = (0..POINTS)
-        .map(|i| 1.0 - (1.0 - (f64::from(i) + 0.5) / f64::from(POINTS)).sqrt())
-        .map(|share| share * width)
-        .collect();
-    Distribution::Empirical { sorted }
 }
 
 /// When a node that has just started pings a peer that does not answer: each

@@ -1,12 +1,13 @@
 //! The sentinels: SDOWN, the election of a leader, and the promotion of a replica.
 
-use super::{OWNER_BITS, RedisSentinel, claimed};
+use super::RedisSentinel;
 use crate::automaton::{Node, NodeSet, Step};
+use crate::protocol::redis_claim::Claim;
 use crate::world::step::StepExt;
 
 impl<const W: usize> RedisSentinel<W> {
     pub(super) fn hears_master(&self, sentinel: Node, step: &Step<'_, W>) -> bool {
-        let master = claimed(self.config(sentinel, step));
+        let master = self.config(sentinel, step).owner();
         let loading = step.get(self.vars.loading) & step.get(self.pings.at(sentinel));
         (self.answering(sentinel, step) | loading).contains(master)
     }
@@ -28,7 +29,7 @@ impl<const W: usize> RedisSentinel<W> {
         if step.is_armed(watch) {
             return;
         }
-        let master = claimed(self.config(sentinel, step));
+        let master = self.config(sentinel, step).owner();
         let closed = step.has(self.up, master)
             && step.has(self.reach.at(sentinel), master)
             && !step.has(self.redis.present, master);
@@ -92,7 +93,7 @@ impl<const W: usize> RedisSentinel<W> {
         // A replica that has restarted or reconnected since reports a new link age.
         let too_old = step.get(vars.too_old.at(sentinel)) & step.get(vars.old_links);
         let eligible =
-            running.without(claimed(self.config(sentinel, step))) - too_old - self.never_promoted;
+            running.without(self.config(sentinel, step).owner()) - too_old - self.never_promoted;
         let replicas = eligible - step.get(vars.masters);
         let intact = replicas - step.get(vars.needs_resync);
         let following = intact & step.get(vars.following);
@@ -156,11 +157,8 @@ impl<const W: usize> RedisSentinel<W> {
         if !reachable.contains(node) {
             return;
         }
-        let epoch = (self.newest(step) >> OWNER_BITS) + 1;
-        step.set_count(
-            self.vars.config.at(sentinel),
-            epoch << OWNER_BITS | u64::from(node.0),
-        );
+        let claim = Claim::new(self.newest(step).epoch() + 1, node);
+        step.set_count(vars.config.at(sentinel), claim.0);
         self.forget_master(sentinel, step);
         step.insert(vars.masters, node);
         let followers = reachable.without(node) - step.get(vars.masters);

@@ -1,7 +1,8 @@
 //! Where writes go: from the newest master to its replicas, and nowhere from any other.
 
-use super::{RedisSentinel, claimed};
+use super::RedisSentinel;
 use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
+use crate::protocol::redis_claim::Claim;
 
 impl<const W: usize> Replication<W> for RedisSentinel<W> {
     fn watched(&self) -> Vec<SetId> {
@@ -22,7 +23,7 @@ impl<const W: usize> Replication<W> for RedisSentinel<W> {
             .iter()
             .map(|node| state.counter(self.vars.config.at(node)))
             .max();
-        let newest = claimed(newest.unwrap_or(0));
+        let newest = Claim(newest.unwrap_or(0)).owner();
         flows.extend(self.last_writes.flows(state.set(self.vars.redis), state));
         for master in state.set(signals.master) {
             let replicas = state.set(signals.replicas).when(master == newest);

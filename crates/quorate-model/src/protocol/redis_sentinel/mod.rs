@@ -70,6 +70,7 @@ use crate::automaton::{
     Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
     Timer, Timers,
 };
+use crate::protocol::redis_claim::Claim;
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
 use quorate_core::{signals, variables};
@@ -200,13 +201,6 @@ variables! {
     }
 }
 
-const OWNER_BITS: u32 = 10;
-
-/// The node in a claim; the newer claim is the larger number.
-fn claimed(config: u64) -> Node {
-    Node((config & ((1 << OWNER_BITS) - 1)) as u16)
-}
-
 impl<const W: usize> RedisSentinel<W> {
     /// Sets up an instance and its signals.
     pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
@@ -258,14 +252,14 @@ impl<const W: usize> RedisSentinel<W> {
         })
     }
 
-    fn config(&self, sentinel: Node, step: &Step<'_, W>) -> u64 {
-        step.count(self.vars.config.at(sentinel))
+    fn config(&self, sentinel: Node, step: &Step<'_, W>) -> Claim {
+        Claim(step.count(self.vars.config.at(sentinel)))
     }
 
     /// The newest configuration that any sentinel has, running or not.
-    fn newest(&self, step: &Step<'_, W>) -> u64 {
+    fn newest(&self, step: &Step<'_, W>) -> Claim {
         let all = self.sentinels.iter().map(|node| self.config(node, step));
-        all.max().unwrap_or(0)
+        all.max().unwrap_or(Claim(0))
     }
 
     fn live_redis(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -303,7 +297,7 @@ impl<const W: usize> RedisSentinel<W> {
         step.put(vars.sentinel, sentinel);
         let stopped = (was_redis - redis) & step.get(self.redis.stopped);
         if !stopped.is_empty() {
-            let master = stopped & NodeSet::single(claimed(self.newest(step)));
+            let master = stopped & NodeSet::single(self.newest(step).owner());
             self.last_writes.record(master, step.get(vars.synced), step);
         }
         let ended = (was_redis - redis) - step.get(self.redis.present);
@@ -342,9 +336,10 @@ impl<const W: usize> RedisSentinel<W> {
     fn share_configuration(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
         for sentinel in live {
             let heard = self.peers(sentinel, step).iter();
-            let newest = heard.map(|peer| self.config(peer, step)).max().unwrap_or(0);
+            let newest = heard.map(|peer| self.config(peer, step)).max();
+            let newest = newest.unwrap_or(Claim(0));
             if newest > self.config(sentinel, step) {
-                step.set_count(self.vars.config.at(sentinel), newest);
+                step.set_count(self.vars.config.at(sentinel), newest.0);
                 self.forget_master(sentinel, step);
             }
         }
@@ -369,7 +364,7 @@ impl<const W: usize> RedisSentinel<W> {
     /// Why a master that is gone is not replaced.
     fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (live, needed) = (self.live_sentinels(step), self.votes_needed());
-        let master = claimed(self.newest(step));
+        let master = self.newest(step).owner();
         if (self.full_disks.nodes(step) & step.get(self.vars.redis)).contains(master) {
             return vec![Reason::keyed(
                 "redis_sentinel.full_disk",
@@ -409,10 +404,10 @@ impl<const W: usize> RedisSentinel<W> {
         let (vars, signals) = (&self.vars, &self.signals);
         let running = step.get(vars.redis);
         let masters = running & step.get(vars.masters);
-        let newest = NodeSet::single(claimed(self.newest(step)));
+        let newest = NodeSet::single(self.newest(step).owner());
         step.put(signals.master, masters);
         let (live, named) = (self.live_sentinels(step), |sentinel| {
-            claimed(self.config(sentinel, step))
+            self.config(sentinel, step).owner()
         });
         let announced: NodeSet<W> = live.iter().map(named).collect();
         let outdated =
@@ -465,8 +460,7 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
     fn begin(&self, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         for sentinel in self.sentinels {
-            let config = 1 << OWNER_BITS | u64::from(self.first.0);
-            step.set_count(self.vars.config.at(sentinel), config);
+            step.set_count(vars.config.at(sentinel), Claim::new(1, self.first).0);
         }
         let replicas = self.data.without(self.first);
         step.put(vars.masters, NodeSet::single(self.first));

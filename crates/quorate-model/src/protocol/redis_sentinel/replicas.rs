@@ -1,6 +1,6 @@
 //! The data nodes: reconfiguration by sentinels, synchronisation and replica links.
 
-use super::{RedisSentinel, claimed};
+use super::RedisSentinel;
 use crate::automaton::{Node, NodeSet, Step};
 use crate::world::step::StepExt;
 
@@ -10,7 +10,7 @@ impl<const W: usize> RedisSentinel<W> {
         let vars = &self.vars;
         let (convert, sync) = (self.timers.convert.at(node), self.timers.sync.at(node));
         let newest = self.newest(step);
-        let master = claimed(newest);
+        let master = newest.owner();
         let reach = step.get(self.reach.at(node));
         let runs = step.has(vars.redis, node);
         if node == master || !runs {
@@ -69,7 +69,7 @@ impl<const W: usize> RedisSentinel<W> {
             return;
         }
         step.put_private(vars.paused, NodeSet::EMPTY);
-        if old != claimed(self.newest(step)) && step.has(vars.redis, old) {
+        if old != self.newest(step).owner() && step.has(vars.redis, old) {
             step.remove(vars.masters, old);
             step.insert(vars.following, old);
         }
@@ -78,7 +78,7 @@ impl<const W: usize> RedisSentinel<W> {
     /// Times each replica's broken link, and checks that masters have enough replicas for writes.
     pub(super) fn follow_links(&self, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        let master = claimed(self.newest(step));
+        let master = self.newest(step).owner();
         let running = step.get(vars.redis);
         let reached = match running.contains(master) {
             true => running & step.get(self.reach.at(master)),
@@ -118,7 +118,7 @@ impl<const W: usize> RedisSentinel<W> {
         let reached = step.get(self.reach.at(master));
         let replicas = self.data - step.get(vars.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
-        let is_newest = claimed(self.newest(step)) == master;
+        let is_newest = self.newest(step).owner() == master;
         let attached = match is_newest {
             true => step.get(vars.synced),
             false => (replicas & step.get(vars.redis)) - step.get(vars.following),

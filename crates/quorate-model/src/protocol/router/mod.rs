@@ -118,7 +118,7 @@ variables! {
 impl<const W: usize> Router<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
+        let (name, members) = (ctx.name, ctx.members());
         let mut servers = Daemons::of(ctx, "server_process")?;
         servers.members = ctx.nodes_or(
             "servers",
@@ -127,10 +127,7 @@ impl<const W: usize> Router<W> {
         )?;
         let signals = Signals::register(name, members, blueprint);
         blueprint.set_domain(signals.target, servers.members);
-        let process = match params.text("process")? {
-            "" => None,
-            _ => Some(ctx.process("process")?),
-        };
+        let process = ctx.process_if_any("process")?;
         Ok(Router {
             name: name.to_owned(),
             members,
