@@ -126,20 +126,6 @@ impl<const W: usize> Copysets<W> {
         })
     }
 
-    /// Why pieces of the data are out of reach.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let lost = step.level(self.lost) as usize;
-        if lost == 0 {
-            return Vec::new();
-        }
-        let missing = self.members - self.alive.value(step);
-        vec![Reason::keyed("copysets.too_few_copies", missing).with([
-            lost,
-            self.sets.len(),
-            self.needed,
-        ])]
-    }
-
     fn count(&self, step: &mut Step<'_, W>) {
         let alive = self.alive.value(step);
         let is_lost = |set: &&NodeSet<W>| (**set & alive).len() < self.needed;
@@ -241,8 +227,18 @@ impl<const W: usize> Automaton<W> for Copysets<W> {
         self.count(step);
     }
 
+    /// Why pieces of the data are out of reach.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let lost = step.level(self.lost) as usize;
+        if lost == 0 {
+            return Vec::new();
+        }
+        let missing = self.members - self.alive.value(step);
+        vec![Reason::keyed("copysets.too_few_copies", missing).with([
+            lost,
+            self.sets.len(),
+            self.needed,
+        ])]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

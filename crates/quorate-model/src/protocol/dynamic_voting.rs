@@ -205,26 +205,6 @@ impl<const W: usize> DynamicVoting<W> {
         }
     }
 
-    /// Why no group of copies serves.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        if !step.get(self.signals.primary).is_empty() {
-            return Vec::new();
-        }
-        let electorate = step.get(self.signals.electorate);
-        let groups = self.groups(step);
-        let max_votes = groups.iter().map(|group| (*group & electorate).len()).max();
-        let key = match self.rule {
-            Rule::NaiveAvailableCopy | Rule::PrimaryComponent => "dynamic_voting.not_all_copies",
-            _ => "dynamic_voting.no_quorum",
-        };
-        vec![Reason::keyed(key, electorate).with([max_votes.unwrap_or(0), electorate.len()])]
-    }
-
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        step.put(self.signals.electorate, self.members);
-        step.put(self.signals.primary, self.alive(step));
-    }
-
     fn bootstrap(&self, named: NodeSet<W>, step: &mut Step<'_, W>) {
         if !step.get(self.signals.primary).is_empty() {
             return;
@@ -266,19 +246,31 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        step.put(self.signals.electorate, self.members);
+        step.put(self.signals.primary, self.alive(step));
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
         self.vote(step);
     }
 
+    /// Why no group of copies serves.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        if !step.get(self.signals.primary).is_empty() {
+            return Vec::new();
+        }
+        let electorate = step.get(self.signals.electorate);
+        let groups = self.groups(step);
+        let max_votes = groups.iter().map(|group| (*group & electorate).len()).max();
+        let key = match self.rule {
+            Rule::NaiveAvailableCopy | Rule::PrimaryComponent => "dynamic_voting.not_all_copies",
+            _ => "dynamic_voting.no_quorum",
+        };
+        vec![Reason::keyed(key, electorate).with([max_votes.unwrap_or(0), electorate.len()])]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

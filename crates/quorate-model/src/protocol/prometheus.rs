@@ -184,24 +184,6 @@ impl<const W: usize> Prometheus<W> {
         step.has(self.process.works, view.node)
     }
 
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        for view in &self.views {
-            let healthy = self.healthy(view, step);
-            let notified = (self.targets - healthy).when(self.works(view, step));
-            step.put_private(view.seen_healthy, healthy);
-            step.put_private(view.notified, notified);
-            for node in self.targets {
-                let stage = if notified.contains(node) {
-                    NOTIFIED
-                } else {
-                    INACTIVE
-                };
-                step.set_count(view.stage.at(node), stage);
-            }
-        }
-        self.publish(step);
-    }
-
     fn publish(&self, step: &mut Step<'_, W>) {
         let notified = union_of(&self.views, |view| step.get(view.notified));
         step.put(self.signals.alert, notified);
@@ -213,14 +195,6 @@ impl<const W: usize> Prometheus<W> {
     /// Servers that scrape.
     fn live(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.process.works) & self.members
-    }
-
-    /// Why no alert can be sent.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        if !step.get(self.signals.working).is_empty() {
-            return Vec::new();
-        }
-        vec![Reason::keyed("prometheus.no_server", self.members).with([self.members.len()])]
     }
 
     fn enter(
@@ -374,19 +348,37 @@ impl<const W: usize> Automaton<W> for Prometheus<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        for view in &self.views {
+            let healthy = self.healthy(view, step);
+            let notified = (self.targets - healthy).when(self.works(view, step));
+            step.put_private(view.seen_healthy, healthy);
+            step.put_private(view.notified, notified);
+            for node in self.targets {
+                let stage = if notified.contains(node) {
+                    NOTIFIED
+                } else {
+                    INACTIVE
+                };
+                step.set_count(view.stage.at(node), stage);
+            }
+        }
+        self.publish(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
         self.settle(step);
     }
 
+    /// Why no alert can be sent.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        if !step.get(self.signals.working).is_empty() {
+            return Vec::new();
+        }
+        vec![Reason::keyed("prometheus.no_server", self.members).with([self.members.len()])]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

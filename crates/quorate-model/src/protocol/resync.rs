@@ -122,10 +122,6 @@ impl<const W: usize> Resync<W> {
         self.alive.value(step) & self.members
     }
 
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        step.put(self.signals.current, self.alive(step));
-    }
-
     /// Updates the current copies. After a total outage, those that went down last become current
     /// when they return.
     fn follow_alive(&self, step: &mut Step<'_, W>) {
@@ -191,20 +187,6 @@ impl<const W: usize> Resync<W> {
         }
     }
 
-    /// Why no copy is current.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        if !step.get(self.signals.lost).is_empty() {
-            return vec![
-                Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
-            ];
-        }
-        let last = step.get(self.vars.last);
-        if !step.get(self.signals.current).is_empty() || last.is_empty() {
-            return Vec::new();
-        }
-        vec![Reason::keyed("resync.waiting_for_last_copy", last).with([1])]
-    }
-
     fn restore(&self, step: &mut Step<'_, W>) {
         // A backup needs a live node to be restored to.
         if step.get(self.signals.current).is_empty() && !self.alive(step).is_empty() {
@@ -235,19 +217,29 @@ impl<const W: usize> Automaton<W> for Resync<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        step.put(self.signals.current, self.alive(step));
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
         self.follow(step);
     }
 
+    /// Why no copy is current.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        if !step.get(self.signals.lost).is_empty() {
+            return vec![
+                Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
+            ];
+        }
+        let last = step.get(self.vars.last);
+        if !step.get(self.signals.current).is_empty() || last.is_empty() {
+            return Vec::new();
+        }
+        vec![Reason::keyed("resync.waiting_for_last_copy", last).with([1])]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

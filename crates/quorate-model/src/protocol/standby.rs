@@ -111,13 +111,6 @@ impl<const W: usize> Standby<W> {
         !step.chance_has_a_say(self.luck) || step.chance(self.starts)
     }
 
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        let alive = self.alive(step);
-        let active = first_listed(&self.order, alive, self.wanted);
-        step.put(self.signals.active, active);
-        step.put(self.signals.spare, alive - active);
-    }
-
     /// The spares to start: with preemption those among the first `wanted` live nodes, and
     /// otherwise one for each missing active node.
     fn next_spares(&self, step: &Step<'_, W>) -> NodeSet<W> {
@@ -152,16 +145,6 @@ impl<const W: usize> Standby<W> {
         step.insert(self.signals.active, node);
         let kept = first_listed(&self.order, step.get(self.signals.active), self.wanted);
         step.put(self.signals.active, kept);
-    }
-
-    /// Why fewer nodes work than should.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let busy = step.get(self.signals.active) | step.get(self.signals.starting);
-        if busy.len() >= self.wanted || !step.get(self.signals.spare).is_empty() {
-            return Vec::new();
-        }
-        let lost = self.members - self.alive(step);
-        vec![Reason::keyed("standby.no_spare", lost).with([busy.len(), self.wanted])]
     }
 
     fn follow(&self, step: &mut Step<'_, W>) {
@@ -206,19 +189,28 @@ impl<const W: usize> Automaton<W> for Standby<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        let alive = self.alive(step);
+        let active = first_listed(&self.order, alive, self.wanted);
+        step.put(self.signals.active, active);
+        step.put(self.signals.spare, alive - active);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
         self.follow(step);
     }
 
+    /// Why fewer nodes work than should.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let busy = step.get(self.signals.active) | step.get(self.signals.starting);
+        if busy.len() >= self.wanted || !step.get(self.signals.spare).is_empty() {
+            return Vec::new();
+        }
+        let lost = self.members - self.alive(step);
+        vec![Reason::keyed("standby.no_spare", lost).with([busy.len(), self.wanted])]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -52,9 +52,6 @@ impl RoundCounters {
             postponed: blueprint.counter(),
         }
     }
-}
-
-impl RoundCounters {
     /// Begun, completed, abandoned, postponed.
     pub fn all(&self) -> [Counter; 4] {
         [self.begun, self.completed, self.abandoned, self.postponed]

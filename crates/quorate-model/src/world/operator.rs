@@ -98,9 +98,6 @@ impl<const W: usize> Operator<W> {
             name,
         }
     }
-}
-
-impl<const W: usize> Operator<W> {
     /// Makes the operator first kill the process on the nodes of `hung`: it may ignore SIGTERM.
     pub(crate) fn killing(self, hung: Option<SetId>) -> Self {
         Operator { hung, ..self }

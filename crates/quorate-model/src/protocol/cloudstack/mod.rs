@@ -340,16 +340,6 @@ impl<const W: usize> Cloudstack<W> {
         self.oobm.value(step) & powered & self.hosts
     }
 
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        step.put(self.signals.agents, self.reachable(step));
-        step.put_private(self.vars.sound, self.sound(step));
-        for host in self.hosts - self.settings.empty {
-            step.set_count(self.vars.ha.at(host), self.settings.ha_vms);
-            step.set_count(self.vars.plain.at(host), self.settings.plain_vms);
-        }
-        self.publish(step);
-    }
-
     fn publish(&self, step: &mut Step<'_, W>) {
         let sound = self.sound(step);
         let on = |host: Node, step: &Step<'_, W>| {
@@ -434,12 +424,18 @@ impl<const W: usize> Automaton<W> for Cloudstack<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        step.put(self.signals.agents, self.reachable(step));
+        step.put_private(self.vars.sound, self.sound(step));
+        for host in self.hosts - self.settings.empty {
+            step.set_count(self.vars.ha.at(host), self.settings.ha_vms);
+            step.set_count(self.vars.plain.at(host), self.settings.plain_vms);
+        }
+        self.publish(step);
     }
 
     // The dependencies of management and storage may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

@@ -72,7 +72,7 @@ use links::Links;
 use qdevice::{Device, Liveness};
 use quorate_core::{signals, variables};
 use settings::{MAX_MEMBERS, Timing};
-use totem::{Context, Fired, Totem};
+use totem::{Context, Totem};
 use votes::Votes;
 
 const EXPECTED_VOTES: &str = "expected_votes";
@@ -259,37 +259,6 @@ impl<const W: usize> Corosync<W> {
         changed
     }
 
-    /// Sets up the steady state: one ring for each network partition.
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        for node in self.members {
-            self.forget(node, step);
-        }
-        self.refresh_inputs(step);
-        let running = step.get(self.process.works) & self.members;
-        step.put_private(self.processes.started, running);
-        step.put_private(self.totem.answering, running);
-        for node in running {
-            let peers = step.get(self.seen.reach.at(node)) & running;
-            self.links.begin(node, peers, step);
-            self.votes.start(node, step);
-        }
-        let context = self.context(step);
-        self.totem.regroup(&context, step);
-        let totem = &self.totem;
-        if let Some(device) = &self.device {
-            let rings = |node: Node, step: &Step<'_, W>| totem.group_of(node, step);
-            device.begin(running, rings, &self.votes, step);
-        }
-        let mut rest = running;
-        while let Some(first) = rest.first() {
-            let ring = totem.group_of(first, step);
-            rest -= ring;
-            self.votes.form(ring, step);
-        }
-        self.totem.regroup(&context, step);
-        self.publish(step);
-    }
-
     /// Clears the state of a process that has ended.
     fn forget(&self, node: Node, step: &mut Step<'_, W>) {
         self.totem.drop_out(node, step);
@@ -401,22 +370,6 @@ impl<const W: usize> Corosync<W> {
         step.put(signals.left, self.left(step));
     }
 
-    /// Explains why rings have no quorum.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let mut reasons = Vec::new();
-        let mut rest = step.get(self.processes.started) - step.get(self.signals.quorate);
-        while let Some(first) = rest.first() {
-            let ring = self.votes.ring(first, step).with(first);
-            rest -= ring;
-            // Reachable members are about to join.
-            let reachable = step.get(self.processes.started) & step.get(self.seen.reach.at(first));
-            if reachable.is_subset(ring) {
-                reasons.extend(self.votes.reason(ring, step));
-            }
-        }
-        reasons
-    }
-
     /// The targets of an operator action: one of `nodes` from each ring, or by default a member of
     /// the largest ring.
     fn action_targets(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
@@ -462,13 +415,40 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
         reads
     }
 
+    /// Sets up the steady state: one ring for each network partition.
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        for node in self.members {
+            self.forget(node, step);
+        }
+        self.refresh_inputs(step);
+        let running = step.get(self.process.works) & self.members;
+        step.put_private(self.processes.started, running);
+        step.put_private(self.totem.answering, running);
+        for node in running {
+            let peers = step.get(self.seen.reach.at(node)) & running;
+            self.links.begin(node, peers, step);
+            self.votes.start(node, step);
+        }
+        let context = self.context(step);
+        self.totem.regroup(&context, step);
+        let totem = &self.totem;
+        if let Some(device) = &self.device {
+            let rings = |node: Node, step: &Step<'_, W>| totem.group_of(node, step);
+            device.begin(running, rings, &self.votes, step);
+        }
+        let mut rest = running;
+        while let Some(first) = rest.first() {
+            let ring = totem.group_of(first, step);
+            rest -= ring;
+            self.votes.form(ring, step);
+        }
+        self.totem.regroup(&context, step);
+        self.publish(step);
     }
 
     // The dependencies of qnetd may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
@@ -476,8 +456,20 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
         self.follow_up(step);
     }
 
+    /// Explains why rings have no quorum.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let mut reasons = Vec::new();
+        let mut rest = step.get(self.processes.started) - step.get(self.signals.quorate);
+        while let Some(first) = rest.first() {
+            let ring = self.votes.ring(first, step).with(first);
+            rest -= ring;
+            // Reachable members are about to join.
+            let reachable = step.get(self.processes.started) & step.get(self.seen.reach.at(first));
+            if reachable.is_subset(ring) {
+                reasons.extend(self.votes.reason(ring, step));
+            }
+        }
+        reasons
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
@@ -507,7 +499,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             .is_some_and(|device| device.fire(timer, &self.votes, step))
         {
             // The device has handled its timer.
-        } else if let Fired::Agreed(leader) = self.totem.fire(timer, &context, step) {
+        } else if let Some(leader) = self.totem.fire(timer, &context, step) {
             self.ring_formed(leader, step);
         }
         self.follow_up(step);

@@ -75,16 +75,6 @@ enum GatherCause {
     Merge,
 }
 
-/// The outcome of a timer.
-pub enum Fired {
-    /// The timer does not belong to totem.
-    NotMine,
-    /// The gather state has changed, but there is no new ring.
-    Gathered,
-    /// The ring of this member may form.
-    Agreed(Node),
-}
-
 impl Totem {
     /// Registers the state of an instance.
     pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Totem {
@@ -412,13 +402,13 @@ impl Totem {
         }
     }
 
-    /// Handles an expired timer.
+    /// Handles an expired timer. Returns the leader of a ring that may form now.
     pub fn fire<const W: usize>(
         &self,
         timer: Timer,
         context: &Context<'_, W>,
         step: &mut Step<'_, W>,
-    ) -> Fired {
+    ) -> Option<Node> {
         if let Some(slot) = self.token.node(timer) {
             let halted = step.get(self.halted.at(slot));
             self.resume(halted, step);
@@ -428,7 +418,7 @@ impl Totem {
                 rest -= group;
                 self.gather(group, GatherCause::Loss, context, step);
             }
-            return Fired::Gathered;
+            return None;
         }
         if let Some(node) = self.consensus.node(timer) {
             let group = self.group_of(node, step);
@@ -439,19 +429,16 @@ impl Totem {
             } else {
                 self.start_consensus(group, context, step);
             }
-            return Fired::Gathered;
+            return None;
         }
         if let Some(leader) = self.interruption.over(timer, step) {
             let group = self.group_of(leader, step);
             step.insert_all_private(self.gathering, group);
             self.wait_for(group, (NodeSet::EMPTY, NodeSet::EMPTY), step);
             self.start_consensus(group, context, step);
-            return Fired::Gathered;
+            return None;
         }
-        match self.form.node(timer) {
-            Some(leader) => Fired::Agreed(leader),
-            None => Fired::NotMine,
-        }
+        self.form.node(timer)
     }
 
     /// The members of the ring that forms now under this leader.

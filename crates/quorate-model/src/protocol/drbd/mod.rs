@@ -331,24 +331,6 @@ impl<const W: usize> Drbd<W> {
         current.contains(node) || remote
     }
 
-    /// The state of a device that has been running for a long time.
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        let up = self.up(step);
-        step.put_private(self.vars.up, up);
-        for node in self.members {
-            let reached = step.get(self.world.reach.at(node)) & up;
-            let linked = reached.without(node).when(up.contains(node));
-            step.put_private(self.vars.linked.at(node), linked);
-        }
-        step.put_private(self.vars.newest, up & self.data);
-        step.put_private(self.vars.quorate, up);
-        for node in self.members {
-            step.put_private(self.vars.quorumless.at(node), NodeSet::EMPTY);
-        }
-        self.follow_quorum(step);
-        self.publish(step);
-    }
-
     /// Writes the signals that follow from what the nodes know.
     fn publish(&self, step: &mut Step<'_, W>) {
         let up = self.up(step);
@@ -474,13 +456,27 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
         reads
     }
 
+    /// The state of a device that has been running for a long time.
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        let up = self.up(step);
+        step.put_private(self.vars.up, up);
+        for node in self.members {
+            let reached = step.get(self.world.reach.at(node)) & up;
+            let linked = reached.without(node).when(up.contains(node));
+            step.put_private(self.vars.linked.at(node), linked);
+        }
+        step.put_private(self.vars.newest, up & self.data);
+        step.put_private(self.vars.quorate, up);
+        for node in self.members {
+            step.put_private(self.vars.quorumless.at(node), NodeSet::EMPTY);
+        }
+        self.follow_quorum(step);
+        self.publish(step);
     }
 
     // The inputs `alive` and `primary` may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

@@ -531,7 +531,8 @@ impl<const W: usize> Galera<W> {
     /// pc.wait_prim_timeout: no primary component in sight, exit status 1.
     pub(super) fn give_up_waiting(&self, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.vars.alive, node) && !step.has(self.vars.prim, node) {
-            self.exit_with_error(node, step);
+            // `Restart=on-abnormal` does not answer that with a restart.
+            self.order_process(node, ProcessCommand::Exit, step);
         }
     }
 }

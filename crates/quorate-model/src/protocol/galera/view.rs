@@ -167,9 +167,4 @@ impl<const W: usize> Galera<W> {
         let nodes = NodeSet::single(node);
         step.order_process(command, name, nodes);
     }
-
-    /// Exit status 1, which `Restart=on-abnormal` does not answer with a restart.
-    pub(super) fn exit_with_error(&self, node: Node, step: &mut Step<'_, W>) {
-        self.order_process(node, ProcessCommand::Exit, step);
-    }
 }

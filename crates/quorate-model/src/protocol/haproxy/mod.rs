@@ -463,21 +463,6 @@ impl<const W: usize> Haproxy<W> {
         }
     }
 
-    /// Why no balancer has anybody to send requests to.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let views = (0..self.views.len()).filter(|view| self.works(*view, step));
-        let views: Vec<usize> = views.collect();
-        let answered = |view: &usize| !self.actual(*view, step).answers.is_empty();
-        if views.is_empty() || views.iter().any(answered) {
-            return Vec::new();
-        }
-        vec![
-            Reason::keyed("haproxy.no_healthy_server", self.all_servers)
-                .with([self.servers.len()])
-                .follows(),
-        ]
-    }
-
     fn publish(&self, step: &mut Step<'_, W>) {
         let (mut pool, mut failing, mut slow) = (NodeSet::EMPTY, NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut balancers, mut serving) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -542,7 +527,7 @@ impl<const W: usize> Haproxy<W> {
 
 impl<const W: usize> Protocol<W> for Haproxy<W> {
     fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
-        (self.behind.sets_mut().into_iter()).try_for_each(|set| set.link(resolve))
+        self.behind.link(resolve)
     }
 
     fn pools(&self) -> Vec<Pool<W>> {
@@ -574,8 +559,19 @@ impl<const W: usize> Automaton<W> for Haproxy<W> {
         self.begin(step);
     }
 
+    /// Why no balancer has anybody to send requests to.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let views = (0..self.views.len()).filter(|view| self.works(*view, step));
+        let views: Vec<usize> = views.collect();
+        let answered = |view: &usize| !self.actual(*view, step).answers.is_empty();
+        if views.is_empty() || views.iter().any(answered) {
+            return Vec::new();
+        }
+        vec![
+            Reason::keyed("haproxy.no_healthy_server", self.all_servers)
+                .with([self.servers.len()])
+                .follows(),
+        ]
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

@@ -2,8 +2,8 @@
 
 use super::Haproxy;
 use crate::automaton::{Blueprint, NodeSet, SetId, Step};
-use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
+use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
 
@@ -63,26 +63,12 @@ impl<const W: usize> Servers<W> {
         })
     }
 
-    pub fn sets(&self) -> [&OptionalSet<W>; 5] {
-        [
-            &self.ok,
-            &self.hang,
-            &self.good,
-            &self.silent,
-            &self.accepts,
-        ]
-    }
-
-    pub fn sets_mut(&mut self) -> [&mut OptionalSet<W>; 5] {
-        let Servers {
-            ok,
-            hang,
-            good,
-            silent,
-            accepts,
-            ..
-        } = self;
-        [ok, hang, good, silent, accepts]
+    pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
+        self.ok.link(resolve)?;
+        self.hang.link(resolve)?;
+        self.good.link(resolve)?;
+        self.silent.link(resolve)?;
+        self.accepts.link(resolve)
     }
 
     /// Whether requests need more than the check does.
@@ -92,7 +78,11 @@ impl<const W: usize> Servers<W> {
 
     /// All signals that are read.
     pub fn signals(&self, signals: &mut Vec<SetId>) {
-        self.sets().iter().for_each(|set| set.signals(signals));
+        self.ok.signals(signals);
+        self.hang.signals(signals);
+        self.good.signals(signals);
+        self.silent.signals(signals);
+        self.accepts.signals(signals);
         signals.extend(self.refusing);
         signals.extend(
             self.front

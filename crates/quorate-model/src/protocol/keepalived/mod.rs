@@ -263,30 +263,6 @@ impl<const W: usize> Keepalived<W> {
             | step.get(self.vars.starting)
     }
 
-    /// The state of a cluster that has been running for a long time.
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        let live = self.live(step);
-        if let Some(script) = &self.script {
-            let failed = live - script.passing(step);
-            step.put(script.failing, failed);
-        }
-        self.publish_to_group(step);
-        let eligible = live & step.get(self.signals.sound) & self.group.value(step);
-        let best = eligible.iter().max_by_key(|node| self.rank(*node, step));
-        let holder = best.map_or(NodeSet::EMPTY, NodeSet::single);
-        step.put(self.address, holder);
-        step.put(self.signals.master, holder);
-        step.put(self.signals.backup, eligible - holder);
-        step.put(self.vars.held, eligible - holder);
-        step.put(self.signals.fault, live - eligible);
-        for backup in eligible - holder {
-            step.set_node(self.vars.heard.at(backup), best);
-        }
-        best.into_iter().for_each(|node| self.announce(node, step));
-        self.follow_caches(step);
-        self.remember(step);
-    }
-
     /// Whether any input has changed since the last reaction. Most reactions end here.
     fn inputs_changed(&self, step: &Step<'_, W>) -> bool {
         let same = |now: NodeSet<W>, seen: SetId| now & self.members == step.get(seen);
@@ -546,7 +522,7 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
             self.world.carrier,
             self.world.clients,
         ];
-        self.tracked.signals(&mut reads);
+        self.tracked.ok.signals(&mut reads);
         self.group.signals(&mut reads);
         reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
         if let Some(script) = &self.script {
@@ -559,13 +535,33 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
         reads
     }
 
+    /// The state of a cluster that has been running for a long time.
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        let live = self.live(step);
+        if let Some(script) = &self.script {
+            let failed = live - script.passing(step);
+            step.put(script.failing, failed);
+        }
+        self.publish_to_group(step);
+        let eligible = live & step.get(self.signals.sound) & self.group.value(step);
+        let best = eligible.iter().max_by_key(|node| self.rank(*node, step));
+        let holder = best.map_or(NodeSet::EMPTY, NodeSet::single);
+        step.put(self.address, holder);
+        step.put(self.signals.master, holder);
+        step.put(self.signals.backup, eligible - holder);
+        step.put(self.vars.held, eligible - holder);
+        step.put(self.signals.fault, live - eligible);
+        for backup in eligible - holder {
+            step.set_node(self.vars.heard.at(backup), best);
+        }
+        best.into_iter().for_each(|node| self.announce(node, step));
+        self.follow_caches(step);
+        self.remember(step);
     }
 
     // The inputs of the script may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {

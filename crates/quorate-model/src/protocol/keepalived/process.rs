@@ -1,7 +1,7 @@
 //! `vrrp_track_process`: the daemon hears at once from the kernel when a process ends or starts.
 //! With a weight the priority changes, without one the node is in FAULT.
 
-use crate::automaton::{Node, NodeSet, SetId, Step};
+use crate::automaton::{Node, NodeSet, Step};
 use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::scenario::error::Result;
@@ -35,9 +35,5 @@ impl<const W: usize> TrackedProcess<W> {
     /// The nodes that may take part, if a dead process means FAULT.
     pub fn needed(&self, step: &Step<'_, W>) -> Option<NodeSet<W>> {
         (self.ok.is_given() && self.weight == 0).then(|| self.ok.value(step))
-    }
-
-    pub fn signals(&self, signals: &mut Vec<SetId>) {
-        self.ok.signals(signals);
     }
 }

@@ -347,28 +347,6 @@ impl<const W: usize> Kubernetes<W> {
             workload.force_delete(nodes, step);
         }
     }
-
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (cluster, control) = (self.cluster(step), self.api_servers.members);
-        if step.get(self.signals.reachable).is_empty() {
-            return vec![Reason::keyed("kubernetes.no_api_server", control).follows()];
-        }
-        let mut reasons = self.lifecycle.explain(&cluster);
-        let hanging = self.connections.as_ref().map(|links| links.hanging(step));
-        if let Some(nodes) = hanging.filter(|nodes| !nodes.is_empty()) {
-            reasons.push(Reason::keyed("kubernetes.dead_connection", nodes));
-        }
-        if !cluster.pressured.is_empty() {
-            reasons.push(Reason::keyed("kubernetes.disk_pressure", cluster.pressured));
-        }
-        if self.candidates(step).is_empty() {
-            reasons.push(Reason::keyed("kubernetes.no_controller", control).follows());
-        }
-        for workload in &self.workloads {
-            reasons.extend(workload.explain(&cluster, step));
-        }
-        reasons
-    }
 }
 
 impl<const W: usize> Protocol<W> for Kubernetes<W> {
@@ -451,7 +429,25 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let (cluster, control) = (self.cluster(step), self.api_servers.members);
+        if step.get(self.signals.reachable).is_empty() {
+            return vec![Reason::keyed("kubernetes.no_api_server", control).follows()];
+        }
+        let mut reasons = self.lifecycle.explain(&cluster);
+        let hanging = self.connections.as_ref().map(|links| links.hanging(step));
+        if let Some(nodes) = hanging.filter(|nodes| !nodes.is_empty()) {
+            reasons.push(Reason::keyed("kubernetes.dead_connection", nodes));
+        }
+        if !cluster.pressured.is_empty() {
+            reasons.push(Reason::keyed("kubernetes.disk_pressure", cluster.pressured));
+        }
+        if self.candidates(step).is_empty() {
+            reasons.push(Reason::keyed("kubernetes.no_controller", control).follows());
+        }
+        for workload in &self.workloads {
+            reasons.extend(workload.explain(&cluster, step));
+        }
+        reasons
     }
 
     fn hears(&self, command: &Command<W>) -> bool {

@@ -323,20 +323,6 @@ impl<const W: usize> MariadbReplication<W> {
         self.client_alive.value(step) & step.get(self.world.running) & self.client_nodes
     }
 
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        step.put_private(self.vars.works, self.works(step));
-        step.put_private(self.vars.home, self.client_nodes);
-        for node in self.client_nodes {
-            step.set_node(self.vars.server.at(node), Some(self.order[0]));
-        }
-        for (index, (source, replica)) in self.streams.iter().enumerate() {
-            let flows =
-                self.can_use(*replica, *source, step) && self.works(step).contains(*replica);
-            step.set_count(self.by_stream.flows.nth(index), u64::from(flows));
-        }
-        self.publish(step);
-    }
-
     fn publish(&self, step: &mut Step<'_, W>) {
         self.publish_clients(step);
         let written = step.get(self.signals.written);
@@ -424,11 +410,21 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        step.put_private(self.vars.works, self.works(step));
+        step.put_private(self.vars.home, self.client_nodes);
+        for node in self.client_nodes {
+            step.set_node(self.vars.server.at(node), Some(self.order[0]));
+        }
+        for (index, (source, replica)) in self.streams.iter().enumerate() {
+            let flows =
+                self.can_use(*replica, *source, step) && self.works(step).contains(*replica);
+            step.set_count(self.by_stream.flows.nth(index), u64::from(flows));
+        }
+        self.publish(step);
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

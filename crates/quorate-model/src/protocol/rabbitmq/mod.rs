@@ -238,52 +238,6 @@ impl<const W: usize> Rabbitmq<W> {
         });
         step.put(signals.metadata_writable, writable);
     }
-
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (vars, signals) = (&self.vars, &self.signals);
-        let mut reasons = Vec::new();
-        let mut add =
-            |nodes: NodeSet<W>, reason| reasons.extend((!nodes.is_empty()).then_some(reason));
-        let (halted, partitioned) = (step.get(signals.halted), step.get(signals.partitioned));
-        let waiting = step.get(signals.waiting) - halted;
-        let unable = match self.has_khepri {
-            true => Reason::keyed("rabbitmq.boot_needs_majority", waiting),
-            false => Reason::keyed("rabbitmq.boot_needs_peers", waiting),
-        };
-        add(waiting, unable.with([self.boot.seconds()]));
-        add(
-            halted,
-            Reason::keyed("rabbitmq.halted", halted).until_somebody_acts(),
-        );
-        let paused = step.get(signals.paused) - step.get(vars.restarting);
-        let partial = paused & step.get(vars.wants_all);
-        add(
-            partial,
-            Reason::keyed("rabbitmq.partial_partition", partial),
-        );
-        let isolated = paused - partial;
-        let pausing = match self.pause {
-            Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", isolated),
-            _ => Reason::keyed("rabbitmq.paused_minority", isolated),
-        };
-        add(isolated, pausing);
-        let split = match self.autoheals {
-            true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
-            false => Reason::keyed("rabbitmq.split_brain", partitioned).until_somebody_acts(),
-        };
-        add(
-            partitioned,
-            split.only_for(std::slice::from_ref(&signals.partitioned)),
-        );
-        let minority =
-            (step.get(signals.running) - step.get(signals.metadata_writable)).when(self.has_khepri);
-        let metadata = std::slice::from_ref(&signals.metadata_writable);
-        add(
-            minority,
-            Reason::keyed("rabbitmq.khepri_minority", minority).only_for(metadata),
-        );
-        reasons
-    }
 }
 
 impl<const W: usize> Protocol<W> for Rabbitmq<W> {
@@ -337,7 +291,49 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let (vars, signals) = (&self.vars, &self.signals);
+        let mut reasons = Vec::new();
+        let mut add =
+            |nodes: NodeSet<W>, reason| reasons.extend((!nodes.is_empty()).then_some(reason));
+        let (halted, partitioned) = (step.get(signals.halted), step.get(signals.partitioned));
+        let waiting = step.get(signals.waiting) - halted;
+        let unable = match self.has_khepri {
+            true => Reason::keyed("rabbitmq.boot_needs_majority", waiting),
+            false => Reason::keyed("rabbitmq.boot_needs_peers", waiting),
+        };
+        add(waiting, unable.with([self.boot.seconds()]));
+        add(
+            halted,
+            Reason::keyed("rabbitmq.halted", halted).until_somebody_acts(),
+        );
+        let paused = step.get(signals.paused) - step.get(vars.restarting);
+        let partial = paused & step.get(vars.wants_all);
+        add(
+            partial,
+            Reason::keyed("rabbitmq.partial_partition", partial),
+        );
+        let isolated = paused - partial;
+        let pausing = match self.pause {
+            Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", isolated),
+            _ => Reason::keyed("rabbitmq.paused_minority", isolated),
+        };
+        add(isolated, pausing);
+        let split = match self.autoheals {
+            true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
+            false => Reason::keyed("rabbitmq.split_brain", partitioned).until_somebody_acts(),
+        };
+        add(
+            partitioned,
+            split.only_for(std::slice::from_ref(&signals.partitioned)),
+        );
+        let minority =
+            (step.get(signals.running) - step.get(signals.metadata_writable)).when(self.has_khepri);
+        let metadata = std::slice::from_ref(&signals.metadata_writable);
+        add(
+            minority,
+            Reason::keyed("rabbitmq.khepri_minority", minority).only_for(metadata),
+        );
+        reasons
     }
 
     fn actions(&self) -> &[&'static str] {

@@ -336,20 +336,6 @@ impl<const W: usize> Raft<W> {
         step.get(self.vars.followers.at(leader)).with(leader)
     }
 
-    /// The state of a group that has been running for a long time.
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        let live = self.working(step);
-        step.put_private(self.vars.live, live);
-        step.put(self.signals.voter, self.settings.voters);
-        step.put(self.signals.learner, self.settings.learners);
-        step.put_private(self.vars.non_voting, self.settings.learners);
-        let can_lead = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
-        self.appoint((live & self.settings.voters).iter().find(can_lead), step);
-        if let Some(leases) = &self.leases {
-            step.put(leases.signals.leases, self.settings.voters);
-        }
-    }
-
     /// Sets the leader without an election.
     fn appoint(&self, leader: Option<Node>, step: &mut Step<'_, W>) {
         step.put(
@@ -466,12 +452,22 @@ impl<const W: usize> Automaton<W> for Raft<W> {
         reads
     }
 
+    /// The state of a group that has been running for a long time.
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        let live = self.working(step);
+        step.put_private(self.vars.live, live);
+        step.put(self.signals.voter, self.settings.voters);
+        step.put(self.signals.learner, self.settings.learners);
+        step.put_private(self.vars.non_voting, self.settings.learners);
+        let can_lead = |node: &Node| self.has_quorum(*node, self.peers(*node, step), step);
+        self.appoint((live & self.settings.voters).iter().find(can_lead), step);
+        if let Some(leases) = &self.leases {
+            step.put(leases.signals.leases, self.settings.voters);
+        }
     }
 
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {

@@ -1,7 +1,7 @@
 //! Shard ownership: views, replicas, elections.
 
 use super::{Instance, RedisCluster};
-use crate::automaton::{Counter, Delay, Node, NodeSet, Step};
+use crate::automaton::{Counter, Node, NodeSet, Step};
 use crate::protocol::redis_claim::Claim;
 
 impl<const W: usize> RedisCluster<W> {
@@ -370,10 +370,5 @@ impl<const W: usize> RedisCluster<W> {
     pub(super) fn synchronised(&self, i: Instance, step: &mut Step<'_, W>) {
         step.insert(self.vars.synced, i);
         step.remove(self.vars.expired, i);
-    }
-
-    /// The duration of a manual failover.
-    pub(super) fn manual_delay(&self) -> Delay {
-        self.settings.manual
     }
 }

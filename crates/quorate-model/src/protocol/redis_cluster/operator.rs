@@ -39,7 +39,7 @@ impl<const W: usize> RedisCluster<W> {
             if self.may_take_over(i, forced, step) {
                 step.assign(vars.forced, i, forced);
                 step.assign(vars.takeover, i, action == "takeover");
-                step.arm(self.timers.manual.at(i), self.manual_delay());
+                step.arm(self.timers.manual.at(i), self.settings.manual);
             }
         }
     }
@@ -78,7 +78,7 @@ impl<const W: usize> RedisCluster<W> {
             (alive & step.get(vars.returning)).filter(|i| self.may_take_over(i, false, step));
         step.remove_all(vars.returning, back);
         for replica in back {
-            step.arm(self.timers.manual.at(replica), self.manual_delay());
+            step.arm(self.timers.manual.at(replica), self.settings.manual);
         }
     }
 

@@ -361,45 +361,6 @@ impl<const W: usize> RedisSentinel<W> {
         }
     }
 
-    /// Why a master that is gone is not replaced.
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let (live, needed) = (self.live_sentinels(step), self.votes_needed());
-        let master = self.newest(step).owner();
-        if (self.full_disks.nodes(step) & step.get(self.vars.redis)).contains(master) {
-            return vec![Reason::keyed(
-                "redis_sentinel.full_disk",
-                NodeSet::single(master),
-            )];
-        }
-        if step.has(self.vars.redis, master) || live.is_empty() {
-            return Vec::new();
-        }
-        let votes = live
-            .iter()
-            .map(|sentinel| self.peers(sentinel, step).len())
-            .max();
-        let votes = votes.unwrap_or(0);
-        if votes < needed {
-            return vec![
-                Reason::keyed("redis_sentinel.too_few_sentinels", live).with([
-                    votes,
-                    self.sentinels.len(),
-                    needed,
-                ]),
-            ];
-        }
-        if live
-            .iter()
-            .all(|sentinel| self.best_replicas(sentinel, step).is_empty())
-        {
-            return vec![Reason::keyed(
-                "redis_sentinel.no_replica",
-                NodeSet::single(master),
-            )];
-        }
-        Vec::new()
-    }
-
     fn publish(&self, step: &mut Step<'_, W>) {
         let (vars, signals) = (&self.vars, &self.signals);
         let running = step.get(vars.redis);
@@ -470,8 +431,43 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
         self.follow_up(step);
     }
 
+    /// Why a master that is gone is not replaced.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let (live, needed) = (self.live_sentinels(step), self.votes_needed());
+        let master = self.newest(step).owner();
+        if (self.full_disks.nodes(step) & step.get(self.vars.redis)).contains(master) {
+            return vec![Reason::keyed(
+                "redis_sentinel.full_disk",
+                NodeSet::single(master),
+            )];
+        }
+        if step.has(self.vars.redis, master) || live.is_empty() {
+            return Vec::new();
+        }
+        let votes = live
+            .iter()
+            .map(|sentinel| self.peers(sentinel, step).len())
+            .max();
+        let votes = votes.unwrap_or(0);
+        if votes < needed {
+            return vec![
+                Reason::keyed("redis_sentinel.too_few_sentinels", live).with([
+                    votes,
+                    self.sentinels.len(),
+                    needed,
+                ]),
+            ];
+        }
+        if live
+            .iter()
+            .all(|sentinel| self.best_replicas(sentinel, step).is_empty())
+        {
+            return vec![Reason::keyed(
+                "redis_sentinel.no_replica",
+                NodeSet::single(master),
+            )];
+        }
+        Vec::new()
     }
 
     fn react(&self, step: &mut Step<'_, W>) {

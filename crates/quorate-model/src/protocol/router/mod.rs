@@ -312,24 +312,6 @@ impl<const W: usize> Router<W> {
             "router.waiting_for_tcp"
         }
     }
-
-    fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let running = step.get(self.works) & self.members;
-        let seeing = running.filter(|router| !self.primaries(router, step).is_empty());
-        if seeing.is_empty() && !running.is_empty() {
-            let reason = Reason::keyed("router.no_primary", running);
-            return vec![reason.with([self.servers.members.len()]).follows()];
-        }
-        let mut reasons = Vec::new();
-        let mut stuck = (seeing & step.get(self.signals.hanging)).when(!self.settings.monitors);
-        while let Some(first) = stuck.first() {
-            let key = self.obstacle(first, step);
-            let affected = stuck.filter(|router| self.obstacle(router, step) == key);
-            reasons.push(Reason::keyed(key, affected));
-            stuck -= affected;
-        }
-        reasons
-    }
 }
 
 impl<const W: usize> Protocol<W> for Router<W> {
@@ -440,7 +422,21 @@ impl<const W: usize> Automaton<W> for Router<W> {
     }
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        self.explain(step)
+        let running = step.get(self.works) & self.members;
+        let seeing = running.filter(|router| !self.primaries(router, step).is_empty());
+        if seeing.is_empty() && !running.is_empty() {
+            let reason = Reason::keyed("router.no_primary", running);
+            return vec![reason.with([self.servers.members.len()]).follows()];
+        }
+        let mut reasons = Vec::new();
+        let mut stuck = (seeing & step.get(self.signals.hanging)).when(!self.settings.monitors);
+        while let Some(first) = stuck.first() {
+            let key = self.obstacle(first, step);
+            let affected = stuck.filter(|router| self.obstacle(router, step) == key);
+            reasons.push(Reason::keyed(key, affected));
+            stuck -= affected;
+        }
+        reasons
     }
 
     fn hears(&self, _: &Command<W>) -> bool {

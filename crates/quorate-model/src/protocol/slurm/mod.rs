@@ -296,23 +296,6 @@ impl<const W: usize> Slurm<W> {
         }
     }
 
-    /// The state of a cluster that has been running for a long time.
-    fn initialise(&self, step: &mut Step<'_, W>) {
-        let live = self.live(step);
-        let first = self.order.iter().find(|node| live.contains(**node));
-        let acting = first.map_or(NodeSet::EMPTY, |node| NodeSet::single(*node));
-        step.put(self.vars.acting, acting);
-        step.put(self.vars.waits, live - acting);
-        let served = match first {
-            Some(_) => step.get(self.world.running) & self.members,
-            None => NodeSet::EMPTY,
-        };
-        step.put(self.signals.responding, served);
-        self.publish(step);
-        let alive = self.slurmd_works(step);
-        step.put(self.signals.compute, alive);
-    }
-
     /// Writes the signals that follow from what the daemons know.
     fn publish(&self, step: &mut Step<'_, W>) {
         let live = self.live(step);
@@ -415,13 +398,26 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
         vec!["proc"]
     }
 
+    /// The state of a cluster that has been running for a long time.
     fn begin(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        let live = self.live(step);
+        let first = self.order.iter().find(|node| live.contains(**node));
+        let acting = first.map_or(NodeSet::EMPTY, |node| NodeSet::single(*node));
+        step.put(self.vars.acting, acting);
+        step.put(self.vars.waits, live - acting);
+        let served = match first {
+            Some(_) => step.get(self.world.running) & self.members,
+            None => NodeSet::EMPTY,
+        };
+        step.put(self.signals.responding, served);
+        self.publish(step);
+        let alive = self.slurmd_works(step);
+        step.put(self.signals.compute, alive);
     }
 
     // The storage of the state folder may still be initialising.
     fn begin_again(&self, step: &mut Step<'_, W>) {
-        self.initialise(step);
+        self.begin(step);
     }
 
     fn begun(&self, step: &mut Step<'_, W>) {
