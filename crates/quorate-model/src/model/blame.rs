@@ -273,46 +273,37 @@ fn intersection<const W: usize>(test: &Test<W>) -> Option<(Vec<&Set<W>>, usize)>
 
 /// The text of a compiled set.
 pub fn describe<const W: usize>(set: &Set<W>, blueprint: &Blueprint<W>) -> String {
+    let text = |part: &Set<W>| describe(part, blueprint);
     match set {
         Set::Signal(id) => blueprint.set_info(*id).name.clone(),
         Set::Fixed(nodes) => {
             let names: Vec<_> = nodes.iter().map(|node| blueprint.node_name(node)).collect();
             format!("{{{}}}", names.join(", "))
         }
-        Set::Meet(parts) => describe_all(parts, " & ", blueprint),
-        Set::Join(parts) => describe_all(parts, " | ", blueprint),
-        Set::Without(a, b) => format!("({} - {})", describe(a, blueprint), describe(b, blueprint)),
+        Set::Meet(parts) => format!("({})", join(parts, text, " & ")),
+        Set::Join(parts) => format!("({})", join(parts, text, " | ")),
+        Set::Without(a, b) => format!("({} - {})", text(a), text(b)),
     }
 }
 
-fn describe_all<const W: usize>(parts: &[Set<W>], sign: &str, blueprint: &Blueprint<W>) -> String {
-    let texts: Vec<_> = parts.iter().map(|part| describe(part, blueprint)).collect();
-    format!("({})", texts.join(sign))
+fn join<T>(parts: &[T], text: impl Fn(&T) -> String, sign: &str) -> String {
+    Vec::from_iter(parts.iter().map(text)).join(sign)
 }
 
 fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> String {
+    let text = |part: &Test<W>| describe_test(part, blueprint);
     match test {
         Test::Holds(set, _) => format!("all({})", describe(set, blueprint)),
         Test::Any(set) => format!("any({})", describe(set, blueprint)),
         Test::AtLeast(set, needed) => format!("count({}) >= {needed}", describe(set, blueprint)),
-        Test::Or(parts) => {
-            let texts: Vec<_> = parts
-                .iter()
-                .map(|part| describe_test(part, blueprint))
-                .collect();
-            texts.join(" or ")
-        }
+        Test::Or(parts) => join(parts, text, " or "),
         Test::And(parts) => {
-            let texts: Vec<_> = parts
-                .iter()
-                .map(|part| describe_test(part, blueprint))
-                .collect();
-            format!("({})", texts.join(" and "))
+            format!("({})", join(parts, text, " and "))
         }
         Test::Not(part) if matches!(**part, Test::Or(_)) => {
-            format!("not ({})", describe_test(part, blueprint))
+            format!("not ({})", text(part))
         }
-        Test::Not(part) => format!("not {}", describe_test(part, blueprint)),
+        Test::Not(part) => format!("not {}", text(part)),
         Test::Compare(left, comparison, right) => format!(
             "{} {} {}",
             describe_count(left, blueprint),
@@ -324,39 +315,18 @@ fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> St
 }
 
 fn describe_count<const W: usize>(count: &Count<W>, blueprint: &Blueprint<W>) -> String {
+    let text = |part: &Count<W>| describe_count(part, blueprint);
     match count {
         Count::Of(set) => format!("count({})", describe(set, blueprint)),
         Count::Level(level, _) => {
             format!("level({})", blueprint.set_info(level.changed).name)
         }
         Count::If(test) => format!("if({})", describe_test(test, blueprint)),
-        Count::Sum(parts) => {
-            let texts: Vec<_> = parts
-                .iter()
-                .map(|part| describe_count(part, blueprint))
-                .collect();
-            texts.join(" + ")
-        }
-        Count::Product(a, b) => format!(
-            "{} * {}",
-            describe_count(a, blueprint),
-            describe_count(b, blueprint)
-        ),
-        Count::Difference(a, b) => format!(
-            "{} - {}",
-            describe_count(a, blueprint),
-            describe_count(b, blueprint)
-        ),
-        Count::Greatest(a, b) => format!(
-            "max({}, {})",
-            describe_count(a, blueprint),
-            describe_count(b, blueprint)
-        ),
-        Count::Least(a, b) => format!(
-            "min({}, {})",
-            describe_count(a, blueprint),
-            describe_count(b, blueprint)
-        ),
+        Count::Sum(parts) => join(parts, text, " + "),
+        Count::Product(a, b) => format!("{} * {}", text(a), text(b)),
+        Count::Difference(a, b) => format!("{} - {}", text(a), text(b)),
+        Count::Greatest(a, b) => format!("max({}, {})", text(a), text(b)),
+        Count::Least(a, b) => format!("min({}, {})", text(a), text(b)),
         Count::Number(value) => value.to_string(),
     }
 }

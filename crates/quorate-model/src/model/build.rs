@@ -21,7 +21,8 @@ use crate::automaton::{
 };
 use crate::protocol::{self, Missing, Protocol, ProtocolContext};
 use crate::scenario::error::{Origin, Result, ScenarioError};
-use crate::scenario::parameters::in_expression;
+use crate::scenario::maintenance::LocatedCondition;
+use crate::scenario::parameters::{LocatedSet, in_expression};
 use crate::scenario::{Files, OperatorSpec, Scenario, Target};
 use crate::world::WorldSignals;
 use crate::world::calendar::Calendars;
@@ -316,13 +317,14 @@ impl<'a, const W: usize> Builder<'a, W> {
         Ok(())
     }
 
-    fn compile_set(
-        &self,
-        expression: &crate::scenario::expression::SetExpression,
-        origin: &Origin,
-    ) -> Result<Set<W>> {
-        Set::compile(expression, &self.blueprint, &self.groups)
-            .map_err(|error| locate(error, origin))
+    fn compile_set(&self, located: &LocatedSet) -> Result<Set<W>> {
+        Set::compile(&located.expression, &self.blueprint, &self.groups)
+            .map_err(|error| locate(error, &located.origin))
+    }
+
+    fn compile_test(&self, located: &LocatedCondition) -> Result<Test<W>> {
+        Test::compile(&located.expression, &self.blueprint, &self.groups)
+            .map_err(|error| locate(error, &located.origin))
     }
 
     /// Looks up the names in all set expressions, now that every signal exists.
@@ -364,7 +366,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         if let Some(mut processes) = self.processes.take() {
             for (index, spec) in self.scenario.processes.iter().enumerate() {
                 if let Some(ready) = &spec.ready {
-                    processes.set_ready(index, self.compile_set(&ready.expression, &ready.origin)?);
+                    processes.set_ready(index, self.compile_set(ready)?);
                 }
                 if !spec.failure_pace.is_empty() {
                     processes.set_failure_pace(index, self.pace(&spec.failure_pace)?);
@@ -373,7 +375,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     processes.may_be_spoilt(index, &mut self.blueprint);
                 }
                 if let Some(heeds) = &spec.heeds_stop {
-                    let set = self.compile_set(&heeds.expression, &heeds.origin)?;
+                    let set = self.compile_set(heeds)?;
                     processes.set_heeds_stop(index, set);
                 }
             }
@@ -382,7 +384,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         let mut protocols = std::mem::take(&mut self.protocols);
         for (_, protocol) in &mut protocols {
             protocol.read_units(&self.scenario.processes);
-            protocol.link(&|located| self.compile_set(&located.expression, &located.origin))?;
+            protocol.link(&|located| self.compile_set(located))?;
             self.pools.pools.extend(protocol.pools());
             self.pools.receivers.extend(protocol.receivers());
         }

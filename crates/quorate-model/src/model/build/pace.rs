@@ -1,20 +1,14 @@
 //! Adds state-dependent rate multipliers (paces), counters and transitions.
 
-use super::{Builder, Count, Set, Test, locate};
+use super::{Builder, Count, locate};
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::expression::CountExpression;
-use crate::scenario::maintenance::LocatedCondition;
 use crate::scenario::pace::{Applies as AppliesSpec, FactorSpec, PaceRule};
 use crate::world::node::Paces;
 use crate::world::pace::{Applies, Factor, Pace};
 use crate::world::transition::{Place, Transitions};
 
 impl<const W: usize> Builder<'_, W> {
-    fn located_test(&self, located: &LocatedCondition) -> Result<Test<W>> {
-        Test::compile(&located.expression, &self.blueprint, &self.groups)
-            .map_err(|error| locate(error, &located.origin))
-    }
-
     fn factor(&self, spec: &FactorSpec) -> Result<Factor<W>> {
         let count = |count: &CountExpression, origin: &Origin| {
             Count::compile(count, &self.blueprint, &self.groups)
@@ -33,11 +27,8 @@ impl<const W: usize> Builder<'_, W> {
         let rules = rules.iter().map(|rule| {
             let applies = match &rule.applies {
                 AppliesSpec::Always => Applies::Always,
-                AppliesSpec::In(set) => {
-                    let compiled = Set::compile(&set.expression, &self.blueprint, &self.groups);
-                    Applies::In(compiled.map_err(|error| locate(error, &set.origin))?)
-                }
-                AppliesSpec::If(test) => Applies::If(self.located_test(test)?),
+                AppliesSpec::In(set) => Applies::In(self.compile_set(set)?),
+                AppliesSpec::If(test) => Applies::If(self.compile_test(test)?),
             };
             Ok((applies, self.factor(&rule.times)?))
         });
@@ -86,7 +77,7 @@ impl<const W: usize> Builder<'_, W> {
         }
         let specs = &self.scenario.transitions;
         let rules = specs.iter().map(|spec| {
-            let when = spec.when.as_ref().map(|test| self.located_test(test));
+            let when = spec.when.as_ref().map(|test| self.compile_test(test));
             let pace = spec.pace.as_ref().map(|times| self.factor(times));
             Ok((when.transpose()?, pace.transpose()?))
         });

@@ -1,12 +1,12 @@
 //! Adds failover coverage, maintenance, human errors and operators' tasks.
 
-use super::{Builder, Set, Test, locate};
+use super::{Builder, Set};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
 use crate::scenario::environment::RECOVER;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::expression::words;
 use crate::scenario::hours::Hours;
-use crate::scenario::maintenance::{LocatedCondition, MaintenanceSpec, Work};
+use crate::scenario::maintenance::{MaintenanceSpec, Work};
 use crate::scenario::{OperatorSpec, ProtocolSpec, Scenario, Target};
 use crate::world::coverage::{Coverage, CoverageSignals};
 use crate::world::human_error::HumanError;
@@ -53,7 +53,7 @@ impl<const W: usize> Builder<'_, W> {
     /// Restricts the domain of each `serving` signal to that of the covered set.
     pub(super) fn narrow_coverages(&mut self) -> Result<()> {
         for (spec, signals) in self.scenario.coverages.iter().zip(self.coverages.clone()) {
-            let of = self.compile_set(&spec.of.expression, &spec.of.origin)?;
+            let of = self.compile_set(&spec.of)?;
             let domain = of.domain(&self.blueprint);
             self.blueprint.set_domain(signals.serving, domain);
         }
@@ -62,9 +62,9 @@ impl<const W: usize> Builder<'_, W> {
 
     pub(super) fn link_coverages(&mut self) -> Result<()> {
         for (spec, signals) in self.scenario.coverages.iter().zip(self.coverages.clone()) {
-            let of = self.compile_set(&spec.of.expression, &spec.of.origin)?;
+            let of = self.compile_set(&spec.of)?;
             let healthy = match &spec.healthy {
-                Some(located) => self.compile_set(&located.expression, &located.origin)?,
+                Some(located) => self.compile_set(located)?,
                 None => Set::Signal(self.signals.running),
             };
             let mut reads = Vec::new();
@@ -114,8 +114,9 @@ impl<const W: usize> Builder<'_, W> {
         self.claim_owner();
         self.add(Watch::new(signs.clone(), planned).with_overloads(self.overload_signals()));
         for (index, spec) in self.scenario.maintenances.iter().enumerate() {
-            let check = self.compile_test(spec.check.as_ref())?;
-            let begins_if = self.compile_test(spec.begins_if.as_ref())?;
+            let compile = |test| self.compile_test(test);
+            let check = spec.check.as_ref().map(compile).transpose()?;
+            let begins_if = spec.begins_if.as_ref().map(compile).transpose()?;
             self.claim_owner();
             let rounds = RoundCounters::register(&mut self.blueprint);
             self.rounds.push((spec.name.clone(), rounds));
@@ -204,14 +205,6 @@ impl<const W: usize> Builder<'_, W> {
             works: signals.works,
             running: self.signals.running,
         })
-    }
-
-    fn compile_test(&self, located: Option<&LocatedCondition>) -> Result<Option<Test<W>>> {
-        let compile = |located: &LocatedCondition| {
-            Test::compile(&located.expression, &self.blueprint, &self.groups)
-                .map_err(|error| locate(error, &located.origin))
-        };
-        located.map(compile).transpose()
     }
 
     fn fault_signs(&self) -> Option<FaultSigns<W>> {

@@ -23,7 +23,7 @@ impl<const W: usize> Builder<'_, W> {
         };
         for (index, group) in self.scenario.vms.groups.iter().enumerate() {
             if let Some(storage) = &group.storage {
-                let works = self.compile_set(&storage.expression, &storage.origin)?;
+                let works = self.compile_set(storage)?;
                 vms.set_storage(index, works);
             }
         }
