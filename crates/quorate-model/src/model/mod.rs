@@ -27,10 +27,12 @@ pub const MAX_AUTOMATA: usize = 128;
 /// At most this many services, tallies, and one more where there are demands: the width of [`Interest::measures`].
 pub const MAX_MEASURES: usize = 64;
 /// The largest value of a tally.
+/// The time at each value is recorded, so a higher limit costs memory.
 pub const MAX_TALLY: u64 = 100_000;
 /// At most this many timers in one model; engines number them in 24 bits.
 pub const MAX_TIMERS: usize = 1 << 24;
 /// The number of reactions at one instant beyond which the model counts as livelocked.
+/// It allows 78 for each of [`MAX_AUTOMATA`]; a higher limit only reports a livelock later.
 pub const MAX_REACTIONS: u32 = 10_000;
 
 /// Why the state changes.

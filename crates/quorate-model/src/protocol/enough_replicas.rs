@@ -58,6 +58,14 @@ impl EnoughReplicas {
     }
 }
 
+/// The connections of a master to its replicas. The remaining ones are silent.
+pub(super) struct Links<const W: usize> {
+    /// Replicas that answer.
+    pub linked: NodeSet<W>,
+    /// Replicas that have closed their connection.
+    pub closed: NodeSet<W>,
+}
+
 /// The replicas that each master counts (`refreshGoodSlavesCount` in replication.c): only those
 /// that are connected to its process and have answered lately. Masters and replicas are nodes or
 /// instances.
@@ -91,33 +99,36 @@ impl GoodReplicas {
         &self,
         master: Node,
         replicas: NodeSet<W>,
-        (refusing, timer): (SetId, Timer),
+        refusing: SetId,
+        lag_timer: Timer,
         step: &mut Step<'_, W>,
     ) {
         if let Some(last) = self.last.get(master.index()) {
             step.put_private(*last, replicas);
-            step.cancel(timer);
+            step.cancel(lag_timer);
             step.remove(refusing, master);
         }
     }
 
-    /// Decides whether a master refuses writes. `linked` replicas answer, and `closed` ones have
-    /// closed their connection. Call it for a frozen master too, because its last answers age.
+    /// Decides whether a master refuses writes. Call it for a frozen master too, because
+    /// its last answers age.
     pub fn reconcile<const W: usize>(
         &self,
         master: Node,
-        [linked, closed]: [NodeSet<W>; 2],
-        refusing: (SetId, Timer),
+        Links { linked, closed }: Links<W>,
+        refusing: SetId,
+        lag_timer: Timer,
         step: &mut Step<'_, W>,
     ) {
         let last = self.last[master.index()];
-        let waits = linked.len() < self.enough.wanted && !step.has(refusing.0, master);
+        let waits = linked.len() < self.enough.wanted && !step.has(refusing, master);
         let silent = (step.get(last) - linked - closed).when(waits);
         step.put_private(last, linked | silent);
         let replicas = Connected {
             linked: linked.len(),
             silent: silent.len(),
         };
-        self.enough.tend(master, replicas, refusing, step);
+        self.enough
+            .tend(master, replicas, (refusing, lag_timer), step);
     }
 }

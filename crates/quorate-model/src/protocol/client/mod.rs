@@ -60,6 +60,7 @@ use retries::Retries;
 use settings::Settings;
 
 /// The level `success` when every request succeeds.
+/// Levels are integers, so the share is counted in millionths.
 const FULL_SUCCESS: u64 = 1_000_000;
 
 pub struct Client<const W: usize> {

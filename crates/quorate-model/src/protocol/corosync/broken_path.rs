@@ -28,6 +28,7 @@ use crate::scenario::error::Result;
 use libm::log1p;
 
 /// The quantiles that represent the geometric number of rounds.
+/// The last is at 99.8%; fewer would cut off more of the long stalls.
 const QUANTILES: u32 = 256;
 
 /// One cycle of a ring that an outsider disturbs.

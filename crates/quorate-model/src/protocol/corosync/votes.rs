@@ -75,6 +75,8 @@ variables! {
 enum Decrease {
     Never,
     Allowed,
+    /// Allowed, and the expected votes become the members that are present.
+    ToPresent,
 }
 
 /// The state that a member broadcasts when a ring forms or its device's vote changes.
@@ -136,7 +138,7 @@ impl<const W: usize> Votes<W> {
         step.set_count(self.expected(node, node), self.rules.expected);
         step.assign(self.vars.waiting, node, self.rules.wait_for_all);
         let alone = NodeSet::single(node);
-        self.recalculate(node, alone, Decrease::Never, false, step);
+        self.recalculate(node, alone, Decrease::Never, step);
         self.form(alone, step);
     }
 
@@ -160,7 +162,7 @@ impl<const W: usize> Votes<W> {
             }
         }
         for node in ring {
-            self.recalculate(node, ring, Decrease::Never, false, step);
+            self.recalculate(node, ring, Decrease::Never, step);
         }
     }
 
@@ -215,7 +217,7 @@ impl<const W: usize> Votes<W> {
             step.count(self.expected(node, node))
         };
         step.set_count(self.expected(node, sender), expected);
-        self.recalculate(node, here, decrease, false, step);
+        self.recalculate(node, here, decrease, step);
         if self.rules.wait_for_all && info.quorate && !info.waiting {
             step.remove(self.vars.waiting, node);
         }
@@ -232,14 +234,12 @@ impl<const W: usize> Votes<W> {
         }
     }
 
-    /// `recalculate_quorum`. With `by_nodes` the expected votes become the members that
-    /// are here.
+    /// `recalculate_quorum`.
     fn recalculate(
         &self,
         node: Node,
         here: NodeSet<W>,
         decrease: Decrease,
-        by_nodes: bool,
         step: &mut Step<'_, W>,
     ) {
         let expected = self.expected(node, node);
@@ -247,7 +247,8 @@ impl<const W: usize> Votes<W> {
         if max_votes > step.count(expected) {
             step.set_count(expected, max_votes);
         }
-        let counted = by_nodes.then(|| here.len() as u64 + u64::from(self.rules.device_votes > 0));
+        let counted = (decrease == Decrease::ToPresent)
+            .then(|| here.len() as u64 + u64::from(self.rules.device_votes > 0));
         let (quorum, total) = self.calculate(node, here, decrease, counted, step);
         step.set_count(self.vars.quorum.at(node), quorum);
         if let Some(counted) = counted {
@@ -408,7 +409,7 @@ impl<const W: usize> Votes<W> {
     pub fn window_is_over(&self, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.vars.quorate, node) {
             let here = self.ring(node, step);
-            self.recalculate(node, here, Decrease::Allowed, true, step);
+            self.recalculate(node, here, Decrease::ToPresent, step);
         }
     }
 
@@ -424,7 +425,7 @@ impl<const W: usize> Votes<W> {
             for member in ring {
                 step.set_count(self.expected(other, member), total);
             }
-            self.recalculate(other, ring, Decrease::Allowed, false, step);
+            self.recalculate(other, ring, Decrease::Allowed, step);
         }
     }
 
@@ -439,7 +440,7 @@ impl<const W: usize> Votes<W> {
         for other in ring {
             if self.ring(other, step) == ring {
                 step.remove(self.vars.waiting, other);
-                self.recalculate(other, ring, Decrease::Never, false, step);
+                self.recalculate(other, ring, Decrease::Never, step);
             }
         }
     }

@@ -7,7 +7,9 @@
 use crate::automaton::Nanos;
 
 /// The first step ends after this many seconds.
+/// A shorter one would cost every outage more events.
 const FIRST_S: f64 = 10.0;
+/// Keeps the error within an eighth, at about ten events for each tenfold of the time.
 const GROWTH: f64 = 1.25;
 
 /// The steps of one device.

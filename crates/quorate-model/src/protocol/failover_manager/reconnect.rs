@@ -13,6 +13,7 @@ use quorate_core::variables;
 
 /// The most attempts that are simulated individually. With more, the offset of the next one is
 /// drawn when the source is back.
+/// Each one costs an event, and states in the search.
 const MAX_TIMED_ATTEMPTS: u64 = 12;
 
 /// Attempts that last longer than 30 days count as endless.

@@ -4,6 +4,7 @@ use super::Galera;
 use crate::automaton::{Delay, Node, NodeSet, ProcessCommand, Step};
 
 /// If more members than this miss the same peers, only their first inactivity check is simulated.
+/// Above it, the mean wait for that check is under 8 ms by default, and not worth a timer each.
 const MAX_SEPARATE_CHECKS: usize = 64;
 
 /// Why a view is formed.

@@ -13,6 +13,7 @@ use crate::protocol::ProtocolContext;
 use crate::protocol::pair_timers::PairTimers;
 
 /// A check whose outcome is this close to certain is not drawn.
+/// A smaller value would keep timers running for outcomes rarer than one in a million checks.
 const NEGLIGIBLE: f64 = 1e-6;
 
 /// Exists only if the network can have gray failures.

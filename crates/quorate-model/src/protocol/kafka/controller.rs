@@ -6,6 +6,7 @@ use crate::world::sets::first_listed;
 use crate::world::step::StepExt;
 
 /// Sessions that begin together expire in the order of the brokers' ids, which is not known.
+/// A millisecond of jitter draws that order, and is negligible beside a session timeout.
 const SPREAD: Nanos = Nanos(1_000_000);
 
 impl<const W: usize> Kafka<W> {

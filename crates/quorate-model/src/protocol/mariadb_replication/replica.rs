@@ -5,6 +5,7 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 use crate::world::step::StepExt;
 
 /// Failed reconnects that are simulated individually. After them only the timer's offset matters.
+/// More would time the end of longer outages exactly, at one event each.
 pub(super) const ATTEMPTS_SIMULATED: u64 = 3;
 
 impl<const W: usize> MariadbReplication<W> {

@@ -43,7 +43,8 @@ impl<const W: usize> Impairments<W> {
         system: System,
         works: SetId,
         election_timeout: Nanos,
-        [hears, entries]: [Sets; 2],
+        hears: Sets,
+        entries: Sets,
         blueprint: &mut Blueprint<W>,
     ) -> Option<Self> {
         let mut gray = blueprint.gray.clone();

@@ -250,16 +250,18 @@ impl<const W: usize> Raft<W> {
             signals: Signals::register(name, servers, blueprint),
             vars: Variables::register(name, blueprint),
         };
-        let (system, mut hears) = (raft.settings.system, [raft.world.reach; 2]);
+        let system = raft.settings.system;
+        let (mut hears, mut entries) = (raft.world.reach, raft.world.reach);
         if let Some(detector) = raft.timing.detector {
             let channel = ctx.channel("heartbeat", detector, servers, blueprint);
-            (raft.world.reach, hears) = (channel.reach, [channel.hears; 2]);
+            raft.world.reach = channel.reach;
+            (hears, entries) = (channel.hears, channel.hears);
             if system == System::Etcd {
                 let busy = Detector {
                     interval: Detector::BUSY_INTERVAL.min(detector.interval),
                     ..detector
                 };
-                hears[1] = ctx.channel("entries", busy, servers, blueprint).hears;
+                entries = ctx.channel("entries", busy, servers, blueprint).hears;
             }
         }
         raft.impairments = Impairments::new(
@@ -267,6 +269,7 @@ impl<const W: usize> Raft<W> {
             raft.process.works,
             raft.timing.timeout,
             hears,
+            entries,
             blueprint,
         );
         if system == System::Etcd {

@@ -4,6 +4,8 @@ use super::Raft;
 use crate::automaton::{NodeSet, Reason, Step};
 
 impl<const W: usize> Raft<W> {
+    /// The first obstacle: a leader that cannot synchronise, a connected quorum that is slow or
+    /// cannot elect, or no connected quorum.
     pub(super) fn why_no_leader(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let (voters, live) = (step.get(self.signals.voter), step.get(self.vars.live));
         let syncing = step.get(self.vars.syncing);

@@ -2,6 +2,7 @@
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Node, NodeSet, Step};
+use crate::protocol::enough_replicas::Links;
 
 impl<const W: usize> RedisCluster<W> {
     /// `clusterUpdateState`.
@@ -38,8 +39,8 @@ impl<const W: usize> RedisCluster<W> {
     }
 
     pub(super) fn reset_replicas(&self, i: Instance, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let refusing = (self.vars.refusing, self.timers.lag.at(i));
-        self.good_replicas.reset(i, to, refusing, step);
+        let (refusing, timer) = (self.vars.refusing, self.timers.lag.at(i));
+        self.good_replicas.reset(i, to, refusing, timer, step);
     }
 
     pub(super) fn count_replicas(&self, i: Instance, step: &mut Step<'_, W>) {
@@ -51,9 +52,12 @@ impl<const W: usize> RedisCluster<W> {
         let gone = self
             .all
             .filter(|x| !step.has(vars.present, x) || self.master(x, step) != i);
-        let replicas = [linked - gone, gone & self.on(reach)];
-        let refusing = (vars.refusing, self.timers.lag.at(i));
-        self.good_replicas.reconcile(i, replicas, refusing, step);
+        let links = Links {
+            linked: linked - gone,
+            closed: gone & self.on(reach),
+        };
+        self.good_replicas
+            .reconcile(i, links, vars.refusing, self.timers.lag.at(i), step);
     }
 
     /// The instances that reject writes, for lack of replicas or of disk space.

@@ -2,6 +2,7 @@
 
 use super::RedisSentinel;
 use crate::automaton::{Node, NodeSet, Step};
+use crate::protocol::enough_replicas::Links;
 use crate::world::step::StepExt;
 
 impl<const W: usize> RedisSentinel<W> {
@@ -109,8 +110,8 @@ impl<const W: usize> RedisSentinel<W> {
     }
 
     pub(super) fn reset_replicas(&self, master: Node, to: NodeSet<W>, step: &mut Step<'_, W>) {
-        let refusing = (self.vars.refusing, self.timers.lag.at(master));
-        self.good_replicas.reset(master, to, refusing, step);
+        let (refusing, timer) = (self.vars.refusing, self.timers.lag.at(master));
+        self.good_replicas.reset(master, to, refusing, timer, step);
     }
 
     fn count_replicas(&self, master: Node, step: &mut Step<'_, W>) {
@@ -129,8 +130,9 @@ impl<const W: usize> RedisSentinel<W> {
         let reassigned = step.get(vars.masters) | step.get(vars.following).when(!is_newest);
         // The master sees the close only if it reaches the replica's host.
         let closed = reached & (ended | reassigned);
+        let links = Links { linked, closed };
         let lag_timer = self.timers.lag.at(master);
         self.good_replicas
-            .reconcile(master, [linked, closed], (vars.refusing, lag_timer), step);
+            .reconcile(master, links, vars.refusing, lag_timer, step);
     }
 }

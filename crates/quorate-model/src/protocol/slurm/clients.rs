@@ -6,6 +6,7 @@ use crate::automaton::{Delay, Nanos, Node, Step};
 /// A command gives up at its first try after 1.5 time-outs.
 const CALL_LIMIT_HALVES: u64 = 3;
 /// After this many calls have given up, only the phase of the retries is kept.
+/// More would time the end of longer hangs exactly, at several events each.
 const MAX_SIMULATED_CALLS: u64 = 2;
 
 /// The reply of the first controller that accepts a connection.

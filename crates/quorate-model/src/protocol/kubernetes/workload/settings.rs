@@ -37,6 +37,7 @@ pub struct Settings<const W: usize> {
     pub failure_threshold: u64,
 }
 
+/// Pods are scheduled one by one, and each with an identity adds a counter to the state.
 const MAX_REPLICAS: i64 = 10_000;
 
 const KINDS: [(&str, Kind); 3] = [
