@@ -75,13 +75,9 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
             false => panel("figure-shared-load", Unit::Number, None, &load_factor),
         },
     ];
-    let money = |value: Option<f64>| Reading {
-        value,
-        ..missing(
-            &value.map_or(text!("decision-unknown", language), |amount| {
-                digits::money_in(amount, &decision.currency)
-            }),
-        )
+    let money = |value: Option<f64>| {
+        let format = |amount| digits::money_in(amount, &decision.currency);
+        plain(value, format, text!("decision-unknown", language))
     };
     let title = match decision.has_example_prices {
         true => "figure-example-cost",
@@ -115,6 +111,15 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
         limits: text!("figure-full-capacity", language),
     };
     Some(figure.chart().in_language(language))
+}
+
+/// A value without an interval, or the text `absent` in its place.
+fn plain(value: Option<f64>, format: impl Fn(f64) -> String, absent: String) -> Reading {
+    Reading {
+        text: value.map_or(absent, format),
+        value,
+        ..Reading::default()
+    }
 }
 
 fn missing(text: &str) -> Reading {
@@ -168,22 +173,15 @@ fn failover(design: &DesignFigures, language: Language) -> Reading {
 }
 
 fn utilisation(design: &DesignFigures, language: Language) -> Reading {
-    let value = design.utilisation_one_lost;
     let absent = if design.utilisation.is_some() {
         text!("figure-down", language)
     } else {
         text!("figure-no-demand", language)
     };
-    Reading {
-        value,
-        ..missing(&value.map_or(absent, digits::utilisation))
-    }
+    plain(design.utilisation_one_lost, digits::utilisation, absent)
 }
 
 fn load_factor(design: &DesignFigures, language: Language) -> Reading {
-    let value = design.load_factor_one_lost;
-    Reading {
-        value,
-        ..missing(&value.map_or(text!("figure-no-survivor", language), digits::factor))
-    }
+    let absent = text!("figure-no-survivor", language);
+    plain(design.load_factor_one_lost, digits::factor, absent)
 }

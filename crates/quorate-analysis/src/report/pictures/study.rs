@@ -112,18 +112,13 @@ impl Sample {
             self.band == self.interval && high.is_finite() && digits::is_bound(&self.estimate());
         // An end that is not known is open.
         let (low, high) = (low.max(0.0), high.min(f64::INFINITY));
-        if !is_nines(measure) {
-            return Dot {
-                x,
-                y: if is_bound { high } else { y },
-                low,
-                high,
-                is_bound,
-            };
-        }
-        let is_bound = is_bound || y == 0.0;
-        let [y, low, high] =
-            [if is_bound { high } else { y }, high, low].map(|share| -libm::log10(share));
+        let is_bound = is_bound || (is_nines(measure) && y == 0.0);
+        let y = if is_bound { high } else { y };
+        let [y, low, high] = if is_nines(measure) {
+            [y, high, low].map(|share| -libm::log10(share))
+        } else {
+            [y, low, high]
+        };
         Dot {
             x,
             y,

@@ -161,31 +161,17 @@ impl Figures<'_> {
 
     fn scale(&self, input: &Input, label: Option<&String>) -> Option<Scale> {
         let (first, positions, ascending) = (&input.values[0], positions(input), input.ascending());
-        let levels = || {
-            Unit::Levels(
-                positions
-                    .iter()
-                    .copied()
-                    .zip(labels(&input.values))
-                    .collect(),
-            )
-        };
+        let levels = || positions.iter().copied().zip(labels(&input.values));
+        let of_nines = |nines: f64| (nines, trimmed_percent(from_position(input, nines)) + "%");
         let is_few =
             positions.len() <= FEW && !input.values.iter().any(|value| settings::is_sampled(value));
         let unit = match () {
             () if !input.is_continuous => Unit::Names(labels(&input.values)),
-            () if input.is_availability => Unit::Levels(
-                (1..=12)
-                    .map(|nines| {
-                        (
-                            f64::from(nines),
-                            trimmed_percent(from_position(input, f64::from(nines))) + "%",
-                        )
-                    })
-                    .collect(),
-            ),
+            () if input.is_availability => {
+                Unit::Levels((1..=12).map(f64::from).map(of_nines).collect())
+            }
             () if !input.unit().is_empty() => Unit::Number,
-            () if is_few => levels(),
+            () if is_few => Unit::Levels(levels().collect()),
             () if first.ends_with('%') => Unit::Share,
             () if units::mean_s(first).is_ok() => Unit::Seconds,
             () => Unit::Number,
@@ -223,18 +209,15 @@ impl Figures<'_> {
                 at[*input] = inputs[*input].coordinates[*value];
             }
             let own_point = axes.map(|input| Some(position(&inputs[input], inputs[input].own?)));
-            MapPanel::trace(
-                facet.as_ref().map(named).unwrap_or_default(),
-                [&x, &y],
-                own_point,
-                &|x, y| {
-                    let mut at = at.clone();
-                    for (input, position) in axes.into_iter().zip([x, y]) {
-                        at[input] = from_position(&inputs[input], position);
-                    }
-                    winner(self.survey.choice_at(&at))
-                },
-            )
+            let winner_at = |x, y| {
+                let mut at = at.clone();
+                for (input, position) in axes.into_iter().zip([x, y]) {
+                    at[input] = from_position(&inputs[input], position);
+                }
+                winner(self.survey.choice_at(&at))
+            };
+            let title = facet.as_ref().map(named).unwrap_or_default();
+            MapPanel::trace(title, [&x, &y], own_point, &winner_at)
         };
         let panels = match panels {
             Some(input) => (0..inputs[input].values.len())
@@ -256,20 +239,15 @@ impl Figures<'_> {
                 Vec::new()
             }
         });
-        Some(
-            self.with_reasons(
-                DecisionMap {
-                    caption,
-                    x,
-                    y,
-                    designs: self.sizes(),
-                    simulated,
-                    panels,
-                }
-                .chart(),
-                fixed,
-            ),
-        )
+        let map = DecisionMap {
+            caption,
+            x,
+            y,
+            designs: self.sizes(),
+            simulated,
+            panels,
+        };
+        Some(self.with_reasons(map.chart(), fixed))
     }
 
     /// None without a price of downtime.

@@ -167,13 +167,9 @@ fn by_service(
             } else {
                 share
             };
+            // A forecast may be wide without being a bound.
             let share = if band == share { resolved(share) } else { band };
-            let point = LinePoint {
-                value,
-                unavailability: share.estimate,
-                low: share.low,
-                high: share.high,
-            };
+            let point = LinePoint::new(value, share);
             if let Some((_, line)) = lines.iter_mut().find(|line| line.0 == stem) {
                 line.points.push(point);
                 continue;

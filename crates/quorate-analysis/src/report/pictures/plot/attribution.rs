@@ -5,15 +5,14 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::designs::Designs;
 use super::designs::in_order;
 use super::duration;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
-use super::palette::{self, AXIS, Colour, FAINT_INK, GRID, OTHER, PAPER};
-use super::rows::{Row, Rows};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::palette::{self, AXIS, Colour, FAINT_INK, OTHER, PAPER};
+use super::rows::Rows;
+use super::scene::{Label, Scene};
 use crate::diagnostic::Language;
 use crate::estimate::FEWEST;
 use crate::sort::Sort;
@@ -45,16 +44,6 @@ pub struct Attribution {
     pub caption: Caption,
     /// Bars; designs and services appear in the order given here.
     pub rows: Vec<AttributionRow>,
-}
-
-impl Row for AttributionRow {
-    fn design(&self) -> &str {
-        &self.design
-    }
-
-    fn service(&self) -> &str {
-        &self.service
-    }
 }
 
 impl Cause {
@@ -202,23 +191,17 @@ impl Attribution {
         let ranking = Ranking::of(&self.rows);
         let top = top + 30.0;
         // Colours stand for causes here, not designs.
-        let rows = Rows::arrange(&self.rows, page, &Designs::default());
+        let rows = Rows::arrange(&self.rows, |row| (&row.design, &row.service), page, None);
         let bottom = top + rows.height;
         let left = rows.data_left();
         let heading = downtime_heading(language);
-        let widths = heading
-            .iter()
-            .map(|line| font::width(line, TEXT_PX, true) + 12.0);
-        let totals = bases
-            .iter()
-            .map(|basis| font::width(&basis.downtime, TEXT_PX, false) + 6.0);
-        let right = page.right() - widths.chain(totals).fold(0.0, f64::max);
-        rows.draw_names(&mut scene, top, false);
+        let totals = REGULAR.widest(bases.iter().map(|basis| &basis.downtime));
+        let right = page.right() - (BOLD.widest(&heading) + 12.0).max(totals + 6.0);
+        rows.draw_names(&mut scene, top);
         draw_axis(&mut scene, (left, top), (right, bottom));
         rows.draw_services(&mut scene, top);
         for (name, above) in heading.into_iter().zip([24.0, 6.0]) {
-            let name = Label::new(name, page.right(), top - above).bold();
-            scene.text(name.anchor(Anchor::End));
+            scene.text(Label::right_aligned(name, page.right(), top - above).bold());
         }
         for slot in &rows.slots {
             let (y, basis) = (top + slot.middle, &bases[slot.index]);
@@ -234,8 +217,7 @@ impl Attribution {
                 };
                 scene.text(Label::new(why, left + 6.0, y + 5.0).colour(FAINT_INK));
             }
-            let total = Label::new(&basis.downtime, page.right(), y + 5.0);
-            scene.text(total.anchor(Anchor::End));
+            scene.text(Label::right_aligned(&basis.downtime, page.right(), y + 5.0));
         }
         let mut key = ranking.key(language);
         let mut all = self.rows.iter().zip(bases);
@@ -250,14 +232,11 @@ impl Attribution {
 fn draw_axis(scene: &mut Scene, (left, top): (f64, f64), (right, bottom): (f64, f64)) {
     for quarter in 0..=4 {
         let x = left + (right - left) * f64::from(quarter) / 4.0;
-        scene.path(vec![(x, top), (x, bottom + 5.0)], 1.0, GRID);
-        let label = Label::new(format!("{}%", 25 * quarter), x, bottom + 22.0);
-        scene.text(label.anchor(Anchor::Middle));
+        scene.x_tick(format!("{}%", 25 * quarter), x, top, bottom);
     }
     scene.path(vec![(left, bottom), (right, bottom)], 1.0, AXIS);
     let name = text!("figure-downtime-share", scene.language);
-    let name = Label::new(name, (left + right) / 2.0, bottom + 44.0);
-    scene.text(name.anchor(Anchor::Middle));
+    scene.text(Label::centred(name, (left + right) / 2.0, bottom + 44.0));
 }
 
 fn draw_bar(
@@ -266,7 +245,6 @@ fn draw_bar(
     (right, bottom): (f64, f64),
     segments: &[(f64, Colour)],
 ) {
-    let baseline = (top + bottom) / 2.0 + 5.0;
     let mut from = left;
     for (rank, (share, colour)) in segments.iter().enumerate() {
         let to = from + share * (right - left);
@@ -281,12 +259,7 @@ fn draw_bar(
             0.995..0.999_999 => "> 99%".to_owned(),
             _ => format!("{:.0}%", 100.0 * share),
         };
-        let texts = [format!("{} {percent}", letter(rank)), letter(rank).into()];
-        let fits = |text: &String| font::width(text, TEXT_PX, false) + 4.0 < to - from;
-        if let Some(text) = texts.into_iter().find(fits) {
-            let label = Label::new(text, (from + to) / 2.0, baseline).anchor(Anchor::Middle);
-            scene.text(label.colour(palette::ink_on(*colour)));
-        }
+        scene.segment_label([(from, top), (to, bottom)], letter(rank), &percent, *colour);
         from = to;
     }
 }

@@ -5,13 +5,13 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::designs::Designs;
 use super::duration;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::nines::{self, NinesAxis};
 use super::palette::{AXIS, FAINT_INK, GRID, INK, tint};
-use super::rows::{Row, Rows, Slot};
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::rows::{Rows, Slot};
+use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::report::text::digits;
@@ -69,16 +69,6 @@ pub(crate) struct RowMeaning {
     pub mean: Option<f64>,
 }
 
-impl Row for AvailabilityRow {
-    fn design(&self) -> &str {
-        &self.design
-    }
-
-    fn service(&self) -> &str {
-        &self.service
-    }
-}
-
 impl AvailabilityRow {
     fn is_estimate(&self) -> bool {
         (0.0..=1.0).contains(&self.unavailability)
@@ -99,13 +89,10 @@ impl AvailabilityRow {
 
     /// Availability in percent and downtime per year, as printed beside the row.
     fn cells(&self, meaning: RowMeaning, language: Language) -> [String; 2] {
+        let fails = |share: String| text!("figure-share-fails", language, share);
         if let Some(range) = meaning.forecast {
             let lost = match meaning.is_by_requests {
-                true => text!(
-                    "figure-share-fails",
-                    language,
-                    share = range.percent(language)
-                ),
+                true => fails(range.percent(language)),
                 false => language.times(&range.downtime(language)),
             };
             return [range.availability(language), lost];
@@ -121,11 +108,7 @@ impl AvailabilityRow {
         }
         let estimate = duration::estimate(self.unavailability, self.low, self.high);
         let lost = match meaning.is_by_requests {
-            true => text!(
-                "figure-share-fails",
-                language,
-                share = digits::percent(&estimate)
-            ),
+            true => fails(digits::percent(&estimate)),
             false => language.times(&duration::yearly(estimate)),
         };
         [digits::availability(&estimate), lost]
@@ -137,6 +120,8 @@ const ARROW: f64 = 32.0;
 /// The distance of a forecast's bar above the middle of its row, in pixels.
 const RAISED: f64 = 3.0;
 const CELL_GAP: f64 = 20.0;
+/// The height of the claim's label above the rows, in pixels.
+const CLAIM_LINE: f64 = 26.0;
 
 /// The heading of a column of numbers, in two lines.
 fn heading(column: usize, language: Language) -> [String; 2] {
@@ -162,7 +147,7 @@ struct Layout<'a> {
 impl Availability {
     /// Lays the chart out; `None` without rows.
     pub fn chart(&self) -> Option<Chart> {
-        self.chart_among(&Designs::new(self.rows.iter().map(Row::design)))
+        self.chart_among(&Designs::new(self.rows.iter().map(|row| &*row.design)))
     }
 
     /// Like [`Self::chart`], with the styles of a run that has other designs as well.
@@ -184,7 +169,7 @@ impl Availability {
     fn scene(&self, page: Page, designs: &Designs, meanings: &[RowMeaning]) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
         let layout = self.layout(page, top + 44.0, designs, meanings);
-        layout.rows.draw_names(&mut scene, layout.rows_top, true);
+        layout.rows.draw_names(&mut scene, layout.rows_top);
         let key_top = layout.draw_axis(&mut scene, page);
         // Bars come first, so that they hide no claim.
         let forecast = |row: usize| meanings[row].forecast.filter(|range| range.high > 0.0);
@@ -235,13 +220,13 @@ impl Availability {
         designs: &Designs,
         meanings: &[RowMeaning],
     ) -> Layout<'_> {
-        let rows_top = top
-            + if self.valid_claim().is_some() {
-                26.0
-            } else {
-                0.0
-            };
-        let rows = Rows::arrange(&self.rows, page, designs);
+        let rows_top = top + self.valid_claim().map_or(0.0, |_| CLAIM_LINE);
+        let rows = Rows::arrange(
+            &self.rows,
+            |row| (&row.design, &row.service),
+            page,
+            Some(designs),
+        );
         let cells: Vec<[String; 2]> = rows
             .slots
             .iter()
@@ -333,11 +318,8 @@ impl Availability {
 }
 
 fn column_width(cells: &[[String; 2]], column: usize, language: Language) -> f64 {
-    let names = heading(column, language).map(|name| font::width(&name, TEXT_PX, true));
-    let widths = cells
-        .iter()
-        .map(|cell| font::width(&cell[column], TEXT_PX, false));
-    widths.chain(names).fold(0.0, f64::max)
+    let widest = REGULAR.widest(cells.iter().map(|cell| &cell[column]));
+    widest.max(BOLD.widest(heading(column, language)))
 }
 
 impl Layout<'_> {
@@ -346,8 +328,7 @@ impl Layout<'_> {
         let (left, right, language) = (self.axis.left, self.axis.right, page.language);
         for (column, x) in &self.columns {
             for (name, above) in heading(*column, language).into_iter().zip([29.0, 11.0]) {
-                let name = Label::new(name, *x, self.top - above).bold();
-                scene.text(name.anchor(Anchor::End));
+                scene.text(Label::right_aligned(name, *x, self.top - above).bold());
             }
         }
         if self.axis.high - self.axis.low <= 2 {
@@ -356,12 +337,12 @@ impl Layout<'_> {
             }
         }
         let widest = text!("figure-whole-nines", language, count = 12);
-        let has_words = self.axis.pitch() >= font::width(&widest, TEXT_PX, false) + 10.0;
+        let has_words = self.axis.pitch() >= REGULAR.width(&widest) + 10.0;
         let spacing = if has_words { 56.0 } else { 28.0 };
         for tick in self.axis.ticks(spacing) {
             let x = tick.at;
             scene.path(vec![(x, self.top - 5.0), (x, self.bottom + 5.0)], 1.0, GRID);
-            let middle = |text: String, y: f64| Label::new(text, x, y).anchor(Anchor::Middle);
+            let middle = |text: String, y: f64| Label::centred(text, x, y);
             let nines = match tick.nines {
                 Some(nines) if !has_words => nines.to_string(),
                 _ => tick.nines_text(language),
@@ -377,14 +358,14 @@ impl Layout<'_> {
             scene.path(vec![(left, y), (right, y)], 1.0, AXIS);
         }
         let middle = (left + right) / 2.0;
-        let above = Label::new(text!("measure-downtime", language), middle, self.top - 32.0);
-        scene.text_if_free(above.anchor(Anchor::Middle).colour(FAINT_INK));
+        let above = Label::centred(text!("measure-downtime", language), middle, self.top - 32.0);
+        scene.text_if_free(above.colour(FAINT_INK));
         let name = match page.is_narrow() {
             true => text!("figure-availability-nines", language),
             false => text!("figure-availability-axis", language),
         };
         let y = self.bottom + if has_words { 66.0 } else { 44.0 };
-        scene.text(Label::new(name, middle, y).anchor(Anchor::Middle));
+        scene.text(Label::centred(name, middle, y));
         y + 14.0
     }
 
@@ -394,9 +375,9 @@ impl Layout<'_> {
         // On the side of the line where there is more room.
         let toward_left = x > scene.width / 2.0;
         let room = x.max(scene.width - x) - MARGIN - 8.0;
-        let text = font::clip(&claim.label, TEXT_PX, true, room);
+        let text = BOLD.clip(&claim.label, room);
         let label = match toward_left {
-            true => Label::new(text, x - 8.0, self.top + 19.0).anchor(Anchor::End),
+            true => Label::right_aligned(text, x - 8.0, self.top + 19.0),
             false => Label::new(text, x + 8.0, self.top + 19.0),
         };
         scene.text(label.bold());
@@ -466,7 +447,7 @@ impl Layout<'_> {
     fn draw_cells(&self, scene: &mut Scene, slot: &Slot<AvailabilityRow>, cells: &[String; 2]) {
         let baseline = self.rows_top + slot.middle + 5.0;
         for (column, x) in &self.columns {
-            scene.text(Label::new(&cells[*column], *x, baseline).anchor(Anchor::End));
+            scene.text(Label::right_aligned(&cells[*column], *x, baseline));
         }
     }
 }
@@ -490,7 +471,7 @@ mod tests {
             rows: vec![row],
             claim: None,
         };
-        let designs = Designs::new(data.rows.iter().map(Row::design));
+        let designs = Designs::new(data.rows.iter().map(|row| &*row.design));
         let [bound, zero, positive] = [None, Some(0.0), Some(1e-6)].map(|mean| {
             let meaning = RowMeaning {
                 mean,

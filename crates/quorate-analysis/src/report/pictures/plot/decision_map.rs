@@ -2,14 +2,14 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::REGULAR;
 use super::frame::Page;
 use super::grid::Grid;
 use super::key::{Key, Picture};
 use super::palette::{AXIS, Colour, INK, PAPER, ink_on, ranked};
 use super::regions::{Column, Regions};
 use super::scale::Scale;
-use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::scene::{Label, Point, Scene};
 use super::window::Window;
 use crate::diagnostic::Language;
 
@@ -202,10 +202,9 @@ impl MapPanel {
         text: &str,
         fill: Colour,
     ) -> bool {
-        let half = font::width(text, TEXT_PX, false) / 2.0;
+        let half = REGULAR.width(text) / 2.0;
         self.room_for(half, winner, window).is_some_and(|(x, y)| {
-            let label = Label::new(text, x, y + 5.0).anchor(Anchor::Middle);
-            let label = label.colour(ink_on(fill));
+            let label = Label::centred(text, x, y + 5.0).colour(ink_on(fill));
             match half < LETTER {
                 true => scene.text_if_free(label.bold()),
                 false => scene.text_on(label, fill),

@@ -1,5 +1,6 @@
 //! An empirical distribution of times: the data behind every step curve.
 
+use crate::estimate::supports;
 use crate::sort::Sort;
 
 /// Times in seconds with the share of observations at or below each.
@@ -68,6 +69,11 @@ impl Distribution {
     pub fn share_up_to(&self, seconds: f64) -> f64 {
         let after = self.steps.partition_point(|(time, _)| *time <= seconds);
         after.checked_sub(1).map_or(0.0, |last| self.steps[last].1)
+    }
+
+    /// The quantile, if it is finite and there are enough observations for it.
+    pub(super) fn supported_quantile(&self, p: f64) -> Option<f64> {
+        Some(self.quantile(p)).filter(|time| time.is_finite() && supports(self.count, p))
     }
 
     /// The least time in seconds that a share `p` (0 to 1) of observations does not

@@ -5,9 +5,8 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::designs::{Designs, in_order};
 use super::distribution::Distribution;
-use super::duration;
 use super::key::{Key, Picture};
-use super::step_panels::{Curve, Panel, StepPanels};
+use super::step_panels::{Curve, Panel, QUANTILES, StepPanels, time_cell};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::estimate::{FEWEST, supports};
@@ -45,9 +44,6 @@ pub struct Failover {
     /// The distributions; designs and services appear in the order given here.
     pub latencies: Vec<FailoverLatency>,
 }
-
-const QUANTILES: [f64; 2] = [0.5, 0.99];
-const NOT_SHOWN: &str = "–";
 
 impl Failover {
     /// Lays the chart out; `None` without distributions.
@@ -159,19 +155,12 @@ fn curve(row: &FailoverLatency, of: DurationsOf, style: Style) -> Curve {
                 stats.map_or([None; 2], |stats| [stats.p50, stats.p99]),
             )
         }
-        DurationsOf::Outages => {
-            let shown = QUANTILES.map(|p| supports(all, p).then(|| times.quantile(p)));
-            (
-                1.0,
-                shown.map(|seconds| seconds.filter(|time| time.is_finite())),
-            )
-        }
+        DurationsOf::Outages => (1.0, QUANTILES.map(|p| times.supported_quantile(p))),
     };
-    cells.extend(shown.map(|seconds| seconds.map_or(NOT_SHOWN.to_owned(), duration::rough)));
+    cells.extend(shown.map(time_cell));
     if of == DurationsOf::Outages {
         // Brief gaps of failbacks set the median; repairs show only in the tail.
-        let p90 = Some(times.quantile(0.9)).filter(|time| time.is_finite() && supports(all, 0.9));
-        cells.insert(2, p90.map_or(NOT_SHOWN.to_owned(), duration::rough));
+        cells.insert(2, time_cell(times.supported_quantile(0.9)));
     }
     let marker = |i: usize| shown[i].map(|seconds| (seconds, QUANTILES[i] * reach));
     let mut steps = Vec::new();

@@ -11,14 +11,39 @@ use std::sync::LazyLock;
 /// The `font-family` of SVG text. Verdana has the same widths as DejaVu Sans.
 pub(super) const FAMILY: &str = "DejaVu Sans, Verdana, sans-serif";
 
-static REGULAR: &[u8] = include_bytes!("../../../../assets/fonts/DejaVuSans.ttf");
-static BOLD: &[u8] = include_bytes!("../../../../assets/fonts/DejaVuSans-Bold.ttf");
+static REGULAR_FILE: &[u8] = include_bytes!("../../../../assets/fonts/DejaVuSans.ttf");
+static BOLD_FILE: &[u8] = include_bytes!("../../../../assets/fonts/DejaVuSans-Bold.ttf");
 
-pub(super) fn embedded(bold: bool) -> &'static Font {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub(super) enum Weight {
+    Regular,
+    Bold,
+}
+
+/// The size and weight in which text is set.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Face {
+    /// Pixels per em.
+    pub(super) px: f64,
+    pub(super) weight: Weight,
+}
+
+/// Text of the smallest size.
+pub(super) const REGULAR: Face = Face {
+    px: 14.0,
+    weight: Weight::Regular,
+};
+pub(super) const BOLD: Face = Face {
+    px: REGULAR.px,
+    weight: Weight::Bold,
+};
+
+pub(super) fn embedded(weight: Weight) -> &'static Font {
     static FONTS: LazyLock<[Font; 2]> = LazyLock::new(|| {
-        [REGULAR, BOLD].map(|file| Font::new(file, 0).expect("the embedded fonts are valid"))
+        [REGULAR_FILE, BOLD_FILE]
+            .map(|file| Font::new(file, 0).expect("the embedded fonts are valid"))
     });
-    &FONTS[usize::from(bold)]
+    &FONTS[weight as usize]
 }
 
 /// The glyph of `font` for this character, if it has one.
@@ -28,8 +53,8 @@ pub(super) fn glyph(font: &Font, letter: char) -> Option<GlyphId> {
 }
 
 /// Whether the embedded font has a glyph for this character.
-pub(super) fn has(letter: char, bold: bool) -> bool {
-    glyph(embedded(bold), letter).is_some()
+pub(super) fn has(letter: char, weight: Weight) -> bool {
+    glyph(embedded(weight), letter).is_some()
 }
 
 /// Shapes text of one direction. The buffer is empty if the font cannot be shaped with.
@@ -52,28 +77,80 @@ pub(super) fn shape(
     }
 }
 
-/// Advance width in pixels of `text` set at `px` pixels per em.
-///
-/// A character that the embedded font lacks counts as one em, whichever font draws it later.
-pub(super) fn width(text: &str, px: f64, bold: bool) -> f64 {
-    const MAX_CACHED: usize = 10_000;
-    thread_local! {
-        // Layout measures the same texts again and again, and shaping takes most of its time.
-        static WIDTHS: RefCell<HashMap<(String, bool), f64>> = RefCell::default();
+impl Face {
+    pub(super) fn sized(self, px: f64) -> Face {
+        Face { px, ..self }
     }
-    WIDTHS.with_borrow_mut(|cache| {
-        if cache.len() >= MAX_CACHED {
-            cache.clear();
+
+    /// Advance width of `text` in pixels.
+    ///
+    /// A character that the embedded font lacks counts as one em, whichever font draws it later.
+    pub(super) fn width(self, text: &str) -> f64 {
+        const MAX_CACHED: usize = 10_000;
+        thread_local! {
+            // Layout measures the same texts again and again, and shaping takes most of its time.
+            static WIDTHS: RefCell<HashMap<(String, Weight), f64>> = RefCell::default();
         }
-        *cache
-            .entry((text.to_owned(), bold))
-            .or_insert_with(|| width_in_ems(text, bold))
-            * px
-    })
+        WIDTHS.with_borrow_mut(|cache| {
+            if cache.len() >= MAX_CACHED {
+                cache.clear();
+            }
+            let entry = cache.entry((text.to_owned(), self.weight));
+            *entry.or_insert_with(|| width_in_ems(text, self.weight)) * self.px
+        })
+    }
+
+    /// The largest width among `texts`; 0 if there are none.
+    pub(super) fn widest(self, texts: impl IntoIterator<Item: AsRef<str>>) -> f64 {
+        let widths = texts.into_iter().map(|text| self.width(text.as_ref()));
+        widths.fold(0.0, f64::max)
+    }
+
+    /// `text` itself if it fits in `max_width` pixels, otherwise its beginning and an ellipsis.
+    pub(super) fn clip(self, text: &str, max_width: f64) -> String {
+        if self.width(text) <= max_width {
+            return text.to_owned();
+        }
+        let ends = Vec::from_iter(text.char_indices().map(|(end, _)| end));
+        let shorter = |end: &usize| text[..*end].trim_end().trim_end_matches('…').to_owned() + "…";
+        let fitting = ends.partition_point(|end| self.width(&shorter(end)) <= max_width);
+        ends[..fitting].last().map(shorter).unwrap_or_default()
+    }
+
+    /// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.
+    pub(super) fn wrap(self, text: &str, max_width: f64) -> Vec<String> {
+        const MAX_LINES: usize = 5;
+        let mut lines: Vec<String> = Vec::new();
+        // A bound stays with its number.
+        let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
+        let fits = |line: &str| self.width(line) <= max_width;
+        for word in text.split(' ') {
+            // One em per byte is a generous estimate, which saves shaping short words.
+            let is_short = word.len() as f64 * self.px <= max_width;
+            // A setting that is too long for any line breaks after its punctuation.
+            let pieces = match is_short || fits(word) {
+                true => vec![word],
+                false => words(word),
+            };
+            for (number, piece) in pieces.into_iter().enumerate() {
+                let (is_last, space) =
+                    (lines.len() == MAX_LINES, if number == 0 { " " } else { "" });
+                match lines.last_mut() {
+                    Some(line) if is_last || fits(&format!("{line}{space}{piece}")) => {
+                        line.extend([space, piece])
+                    }
+                    _ => lines.push(piece.to_owned()),
+                }
+            }
+        }
+        let plain = lines.iter().map(|line| line.replace('\u{a0}', " "));
+        let clipped = plain.map(|line| self.clip(&line, max_width));
+        clipped.collect()
+    }
 }
 
-fn width_in_ems(text: &str, bold: bool) -> f64 {
-    let font = embedded(bold);
+fn width_in_ems(text: &str, weight: Weight) -> f64 {
+    let font = embedded(weight);
     let em = i32::from(font.units_per_em());
     // As Latin, so that the shaper neither reorders nor inserts glyphs.
     let shaped = shape(font, text, Direction::LeftToRight, Some(Script::LATIN));
@@ -87,17 +164,6 @@ fn width_in_ems(text: &str, bold: bool) -> f64 {
     units / f64::from(em)
 }
 
-/// `text` itself if it fits in `max_width` pixels, otherwise its beginning and an ellipsis.
-pub(super) fn clip(text: &str, px: f64, bold: bool, max_width: f64) -> String {
-    if width(text, px, bold) <= max_width {
-        return text.to_owned();
-    }
-    let ends = Vec::from_iter(text.char_indices().map(|(end, _)| end));
-    let shorter = |end: &usize| text[..*end].trim_end().trim_end_matches('…').to_owned() + "…";
-    let fitting = ends.partition_point(|end| width(&shorter(end), px, bold) <= max_width);
-    ends[..fitting].last().map(shorter).unwrap_or_default()
-}
-
 /// The parts of a text, each with the space or punctuation after it. Numbers stay whole.
 pub(super) fn words(text: &str) -> Vec<&str> {
     let mut previous = ' ';
@@ -108,74 +174,43 @@ pub(super) fn words(text: &str) -> Vec<&str> {
     text.split_inclusive(ends_word).collect()
 }
 
-/// `text` in lines of at most `max_width` pixels, broken at spaces. What does not fit is clipped.
-pub(super) fn wrap(text: &str, px: f64, bold: bool, max_width: f64) -> Vec<String> {
-    const MAX_LINES: usize = 5;
-    let mut lines: Vec<String> = Vec::new();
-    // A bound stays with its number.
-    let text = text.replace("> ", ">\u{a0}").replace("< ", "<\u{a0}");
-    let fits = |line: &str| width(line, px, bold) <= max_width;
-    for word in text.split(' ') {
-        // One em per byte is a generous estimate, which saves shaping short words.
-        let is_short = word.len() as f64 * px <= max_width;
-        // A setting that is too long for any line breaks after its punctuation.
-        let pieces = match is_short || fits(word) {
-            true => vec![word],
-            false => words(word),
-        };
-        for (number, piece) in pieces.into_iter().enumerate() {
-            let (is_last, space) = (lines.len() == MAX_LINES, if number == 0 { " " } else { "" });
-            match lines.last_mut() {
-                Some(line) if is_last || fits(&format!("{line}{space}{piece}")) => {
-                    line.extend([space, piece])
-                }
-                _ => lines.push(piece.to_owned()),
-            }
-        }
-    }
-    let plain = lines.iter().map(|line| line.replace('\u{a0}', " "));
-    let clipped = plain.map(|line| clip(&line, px, bold, max_width));
-    clipped.collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
     #[test]
     fn wrap_breaks_at_spaces() {
-        let room = width("one two", 14.0, false);
-        assert_eq!(
-            wrap("one two three", 14.0, false, room),
-            ["one two", "three"]
-        );
+        let room = REGULAR.width("one two");
+        assert_eq!(REGULAR.wrap("one two three", room), ["one two", "three"]);
     }
 
     #[test]
     fn both_embedded_fonts_are_accepted() {
-        assert!(has('a', false) && has('a', true));
+        assert!(has('a', Weight::Regular) && has('a', Weight::Bold));
     }
 
     #[test]
     fn width_grows_with_text_and_size() {
-        assert!(width("mm", 14.0, false) > width("m", 14.0, false));
-        assert!((width("quad", 28.0, false) - 2.0 * width("quad", 14.0, false)).abs() < 1e-9);
-        assert!(width("quad", 14.0, true) > width("quad", 14.0, false));
+        assert!(REGULAR.width("mm") > REGULAR.width("m"));
+        assert!((REGULAR.sized(28.0).width("quad") - 2.0 * REGULAR.width("quad")).abs() < 1e-9);
+        assert!(BOLD.width("quad") > REGULAR.width("quad"));
     }
 
     #[test]
     fn letters_of_other_fonts_have_room() {
-        assert!(!has('서', false) && "Größe ≥ 3".chars().all(|c| has(c, false)));
-        assert_eq!(width("서버", 14.0, false), 28.0);
-        assert!(width("a 서버", 14.0, false) > 32.0);
+        assert!(
+            !has('서', Weight::Regular) && "Größe ≥ 3".chars().all(|c| has(c, Weight::Regular))
+        );
+        assert_eq!(REGULAR.width("서버"), 28.0);
+        assert!(REGULAR.width("a 서버") > 32.0);
     }
 
     #[test]
     fn clip_keeps_short_text_and_shortens_long_text() {
-        assert_eq!(clip("quad", 14.0, false, 100.0), "quad");
-        let clipped = clip("a name that never ends", 14.0, false, 80.0);
+        assert_eq!(REGULAR.clip("quad", 100.0), "quad");
+        let clipped = REGULAR.clip("a name that never ends", 80.0);
         assert!(clipped.ends_with('…') && clipped.starts_with("a name"));
-        assert!(width(&clipped, 14.0, false) <= 80.0);
-        assert_eq!(clip("quad", 14.0, false, 1.0), "");
+        assert!(REGULAR.width(&clipped) <= 80.0);
+        assert_eq!(REGULAR.clip("quad", 1.0), "");
     }
 }

@@ -1,7 +1,7 @@
 //! What all charts share: the page, its margins, the heading and the key.
 
 use super::caption::Caption;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::key::Key;
 use super::names;
 use super::palette::FAINT_INK;
@@ -60,12 +60,15 @@ impl Page {
         let mut scene = Scene::new(self.width, 0.0);
         scene.language = self.language;
         let mut y = 12.0;
-        for line in font::wrap(&caption.title, title_px, true, self.room()) {
+        for line in BOLD.sized(title_px).wrap(&caption.title, self.room()) {
             y += title_px + 6.0;
             scene.text(Label::new(line, MARGIN, y).px(title_px).bold());
         }
         y += 4.0;
-        for line in font::wrap(&caption.subtitle, subtitle_px, false, self.room()) {
+        for line in REGULAR
+            .sized(subtitle_px)
+            .wrap(&caption.subtitle, self.room())
+        {
             y += subtitle_px + 5.0;
             scene.text(
                 Label::new(line, MARGIN, y)

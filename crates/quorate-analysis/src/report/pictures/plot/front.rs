@@ -8,7 +8,7 @@ use super::key::{Key, Picture};
 use super::lines::Area;
 use super::palette::{INK, tint};
 use super::scale::{Scale, Unit};
-use super::scene::{Anchor, Label, Scene};
+use super::scene::{Label, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::report::text::digits;
@@ -115,12 +115,8 @@ impl Front {
         let (across, axis) = ((area.left, area.right), &area.axis);
         area.draw(&mut scene);
         costs.draw_across(&mut scene, across, area.top, area.bottom);
-        let name = Label::new(
-            costs.title(page.room(), page.language),
-            page.width / 2.0,
-            area.bottom + 46.0,
-        );
-        scene.text(name.anchor(Anchor::Middle).bold());
+        let title = costs.title(page.room(), page.language);
+        scene.x_title(title, page.width / 2.0, area.bottom + 46.0);
         // Bars come first, so that they hide neither the target nor a marker.
         for (index, point) in self.points.iter().enumerate() {
             if forecasts[index].is_some() {
@@ -147,7 +143,7 @@ impl Front {
             }
             let number = (index + 1).to_string();
             let gap = forecasts[index].map_or(9.0, |_| HALF_BAR + 4.0);
-            let left = Label::new(&number, x - gap, y - 6.0).anchor(Anchor::End);
+            let left = Label::right_aligned(&number, x - gap, y - 6.0);
             if !scene.text_if_free(left.bold()) {
                 scene.text_if_free(Label::new(&number, x + gap, y + 16.0).bold());
             }

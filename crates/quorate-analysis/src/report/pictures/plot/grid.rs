@@ -1,11 +1,11 @@
 //! Panels in rows and columns that share both axes.
 
-use super::font;
+use super::font::REGULAR;
 use super::frame::Page;
 use super::names;
 use super::palette::{FAINT_INK, GRID};
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_LINE, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene, TEXT_LINE};
 use super::window::Window;
 
 const GAP: f64 = 36.0;
@@ -27,17 +27,8 @@ impl Grid<'_> {
             .ticks((self.height, 0.0), page.language)
             .into_iter()
             .unzip();
-        let labels = names::clip(
-            scene,
-            &names::borrowed(&labels),
-            TEXT_PX,
-            false,
-            0.25 * page.width,
-        );
-        let widths = labels
-            .iter()
-            .map(|label| font::width(label, TEXT_PX, false));
-        let first_left = MARGIN + widths.fold(16.0, f64::max) + 8.0;
+        let labels = names::clip(scene, &labels, REGULAR, 0.25 * page.width);
+        let first_left = MARGIN + REGULAR.widest(&labels).max(16.0) + 8.0;
         let width = (page.right() - first_left + GAP) / self.columns as f64 - GAP;
         let mut titles = names::wrap(scene, &self.titles, width);
         titles.resize(titles.len().max(1), Vec::new());
@@ -54,8 +45,8 @@ impl Grid<'_> {
                 for (y, label) in heights.iter().zip(&labels) {
                     scene.path(vec![(left - 5.0, top + y), (across.1, top + y)], 1.0, GRID);
                     if column == 0 {
-                        let label = Label::new(label, left - 8.0, top + y + 5.0);
-                        scene.text_if_free(label.anchor(Anchor::End));
+                        let label = Label::right_aligned(label, left - 8.0, top + y + 5.0);
+                        scene.text_if_free(label);
                     }
                 }
                 self.x.draw_across(scene, across, top, up.0);
@@ -71,11 +62,7 @@ impl Grid<'_> {
             free = top + self.height + 42.0;
         }
         let name = self.x.title(page.room(), page.language);
-        scene.text(
-            Label::new(name, page.width / 2.0, free + 4.0)
-                .anchor(Anchor::Middle)
-                .bold(),
-        );
+        scene.x_title(name, page.width / 2.0, free + 4.0);
         (windows, free + 20.0)
     }
 }

@@ -3,7 +3,7 @@
 use super::caption::Caption;
 use super::chart::Chart;
 use super::duration;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::LinePoint;
@@ -11,7 +11,7 @@ use super::names;
 use super::nines::nines;
 use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, GRID, ink_on, sequential};
 use super::scale::{self, Unit};
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 use crate::diagnostic::Language;
 use crate::report::text::digits;
@@ -73,7 +73,7 @@ struct Cell {
 }
 
 /// From nines to colours, with round ends.
-struct Scale {
+struct NinesScale {
     low: f64,
     high: f64,
     step: f64,
@@ -110,15 +110,13 @@ impl Heat {
 
     fn scene(&self, page: Page, measure: Option<&Measure>) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
-        let nines = Scale::around(self.scale);
+        let nines = NinesScale::around(self.scale);
         let ticks = match measure {
             Some(measure) => measure.ticks(page.language),
             None => nines.ticks(),
         };
-        let widths = ticks
-            .iter()
-            .map(|(_, label)| font::width(label, TEXT_PX, false) + 40.0);
-        let layout = self.layout(page, top + 28.0, widths.fold(BAR, f64::max));
+        let widest = REGULAR.widest(ticks.iter().map(|(_, label)| label));
+        let layout = self.layout(page, top + 28.0, BAR.max(widest + 40.0));
         // Points that were not computed stay pale.
         let corner = (layout.right, layout.bottom);
         scene.rectangle((layout.left, layout.top), corner, FAINT_GRID);
@@ -145,10 +143,8 @@ impl Heat {
     }
 
     fn layout(&self, page: Page, top: f64, bar: f64) -> Layout {
-        let label = |text: &String| {
-            font::width(text, TEXT_PX, false).min(WIDEST_LABEL.min(0.25 * page.width))
-        };
-        let widest = self.rows.labels.iter().map(label).fold(0.0, f64::max);
+        let label_room = WIDEST_LABEL.min(0.25 * page.width);
+        let widest = REGULAR.widest(&self.rows.labels).min(label_room);
         let left = MARGIN + widest + 16.0;
         let count = self.rows.labels.len() as f64;
         let height = page.flexible((ROOM / count).clamp(8.0, TALLEST), (60.0 / count).max(3.0));
@@ -188,36 +184,24 @@ impl Heat {
 
     fn draw_names(&self, scene: &mut Scene, layout: &Layout) {
         let room = layout.right - MARGIN;
-        let name = font::clip(&self.rows.name, TEXT_PX, true, room);
+        let name = BOLD.clip(&self.rows.name, room);
         scene.text(Label::new(name, MARGIN, layout.top - 14.0).bold());
         // Label only every nth row if not all labels fit.
         let every = (20.0 / layout.height).ceil() as usize;
         let room = layout.left - MARGIN - 15.0;
-        let labels = names::clip(
-            scene,
-            &names::borrowed(&self.rows.labels),
-            TEXT_PX,
-            false,
-            room,
-        );
+        let labels = names::clip(scene, &self.rows.labels, REGULAR, room);
         for (i, label) in labels.iter().enumerate().step_by(every.max(1)) {
             let y = layout.top + layout.height * (i as f64 + 0.5) + 5.0;
-            scene.text(Label::new(label, layout.left - 10.0, y).anchor(Anchor::End));
+            scene.text(Label::right_aligned(label, layout.left - 10.0, y));
         }
         let centres = self.columns.middles(layout.left, layout.right);
         let widest = (layout.width - 12.0).max(60.0);
         for (x, label) in spread(scene, &self.columns.labels, &centres, widest) {
-            scene.text_if_free(Label::new(label, x, layout.bottom + 22.0).anchor(Anchor::Middle));
+            scene.text_if_free(Label::centred(label, x, layout.bottom + 22.0));
         }
         let middle = scene.width / 2.0;
-        let name = font::clip(
-            &self.columns.name,
-            TEXT_PX,
-            true,
-            scene.width - 2.0 * MARGIN,
-        );
-        let name = Label::new(name, middle, layout.bottom + 46.0);
-        scene.text(name.anchor(Anchor::Middle).bold());
+        let name = BOLD.clip(&self.columns.name, scene.width - 2.0 * MARGIN);
+        scene.x_title(name, middle, layout.bottom + 46.0);
     }
 
     fn key(&self, language: Language, measure: Option<&Measure>) -> Key {
@@ -252,12 +236,9 @@ fn draw_numbers(
     fill: Colour,
 ) {
     let [number, detail] = [&cell.number, &cell.detail].map(|text| scene.language.times(text));
-    let fits = |text: &str, px: f64| font::width(text, px, false) + 8.0 <= width;
+    let fits = |text: &str, px: f64| REGULAR.sized(px).width(text) + 8.0 <= width;
     let both = height >= 46.0 && !detail.is_empty() && fits(&detail, TEXT_PX);
-    let label = |text: String, y: f64| {
-        let label = Label::new(text, x, y).anchor(Anchor::Middle);
-        label.colour(ink_on(fill))
-    };
+    let label = |text: String, y: f64| Label::centred(text, x, y).colour(ink_on(fill));
     // A number with a unit needs more room than nines do.
     let px = if detail.is_empty() {
         TEXT_PX
@@ -267,12 +248,8 @@ fn draw_numbers(
     if height >= 20.0 && fits(&number, px) {
         if cell.share.is_none() {
             // Stripes would cross the text.
-            let below = if both {
-                font::width(&detail, TEXT_PX, false)
-            } else {
-                0.0
-            };
-            let half_width = 0.5 * font::width(&number, px, false).max(below) + 3.0;
+            let below = if both { REGULAR.width(&detail) } else { 0.0 };
+            let half_width = 0.5 * REGULAR.sized(px).width(&number).max(below) + 3.0;
             let half_height = if both { 22.0 } else { 9.0 };
             scene.rectangle(
                 (x - half_width, y - half_height),
@@ -288,14 +265,14 @@ fn draw_numbers(
     }
 }
 
-impl Scale {
-    fn around((min, max): (f64, f64)) -> Scale {
+impl NinesScale {
+    fn around((min, max): (f64, f64)) -> NinesScale {
         let steps = [0.05, 0.1, 0.2, 0.5, 1.0, 2.0];
         let wide = |step: &&f64| (max - min) / **step <= 8.0;
         let step = *steps.iter().find(wide).unwrap_or(&5.0);
         let low = (min / step + 1e-9).floor() * step;
         let high = (max / step - 1e-9).ceil() * step;
-        Scale {
+        NinesScale {
             low,
             high: high.max(low + step),
             step,
@@ -313,11 +290,7 @@ impl Scale {
         let shown = (steps * nines(point.marked()) + 1e-6).floor() / steps;
         let prefix = if point.is_bound() { "> " } else { "" };
         let number = format!("{prefix}{shown:.decimals$}");
-        let downtime = duration::yearly(duration::estimate(
-            point.unavailability,
-            point.low,
-            point.high,
-        ));
+        let downtime = duration::yearly(point.estimate());
         Cell {
             share: (!point.is_bound()).then(|| self.share(nines(point.unavailability))),
             number,
@@ -341,7 +314,7 @@ impl Scale {
 
 impl Measure {
     fn cell(&self, point: &LinePoint) -> Cell {
-        let value = duration::estimate(point.unavailability, point.low, point.high);
+        let value = point.estimate();
         // The colour is that of the estimate, so the text is no bound either.
         let value = match digits::is_bound(&value) {
             true => digits::exact(digits::rounded(value.estimate, 1)),

@@ -1,7 +1,7 @@
 //! Font fallback: the fonts of this machine, for characters that the embedded font lacks. They are
 //! listed only when the first such character is drawn.
 
-use super::font;
+use super::font::{self, Weight};
 use crate::sort::Sort;
 use fontdb::{Database, FaceInfo, Stretch, Style};
 use harfrust::Font;
@@ -21,7 +21,7 @@ struct Installed {
     all: Database,
     /// Fonts that were loaded stay in memory until the program ends.
     loaded: HashMap<fontdb::ID, Option<&'static Font>>,
-    selected: HashMap<(char, bool), Option<&'static Font>>,
+    selected: HashMap<(char, Weight), Option<&'static Font>>,
 }
 
 static INSTALLED: LazyLock<Mutex<Installed>> = LazyLock::new(|| {
@@ -31,21 +31,21 @@ static INSTALLED: LazyLock<Mutex<Installed>> = LazyLock::new(|| {
 });
 
 /// The installed font with this character that best matches the embedded one.
-pub(super) fn with_letter(letter: char, bold: bool) -> Option<&'static Font> {
+pub(super) fn with_letter(letter: char, weight: Weight) -> Option<&'static Font> {
     let mut installed = INSTALLED.lock().unwrap_or_else(PoisonError::into_inner);
-    if let Some(cached) = installed.selected.get(&(letter, bold)) {
+    if let Some(cached) = installed.selected.get(&(letter, weight)) {
         return *cached;
     }
-    let font = installed.search(letter, bold);
-    installed.selected.insert((letter, bold), font);
+    let font = installed.search(letter, weight);
+    installed.selected.insert((letter, weight), font);
     font
 }
 
 impl Installed {
-    fn search(&mut self, letter: char, bold: bool) -> Option<&'static Font> {
+    fn search(&mut self, letter: char, weight: Weight) -> Option<&'static Font> {
         let mut faces: Vec<&FaceInfo> = self.all.faces().collect();
         // The name breaks ties, because the order of files in a folder differs between machines.
-        faces.order_by_key(|face| (mismatch(face, bold), &face.post_script_name));
+        faces.order_by_key(|face| (mismatch(face, weight), &face.post_script_name));
         faces.into_iter().find_map(|face| {
             let maps_letter = |file: &[u8], index| maps(file, index, letter);
             self.all.with_face_data(face.id, maps_letter)??;
@@ -68,10 +68,13 @@ fn maps(file: &[u8], index: u32, letter: char) -> Option<GlyphId> {
 }
 
 /// Sort key: upright proportional faces first, then sans-serif ones, then the nearest weight.
-fn mismatch(face: &FaceInfo, bold: bool) -> (bool, bool, u16) {
+fn mismatch(face: &FaceInfo, weight: Weight) -> (bool, bool, u16) {
     let plain = face.style == Style::Normal && face.stretch == Stretch::Normal && !face.monospaced;
     let named = |word: &&str| face.post_script_name.contains(word);
     let sans = ["Sans", "Gothic", "Hei"].iter().any(named);
-    let weight = if bold { 700 } else { 400 };
-    (!plain, !sans, face.weight.0.abs_diff(weight))
+    let class = match weight {
+        Weight::Regular => 400,
+        Weight::Bold => 700,
+    };
+    (!plain, !sans, face.weight.0.abs_diff(class))
 }

@@ -1,8 +1,8 @@
 //! The key under a chart: small pictures with their meaning, flowing over lines.
 
-use super::font;
+use super::font::REGULAR;
 use super::palette::{AXIS, Colour, FAINT_INK, INK, PAPER, ink_on, tint};
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
 
 /// Height in pixels of one line of the key, and of each further line of a wrapped text.
@@ -102,12 +102,12 @@ impl Key {
                 Picture::Curve(_) => (CURVE + 14.0, INK),
                 _ => (PICTURE, INK),
             };
-            let width = indent + font::width(&item.text, TEXT_PX, false);
+            let width = indent + REGULAR.width(&item.text);
             if item.is_alone || x + width > right {
                 (x, bottom) = (MARGIN, bottom + LINE);
             }
             item.picture.draw(scene, x, bottom - LINE / 2.0);
-            let lines = font::wrap(&item.text, TEXT_PX, false, right - x - indent + 0.01);
+            let lines = REGULAR.wrap(&item.text, right - x - indent + 0.01);
             for (number, line) in lines.into_iter().enumerate() {
                 bottom += if number > 0 { WRAPPED_LINE } else { 0.0 };
                 scene.text(Label::new(line, x + indent, bottom - 7.0).colour(colour));
@@ -122,7 +122,7 @@ impl Picture {
     fn draw(self, scene: &mut Scene, x: f64, y: f64) {
         let centre = (x + PICTURE / 2.0 - 4.0, y);
         let square = ((x + 10.0, y - 9.0), (x + 28.0, y + 9.0));
-        let letter = |letter: char| Label::new(letter, x + 19.0, y + 5.0).anchor(Anchor::Middle);
+        let letter = |letter: char| Label::centred(letter, x + 19.0, y + 5.0);
         match self {
             Picture::Swatch(colour) => scene.rectangle(square.0, square.1, colour),
             Picture::Hatched(colour) => scene.hatched(square.0, square.1, colour),

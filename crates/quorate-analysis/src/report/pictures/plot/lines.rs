@@ -4,15 +4,17 @@
 use super::bands::{Band, Intervals};
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::duration;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::nines::NinesAxis;
 use super::palette::{AXIS, FAINT_GRID, FAINT_INK, GRID};
-use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
-use super::style::Style;
+use super::scene::{Label, MARGIN, Point, Scene};
+use super::style::{MARKER_PITCH, Style};
 use super::swept::{Swept, spread};
 use crate::diagnostic::Language;
+use crate::estimate::Estimate;
 use crate::sort::Sort;
 
 /// Where data are drawn, in pixels, with an upright axis of nines.
@@ -26,8 +28,6 @@ pub(super) struct Area {
 
 const LINE: f64 = 2.5;
 const ARROW: f64 = 30.0;
-/// The least distance between the markers of a line in pixels: more would hide it.
-const MARKER_PITCH: f64 = 20.0;
 /// Beyond this number, values would be closer together than the width of a line.
 const MAX_VALUES: usize = 500;
 
@@ -45,6 +45,19 @@ pub struct LinePoint {
 }
 
 impl LinePoint {
+    pub(crate) fn new(value: usize, share: Estimate) -> LinePoint {
+        LinePoint {
+            value,
+            unavailability: share.estimate,
+            low: share.low,
+            high: share.high,
+        }
+    }
+
+    pub(super) fn estimate(&self) -> Estimate {
+        duration::estimate(self.unavailability, self.low, self.high)
+    }
+
     /// The unavailability that a marker stands for: the bound where nothing was seen.
     pub(super) fn marked(&self) -> f64 {
         match self.is_bound() {
@@ -212,16 +225,13 @@ impl Lines {
             &xs,
             self.swept.room(area.left, area.right),
         ) {
-            scene.text_if_free(Label::new(label, x, area.bottom + 22.0).anchor(Anchor::Middle));
+            scene.text_if_free(Label::centred(label, x, area.bottom + 22.0));
         }
-        let name = font::clip(
+        let name = BOLD.clip(
             &self.swept.title(scene.language),
-            TEXT_PX,
-            true,
             scene.width - 2.0 * MARGIN,
         );
-        let name = Label::new(name, scene.width / 2.0, area.bottom + 46.0);
-        scene.text(name.anchor(Anchor::Middle).bold());
+        scene.x_title(name, scene.width / 2.0, area.bottom + 46.0);
     }
 
     fn key(&self, language: Language, intervals: Intervals) -> Key {
@@ -249,15 +259,10 @@ impl Area {
         let labels = rungs
             .iter()
             .flat_map(|rung| [rung.percent.clone(), rung.nines_text(page.language)]);
-        let widest = labels
-            .map(|label| font::width(&label, TEXT_PX, false))
-            .fold(0.0, f64::max);
-        let downtimes = rungs
-            .iter()
-            .map(|rung| font::width(&rung.downtime(page.language), TEXT_PX, false));
+        let downtimes = rungs.iter().map(|rung| rung.downtime(page.language));
         Area {
-            left: MARGIN + widest + 10.0,
-            right: page.right() - downtimes.fold(62.0, f64::max),
+            left: MARGIN + REGULAR.widest(labels) + 10.0,
+            right: page.right() - REGULAR.widest(downtimes).max(62.0),
             top,
             bottom,
             axis,
@@ -275,7 +280,7 @@ impl Area {
         for rung in axis.rungs() {
             let y = rung.at;
             scene.path(vec![(left - 5.0, y), (right + 5.0, y)], 1.0, GRID);
-            let beside = |text: String, y| Label::new(text, left - 10.0, y).anchor(Anchor::End);
+            let beside = |text: String, y| Label::right_aligned(text, left - 10.0, y);
             scene.text(beside(rung.nines_text(scene.language), y + 21.0).colour(FAINT_INK));
             let downtime = rung.downtime(scene.language);
             scene.text(beside(rung.percent, y + 5.0));
@@ -284,8 +289,8 @@ impl Area {
         let name = text!("figure-availability", scene.language);
         scene.text(Label::new(name, MARGIN, self.top - 18.0).bold());
         let name = text!("measure-downtime", scene.language);
-        let downtime = Label::new(name, scene.width - MARGIN, self.top - 18.0);
-        scene.text(downtime.anchor(Anchor::End).colour(FAINT_INK));
+        let downtime = Label::right_aligned(name, scene.width - MARGIN, self.top - 18.0);
+        scene.text(downtime.colour(FAINT_INK));
     }
 }
 

@@ -2,12 +2,12 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::REGULAR;
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::names;
 use super::palette::{AXIS, Colour, FAINT_INK, GRID, INK, OTHER, PAPER, fill};
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_LINE, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene, TEXT_LINE};
 use crate::diagnostic::Language;
 
 const LEFT: f64 = MARGIN + 52.0;
@@ -115,7 +115,7 @@ impl Load {
                 .iter()
                 .map(|panel| title(&panel.name, page.language)),
         );
-        let titles = names::wrap(&mut scene, &names::borrowed(&titles), width + LEFT - MARGIN);
+        let titles = names::wrap(&mut scene, &titles, width + LEFT - MARGIN);
         let heading = 16.0 + TEXT_LINE * titles.iter().map(Vec::len).fold(1, usize::max) as f64;
         for (index, panel) in self.panels.iter().enumerate() {
             let left = LEFT + (width + GAP) * (index % columns) as f64;
@@ -167,16 +167,14 @@ impl Load {
         while at <= frame.max {
             let y = frame.y(at);
             scene.path(vec![(frame.left, y), (frame.right, y)], 1.0, GRID);
-            let label = Label::new(percent(at), frame.left - 8.0, y + 5.0);
-            scene.text(label.anchor(Anchor::End));
+            scene.text(Label::right_aligned(percent(at), frame.left - 8.0, y + 5.0));
             at += step;
         }
         let ends = vec![(frame.left, frame.bottom), (frame.right, frame.bottom)];
         scene.path(ends, 1.0, AXIS);
         let middle = (frame.left + frame.right) / 2.0;
         let name = text!("figure-failed-nodes", scene.language);
-        let label = Label::new(name, middle, frame.bottom + 46.0);
-        scene.text(label.anchor(Anchor::Middle).bold());
+        scene.x_title(name, middle, frame.bottom + 46.0);
     }
 
     /// The limit and the full capacity, over the bars.
@@ -220,38 +218,29 @@ fn draw_point(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint)
     let middle = frame.left + part * (point.lost as f64 + 0.5);
     let width = bar_width(part);
     let bars = [
-        (
-            middle - width / 2.0 - 1.0,
-            point.mean,
-            point.peak[MEAN],
-            MEAN,
-        ),
-        (
-            middle + width / 2.0 + 1.0,
-            point.worst,
-            point.peak[WORST],
-            WORST,
-        ),
+        (MEAN, middle - width / 2.0 - 1.0, point.mean),
+        (WORST, middle + width / 2.0 + 1.0, point.worst),
     ];
-    for (x, now, peak, colour) in bars {
+    for (bar, x, now) in bars {
+        let peak = point.peak[bar];
         let (from, to) = (x - width / 2.0, x + width / 2.0);
         if peak > now {
             scene.rectangle((from, frame.y(peak)), (to, frame.y(now)), OTHER);
         }
         let corners = ((from, frame.y(now)), (to, frame.bottom));
-        match colour {
-            MEAN => scene.rectangle(corners.0, corners.1, fill(colour)),
-            _ => scene.hatched(corners.0, corners.1, fill(colour)),
+        match bar {
+            MEAN => scene.rectangle(corners.0, corners.1, fill(bar)),
+            _ => scene.hatched(corners.0, corners.1, fill(bar)),
         }
-        if width >= font::width(&percent(peak.max(now)), TEXT_PX, false) {
+        if width >= REGULAR.width(&percent(peak.max(now))) {
             let y = frame.y(peak.max(now)) - 6.0;
-            figure(scene, percent(peak.max(now)), x, y, colour_of(colour));
+            figure(scene, percent(peak.max(now)), x, y, colour_of(bar));
         }
     }
     let every = (24.0 / part).ceil().max(1.0) as usize;
     if point.lost.is_multiple_of(every) {
-        let label = Label::new(point.lost.to_string(), middle, frame.bottom + 22.0);
-        scene.text(label.anchor(Anchor::Middle));
+        let label = Label::centred(point.lost.to_string(), middle, frame.bottom + 22.0);
+        scene.text(label);
     }
 }
 
@@ -272,17 +261,13 @@ fn bar_width(part: f64) -> f64 {
 
 /// Draws a number above a bar, on a white patch so that no line crosses it.
 fn figure(scene: &mut Scene, text: String, x: f64, baseline: f64, colour: Colour) {
-    let half = font::width(&text, TEXT_PX, false) / 2.0 + 1.0;
+    let half = REGULAR.width(&text) / 2.0 + 1.0;
     scene.rectangle(
         (x - half, baseline - 12.0),
         (x + half, baseline + 2.0),
         PAPER,
     );
-    scene.text(
-        Label::new(text, x, baseline)
-            .anchor(Anchor::Middle)
-            .colour(colour),
-    );
+    scene.text(Label::centred(text, x, baseline).colour(colour));
 }
 
 fn colour_of(bar: usize) -> Colour {

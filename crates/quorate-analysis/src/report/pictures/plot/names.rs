@@ -1,32 +1,28 @@
 //! Shortens names so that different ones still look different.
 
 use super::designs::in_order;
-use super::font::{self, words};
+use super::font::{BOLD, Face, words};
 use super::key::{Key, Picture};
-use super::scene::{Mark, Scene, TEXT_PX};
-
-pub(super) fn borrowed(names: &[String]) -> Vec<&str> {
-    names.iter().map(String::as_str).collect()
-}
+use super::scene::{Mark, Scene};
 
 /// Each name in at most `room` pixels. Names lose their ends, or else the words that they share.
 /// If that does not keep them apart, they are numbered and spelled out under the key.
 pub(super) fn clip(
     scene: &mut Scene,
-    names: &[&str],
-    px: f64,
-    bold: bool,
+    names: &[impl AsRef<str>],
+    face: Face,
     room: f64,
 ) -> Vec<String> {
-    let distinct = in_order(names.iter().copied());
-    let fits = |text: &str| font::width(text, px, bold) <= room;
+    let names = names.iter().map(AsRef::as_ref);
+    let distinct = in_order(names.clone());
+    let fits = |text: &str| face.width(text) <= room;
     let mut shown = Vec::new();
     for attempt in 0..3 {
         shown.clear();
         for name in &distinct {
             shown.push(match attempt {
-                0 => font::clip(name, px, bold, room),
-                1 => font::clip(&abridged(name, &distinct, &fits), px, bold, room),
+                0 => face.clip(name, room),
+                1 => face.clip(&abridged(name, &distinct, &fits), room),
                 _ => numbered(scene, name),
             });
         }
@@ -34,9 +30,8 @@ pub(super) fn clip(
             break;
         }
     }
-    let index_of = |name| distinct.iter().position(|other| other == name);
+    let index_of = |name| distinct.iter().position(|other| *other == name);
     names
-        .iter()
         .filter_map(index_of)
         .map(|index| shown[index].clone())
         .collect()
@@ -74,12 +69,12 @@ pub(super) fn footnotes(scene: &mut Scene) -> Key {
 }
 
 /// Bold titles in up to three lines each, or else all shortened to one. An empty title has no line.
-pub(super) fn wrap(scene: &mut Scene, names: &[&str], room: f64) -> Vec<Vec<String>> {
+pub(super) fn wrap(scene: &mut Scene, names: &[impl AsRef<str>], room: f64) -> Vec<Vec<String>> {
     let mut titles = Vec::new();
     for name in names {
-        let mut lines = font::wrap(name, TEXT_PX, true, room);
+        let mut lines = BOLD.wrap(name.as_ref(), room);
         if lines.len() > 3 || lines.iter().any(|line| line.ends_with('…')) {
-            let clipped = clip(scene, names, TEXT_PX, true, room).into_iter();
+            let clipped = clip(scene, names, BOLD, room).into_iter();
             return clipped.map(|line| vec![line]).collect();
         }
         lines.retain(|line| !line.is_empty());
@@ -114,6 +109,7 @@ fn abridged(name: &str, all: &[&str], fits: &dyn Fn(&str) -> bool) -> String {
 
 #[cfg(test)]
 mod tests {
+    use super::super::font::REGULAR;
     use super::*;
 
     #[test]
@@ -121,14 +117,8 @@ mod tests {
         let scene = &mut Scene::new(0.0, 0.0);
         let names = [(2, 1000), (2, 2000), (3, 1000)]
             .map(|(nodes, peak)| format!("nodes={nodes}, service.site.demand.peak={peak}/s"));
-        assert_eq!(
-            clip(scene, &borrowed(&names), TEXT_PX, false, 150.0)[1],
-            "nodes=2, …2000/s"
-        );
+        assert_eq!(clip(scene, &names, REGULAR, 150.0)[1], "nodes=2, …2000/s");
         let unbroken = ["mmmmmmmmmm1", "mmmmmmmmmm2", "mmmmmmmmmm1"];
-        assert_eq!(
-            clip(scene, &unbroken, TEXT_PX, false, 60.0),
-            ["#1", "#2", "#1"]
-        );
+        assert_eq!(clip(scene, &unbroken, REGULAR, 60.0), ["#1", "#2", "#1"]);
     }
 }

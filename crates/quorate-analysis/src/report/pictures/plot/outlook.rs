@@ -2,11 +2,12 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::palette::{AXIS, Colour, FAINT_INK, GRID, INK, PAPER, fill, tint};
-use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
+use super::scale::round_step;
+use super::scene::{Label, MARGIN, Point, Scene};
 use super::style::Style;
 use crate::report::text::numbers::{grouped, significant};
 
@@ -90,15 +91,14 @@ impl Outlook {
     fn scene(&self, page: Page) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
         let title = text!("figure-peak-rate", page.language);
-        let title = font::clip(&title, TEXT_PX, true, page.room());
+        let title = BOLD.clip(&title, page.room());
         scene.text(Label::new(title, MARGIN, top + 10.0).bold());
         let (top, max) = (top + 28.0, self.max());
         let step = round_step(max / 7.0);
         let ticks = (0..).map(|tick| f64::from(tick) * step);
         let ticks = Vec::from_iter(ticks.take_while(|value| *value <= max));
-        let width = |value: &f64| font::width(&number(*value), TEXT_PX, false);
         let area = Area {
-            left: MARGIN + 10.0 + ticks.iter().map(width).fold(0.0, f64::max),
+            left: MARGIN + 10.0 + REGULAR.widest(ticks.iter().copied().map(number)),
             right: page.right() - 10.0,
             top,
             bottom: top + page.flexible(420.0, 150.0),
@@ -107,10 +107,7 @@ impl Outlook {
         };
         for value in ticks {
             let (_, y) = area.at(0.0, value);
-            scene.path(vec![(area.left - 5.0, y), (area.right, y)], 1.0, GRID);
-            scene.text_if_free(
-                Label::new(number(value), area.left - 10.0, y + 5.0).anchor(Anchor::End),
-            );
+            scene.y_tick(number(value), y, (area.left, area.right));
         }
         let today = text!("figure-today", page.language);
         draw_time(&mut scene, &area, self.day_zero.as_ref().unwrap_or(&today));
@@ -188,7 +185,7 @@ impl Outlook {
             let due = std::iter::from_fn(|| deliveries.next_if(|item| item.day <= step.day));
             let text = Vec::from_iter(due.map(|item| item.label.as_str())).join(", ");
             let (x, y) = area.at(step.day, step.value);
-            let x = x.min(area.right - font::width(&text, TEXT_PX, false));
+            let x = x.min(area.right - REGULAR.width(&text));
             scene.text_if_free(Label::new(text, x.max(area.left + 4.0), y - 10.0).colour(INK));
         }
     }
@@ -223,25 +220,14 @@ fn draw_time(scene: &mut Scene, area: &Area, day_zero: &str) {
     for tick in ticks.take_while(|tick| tick * unit <= area.days * (1.0 + 1e-9)) {
         let (x, y) = area.at(tick * unit, 0.0);
         scene.path(vec![(x, area.top), (x, y + 5.0)], 1.0, GRID);
-        scene.text_if_free(Label::new(number(tick), x, y + 24.0).anchor(Anchor::Middle));
+        scene.text_if_free(Label::centred(number(tick), x, y + 24.0));
     }
     let corner = (area.left, area.bottom);
     scene.path(vec![(area.left, area.top), corner], 1.0, AXIS);
     scene.path(vec![corner, (area.right, area.bottom)], 1.0, AXIS);
     let middle = area.left.midpoint(area.right);
-    let title = Label::new(
-        text!(code, scene.language, day_zero),
-        middle,
-        area.bottom + 46.0,
-    );
-    scene.text(title.anchor(Anchor::Middle).bold());
-}
-
-/// The smallest of 1, 2 and 5 times a power of ten that is at least `min`.
-fn round_step(min: f64) -> f64 {
-    let power = libm::exp10(libm::log10(min).floor());
-    let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
-    (steps.into_iter().find(|step| *step >= min)).unwrap_or(10.0 * power)
+    let title = text!(code, scene.language, day_zero);
+    scene.x_title(title, middle, area.bottom + 46.0);
 }
 
 fn number(value: f64) -> String {

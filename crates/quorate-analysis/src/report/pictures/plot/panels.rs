@@ -10,13 +10,11 @@ use super::key::{Key, Picture};
 use super::palette::{FAINT_INK, PAPER};
 use super::scale::Scale;
 use super::scene::{Anchor, Label, Point, Scene};
-use super::style::Style;
+use super::style::{MARKER_PITCH, Style};
 use super::window::Window;
 use crate::diagnostic::Language;
 use std::collections::HashSet;
 
-/// The least distance between the markers of a line in pixels: more would hide it.
-const MARKER_PITCH: f64 = 20.0;
 /// The maximum number of labelled designs on a front, and their minimum distance in pixels.
 const MAX_NAMED: usize = 10;
 const MIN_SPACING: f64 = 30.0;
@@ -153,6 +151,11 @@ impl Panels {
         )
     }
 
+    fn curve(&self, window: Window, dots: &[Dot]) -> Vec<Point> {
+        let at = |dot: &Dot| self.at(window, dot.x, dot.y);
+        dots.iter().map(at).collect()
+    }
+
     /// Offsets a series sideways, so that equal series do not hide each other.
     fn aside(&self, window: Window, series: usize) -> Window {
         let step = match (self.x.is_continuous(), self.joined) {
@@ -209,11 +212,7 @@ impl Panels {
             }
         }
         for &(run, window, style) in &runs {
-            for piece in window.line(
-                run.iter()
-                    .map(|dot| self.at(window, dot.x, dot.y))
-                    .collect(),
-            ) {
+            for piece in window.line(self.curve(window, run)) {
                 match self.is_dashed(options) {
                     true => style.line(scene, &piece, 2.5),
                     false => scene.path(piece, 2.5, style.colour),
@@ -268,14 +267,7 @@ impl Panels {
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
             window.contains((left, up.0))
                 && window.contains((right, up.1))
-                && series.all(|dots| {
-                    area.line(
-                        dots.iter()
-                            .map(|dot| self.at(window, dot.x, dot.y))
-                            .collect(),
-                    )
-                    .is_empty()
-                })
+                && series.all(|dots| area.line(self.curve(window, dots)).is_empty())
         };
         let labels_near = |(x, y): Point, text: &str| {
             [
@@ -314,13 +306,12 @@ impl Panels {
         let mut taken = HashSet::new();
         for dot in dots {
             let (x, y) = self.at(window, dot.x, dot.y);
-            match (
-                window.contains((x, y)) && taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)),
-                dot.is_bound,
-            ) {
-                (false, _) => {}
-                (true, true) => style.open(scene, (x, y)),
-                (true, false) => style.small(scene, (x, y)),
+            if window.contains((x, y)) && taken.insert(((x / 3.0) as i32, (y / 3.0) as i32)) {
+                if dot.is_bound {
+                    style.open(scene, (x, y));
+                } else {
+                    style.small(scene, (x, y));
+                }
             }
         }
     }
@@ -382,7 +373,7 @@ impl Panels {
                 }
                 style.filled(scene, (x, y));
             }
-            let above = Label::new(letter, x - 7.0, y - 7.0).anchor(Anchor::End);
+            let above = Label::right_aligned(letter, x - 7.0, y - 7.0);
             if !scene.text_if_free(above.bold()) {
                 scene.text_if_free(Label::new(letter, x + 8.0, y + 16.0).bold());
             }

@@ -2,15 +2,14 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::designs::Designs;
 use super::duration;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::palette::{self, Colour, FAINT_INK, OTHER, PAPER};
-use super::rows::{Row, Rows};
+use super::rows::Rows;
 use super::scale::{Scale, Unit};
-use super::scene::{Anchor, Label, Point, Scene, TEXT_PX};
+use super::scene::{Label, Point, Scene};
 use crate::diagnostic::Language;
 
 /// The phases in drawing order. Their letters tell them apart without colour.
@@ -34,16 +33,6 @@ pub(crate) struct PhasesRow {
     /// The percentiles in words, or why there are none.
     pub times: String,
     pub success_rate: String,
-}
-
-impl Row for PhasesRow {
-    fn design(&self) -> &str {
-        &self.design
-    }
-
-    fn service(&self) -> &str {
-        &self.service
-    }
 }
 
 impl PhasesRow {
@@ -80,36 +69,28 @@ impl Phases {
         let (mut scene, top) = page.begin(&self.caption);
         let top = top + 12.0;
         // Colours stand for phases here.
-        let rows = Rows::arrange(&self.rows, page, &Designs::default());
+        let rows = Rows::arrange(&self.rows, |row| (&row.design, &row.service), page, None);
         let bottom = top + rows.height;
-        rows.draw_names(&mut scene, top, false);
+        rows.draw_names(&mut scene, top);
         let mut right = page.right();
         let success = text!("figure-success", page.language);
         for (column, name) in ["p50 / p99", &success].into_iter().enumerate().rev() {
-            let mut width = font::width(name, TEXT_PX, true);
-            scene.text(
-                Label::new(name, right, top - 6.0)
-                    .bold()
-                    .anchor(Anchor::End),
-            );
+            let mut width = BOLD.width(name);
+            scene.text(Label::right_aligned(name, right, top - 6.0).bold());
             for slot in &rows.slots {
                 let cell = slot.row.cells()[column];
-                width = width.max(font::width(cell, TEXT_PX, false));
+                width = width.max(REGULAR.width(cell));
                 if !cell.is_empty() {
-                    scene
-                        .text(Label::new(cell, right, top + slot.middle + 5.0).anchor(Anchor::End));
+                    scene.text(Label::right_aligned(cell, right, top + slot.middle + 5.0));
                 }
             }
             right -= width + COLUMN_GAP;
         }
         let across = (rows.data_left(), right);
         scale.draw_across(&mut scene, across, top, bottom);
-        let title = Label::new(
-            scale.title(page.room(), page.language),
-            across.0.midpoint(right),
-            bottom + 44.0,
-        );
-        scene.text(title.anchor(Anchor::Middle));
+        let title = scale.title(page.room(), page.language);
+        let middle = across.0.midpoint(right);
+        scene.text(Label::centred(title, middle, bottom + 44.0));
         rows.draw_services(&mut scene, top);
         let x = |seconds: f64| scale.place(seconds, across);
         for slot in &rows.slots {
@@ -159,21 +140,6 @@ fn draw_segment(scene: &mut Scene, [from, to]: [Point; 2], phase: usize, seconds
     if width > 2.0 {
         scene.path(vec![(to.0, from.1), to], 1.0, PAPER);
     }
-    let letter = PHASES[phase].0;
-    let texts = [
-        format!(
-            "{letter} {}",
-            scene.language.times(&duration::rough(seconds))
-        ),
-        letter.into(),
-    ];
-    let fits = |text: &String| font::width(text, TEXT_PX, false) + 4.0 < width;
-    if let Some(text) = texts.into_iter().find(fits) {
-        let label = Label::new(text, from.0.midpoint(to.0), from.1.midpoint(to.1) + 5.0);
-        scene.text(
-            label
-                .anchor(Anchor::Middle)
-                .colour(palette::ink_on(colour(phase))),
-        );
-    }
+    let time = scene.language.times(&duration::rough(seconds));
+    scene.segment_label([from, to], PHASES[phase].0, &time, colour(phase));
 }

@@ -3,14 +3,13 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::designs::Designs;
 use super::duration;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
-use super::palette::{AXIS, GRID};
-use super::rows::{Row, Rows};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
+use super::palette::AXIS;
+use super::rows::Rows;
+use super::scene::{Label, Scene};
 use super::style::Style;
 use super::time_axis::TimeAxis;
 use crate::diagnostic::Language;
@@ -49,16 +48,6 @@ pub struct Planned {
     pub interval: String,
     /// Rows; designs and services appear in the order given here.
     pub rows: Vec<PlannedRow>,
-}
-
-impl Row for PlannedRow {
-    fn design(&self) -> &str {
-        &self.design
-    }
-
-    fn service(&self) -> &str {
-        &self.service
-    }
 }
 
 impl Downtime {
@@ -112,7 +101,7 @@ impl Planned {
         let (mut scene, top) = page.begin(&self.caption);
         let top = top + 24.0;
         // Colours distinguish planned from unplanned downtime here, not designs.
-        let rows = Rows::arrange(&self.rows, page, &Designs::default());
+        let rows = Rows::arrange(&self.rows, |row| (&row.design, &row.service), page, None);
         let bottom = top + rows.height;
         let columns = self.columns(page);
         let left = rows.data_left();
@@ -120,20 +109,20 @@ impl Planned {
         let seen = self.rows.iter().flat_map(PlannedRow::both);
         let seconds = seen.filter(Downtime::seen).map(|time| time.estimate);
         let axis = TimeAxis::logarithmic(seconds, left, right);
-        rows.draw_names(&mut scene, top, false);
+        rows.draw_names(&mut scene, top);
         draw_axis(&mut scene, &axis, top, bottom);
         rows.draw_services(&mut scene, top);
         for (code, x) in NAMES.into_iter().zip(columns) {
-            let label = Label::new(text!(code, page.language), x, top - 10.0).bold();
-            scene.text(label.anchor(Anchor::End));
+            let label = Label::right_aligned(text!(code, page.language), x, top - 10.0).bold();
+            scene.text(label);
         }
         for slot in &rows.slots {
             let y = top + slot.middle;
             let marks = slot.row.both().into_iter().zip(styles()).zip(columns);
             for ((downtime, style), x) in marks {
                 draw_mark(&mut scene, &axis, downtime, y, style);
-                let label = Label::new(downtime.text(page.language), x, y + 5.0);
-                scene.text(label.anchor(Anchor::End));
+                let label = Label::right_aligned(downtime.text(page.language), x, y + 5.0);
+                scene.text(label);
             }
         }
         page.finish(scene, &key, bottom + 58.0)
@@ -141,11 +130,9 @@ impl Planned {
 
     /// Width of a column of numbers in pixels.
     fn width_of(&self, index: usize, language: Language) -> f64 {
-        let heading = font::width(&text!(NAMES[index], language), TEXT_PX, true);
-        self.rows
-            .iter()
-            .map(|row| font::width(&row.both()[index].text(language), TEXT_PX, false))
-            .fold(heading, f64::max)
+        let heading = BOLD.width(&text!(NAMES[index], language));
+        let cells = self.rows.iter().map(|row| row.both()[index].text(language));
+        REGULAR.widest(cells).max(heading)
     }
 
     /// Right ends of the two columns of numbers.
@@ -157,16 +144,14 @@ impl Planned {
 
 fn draw_axis(scene: &mut Scene, axis: &TimeAxis, top: f64, bottom: f64) {
     for tick in axis.ticks(scene.language) {
-        scene.path(vec![(tick.x, top), (tick.x, bottom + 5.0)], 1.0, GRID);
-        let label = Label::new(tick.label, tick.x, bottom + 22.0);
-        scene.text(label.anchor(Anchor::Middle));
+        scene.x_tick(tick.label, tick.x, top, bottom);
     }
     let ends = vec![(axis.left(), bottom), (axis.right(), bottom)];
     scene.path(ends, 1.0, AXIS);
     let name = text!("measure-downtime", scene.language);
     let below = text!("figure-log-scale", scene.language, name);
     let middle = (axis.left() + axis.right()) / 2.0;
-    scene.text(Label::new(below, middle, bottom + 44.0).anchor(Anchor::Middle));
+    scene.text(Label::centred(below, middle, bottom + 44.0));
 }
 
 fn draw_mark(scene: &mut Scene, axis: &TimeAxis, downtime: Downtime, y: f64, style: Style) {

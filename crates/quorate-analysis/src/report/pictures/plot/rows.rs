@@ -1,11 +1,11 @@
 //! One row to each (design, service), grouped by service, names to the left.
 
 use super::designs::{Designs, in_order};
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::names;
 use super::palette::{FAINT_GRID, PAPER};
-use super::scene::{Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
 use crate::sort::Sort;
 
@@ -23,15 +23,10 @@ const MAX_PITCH: f64 = 34.0;
 /// Height in pixels that the rows fill where they may.
 const ROOM: f64 = 440.0;
 
-/// A row of a chart that belongs to a design and a service.
-pub(super) trait Row {
-    fn design(&self) -> &str;
-    fn service(&self) -> &str;
-}
-
 /// Where one row is drawn.
 pub(super) struct Slot<'a, T> {
     pub(super) row: &'a T,
+    design: &'a str,
     /// Its position among the rows that were given.
     pub(super) index: usize,
     /// Colour and marker of the design.
@@ -49,13 +44,22 @@ pub(super) struct Rows<'a, T> {
     pub(super) pitch: f64,
     /// Total height in pixels.
     pub(super) height: f64,
+    has_markers: bool,
     page: Page,
 }
 
-impl<'a, T: Row> Rows<'a, T> {
-    pub(super) fn arrange(rows: &'a [T], page: Page, designs: &Designs) -> Self {
-        let order = in_order(rows.iter().map(Row::design));
-        let services = in_order(rows.iter().map(Row::service));
+impl<'a, T> Rows<'a, T> {
+    /// `names` gives the design and the service of a row. With `designs`, each name gets the
+    /// marker of its design.
+    pub(super) fn arrange(
+        rows: &'a [T],
+        names: fn(&T) -> (&str, &str),
+        page: Page,
+        designs: Option<&Designs>,
+    ) -> Self {
+        let (design_of, service_of): (Vec<_>, Vec<_>) = rows.iter().map(names).unzip();
+        let order = in_order(design_of.iter().copied());
+        let services = in_order(service_of.iter().copied());
         let overhead = services.len() as f64 * (GROUP_NAME + GROUP_GAP);
         let usual = ((ROOM - overhead) / rows.len() as f64).clamp(MIN_PITCH, MAX_PITCH);
         let pitch = page.flexible(usual, MIN_PITCH - 3.0);
@@ -63,15 +67,14 @@ impl<'a, T: Row> Rows<'a, T> {
         for service in services {
             groups.push((service, y));
             y += GROUP_NAME;
-            let mut members: Vec<(usize, &T)> = rows.iter().enumerate().collect();
-            members.retain(|(_, row)| row.service() == service);
-            members
-                .order_by_key(|(_, row)| order.iter().position(|design| *design == row.design()));
-            for (index, row) in members {
+            let mut members = Vec::from_iter((0..rows.len()).filter(|i| service_of[*i] == service));
+            members.order_by_key(|i| order.iter().position(|design| *design == design_of[*i]));
+            for index in members {
                 slots.push(Slot {
-                    row,
+                    row: &rows[index],
+                    design: design_of[index],
                     index,
-                    style: designs.style(row.design()),
+                    style: designs.map_or(Style::claim(), |all| all.style(design_of[index])),
                     middle: y + pitch / 2.0,
                 });
                 y += pitch;
@@ -84,14 +87,14 @@ impl<'a, T: Row> Rows<'a, T> {
             groups,
             pitch,
             height,
+            has_markers: designs.is_some(),
             page,
         }
     }
 
     /// Where the data area begins: right of the longest name.
     pub(super) fn data_left(&self) -> f64 {
-        let design = |slot: &Slot<T>| font::width(slot.row.design(), TEXT_PX, false);
-        let widest = self.slots.iter().map(design).fold(0.0, f64::max);
+        let widest = REGULAR.widest(self.slots.iter().map(|slot| slot.design));
         MARGIN + INDENT + widest.min(self.name_room()) + 18.0
     }
 
@@ -99,11 +102,10 @@ impl<'a, T: Row> Rows<'a, T> {
         WIDEST_NAME.min(0.27 * self.page.width)
     }
 
-    /// Writes design names, with each design's marker if `marked`, and shades every second row as
-    /// a guide for the eye.
-    pub(super) fn draw_names(&self, scene: &mut Scene, top: f64, marked: bool) {
-        let designs = Vec::from_iter(self.slots.iter().map(|slot| slot.row.design()));
-        let designs = names::clip(scene, &designs, TEXT_PX, false, self.name_room());
+    /// Writes design names, and shades every second row as a guide for the eye.
+    pub(super) fn draw_names(&self, scene: &mut Scene, top: f64) {
+        let designs = Vec::from_iter(self.slots.iter().map(|slot| slot.design));
+        let designs = names::clip(scene, &designs, REGULAR, self.name_room());
         for (i, slot) in self.slots.iter().enumerate() {
             let middle = top + slot.middle;
             if i % 2 == 0 {
@@ -111,7 +113,7 @@ impl<'a, T: Row> Rows<'a, T> {
                 let corners = ((MARGIN, middle - half), (self.page.right(), middle + half));
                 scene.rectangle(corners.0, corners.1, FAINT_GRID);
             }
-            if marked {
+            if self.has_markers {
                 slot.style.filled(scene, (MARGIN + 14.0, middle));
             }
             scene.text(Label::new(&designs[i], MARGIN + INDENT, middle + 5.0));
@@ -121,7 +123,7 @@ impl<'a, T: Row> Rows<'a, T> {
     /// Writes service names. They may reach into the data area, so they come after its grid.
     pub(super) fn draw_services(&self, scene: &mut Scene, top: f64) {
         let services = Vec::from_iter(self.groups.iter().map(|group| group.0));
-        let services = names::clip(scene, &services, SERVICE_PX, true, self.page.room());
+        let services = names::clip(scene, &services, BOLD.sized(SERVICE_PX), self.page.room());
         for (name, (_, y)) in services.iter().zip(&self.groups) {
             let label = Label::new(name, MARGIN, top + y + 19.0)
                 .px(SERVICE_PX)

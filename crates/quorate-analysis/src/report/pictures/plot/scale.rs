@@ -1,14 +1,12 @@
 //! An axis for any quantity: where a value lies on it, and which values are written beside it.
 
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::palette::{AXIS, GRID};
-use super::scene::{Anchor, Label, Scene, TEXT_PX};
-use super::swept::{axis_title, spread};
+use super::scene::{Label, Scene};
+use super::swept::{LOGARITHMIC_FROM, axis_title, spread};
 use crate::diagnostic::Language;
 use crate::report::text::numbers::grouped;
 
-/// Values that differ by more than this factor are placed by their logarithm.
-const LOGARITHMIC_FROM: f64 = 20.0;
 /// Free space inside both ends, as a share of the axis.
 const INSET: f64 = 0.06;
 const TIMES: [(f64, &str); 6] = [
@@ -139,7 +137,7 @@ impl Scale {
 
     pub(super) fn title(&self, room: f64, language: Language) -> String {
         let title = axis_title(&self.name, self.is_logarithmic, language);
-        font::clip(&title, TEXT_PX, true, room)
+        BOLD.clip(&title, room)
     }
 
     /// Whether the values are numbers rather than categories.
@@ -208,13 +206,7 @@ impl Scale {
             _ => self.max / 2.0,
         });
         let (min, max) = (self.min / size, self.max / size);
-        let rough = (max - min) / 6.0;
-        let power = libm::exp10(libm::log10(rough).floor());
-        let step = power
-            * [1.0, 2.0, 5.0]
-                .into_iter()
-                .find(|n| n * power >= rough)
-                .unwrap_or(10.0);
+        let step = round_step((max - min) / 6.0);
         let counts = (min / step).floor() as i64..=(max / step).ceil() as i64;
         counts
             .map(|count| count as f64 * step)
@@ -250,6 +242,22 @@ impl Scale {
         ticks
     }
 
+    /// Draws it as the vertical axis of a data area, with `x` as the horizontal one.
+    #[cfg(feature = "terminal")]
+    pub(super) fn draw_over(
+        &self,
+        scene: &mut Scene,
+        x: &Scale,
+        across: (f64, f64),
+        up: (f64, f64),
+    ) {
+        for (y, label) in self.ticks(up, scene.language) {
+            scene.y_tick(label, y, across);
+        }
+        x.draw_across(scene, across, up.1, up.0);
+        scene.path(vec![(across.0, up.1), (across.0, up.0)], 1.0, AXIS);
+    }
+
     /// Draws it from left to right, under a grid that reaches up to `top`.
     pub(super) fn draw_across(&self, scene: &mut Scene, ends: (f64, f64), top: f64, bottom: f64) {
         let (positions, labels): (Vec<f64>, Vec<String>) =
@@ -264,15 +272,22 @@ impl Scale {
         };
         for (x, label) in spread(scene, &labels, &positions, room.max(60.0)) {
             // A label at the very end must stay clear of the next panel.
-            let inside = font::width(&label, TEXT_PX, false) / 2.0 - 13.0;
+            let inside = REGULAR.width(&label) / 2.0 - 13.0;
             let x = if self.is_limited {
                 x.max(ends.0 + inside).min(ends.1 - inside)
             } else {
                 x
             };
-            scene.text_if_free(Label::new(label, x, bottom + 22.0).anchor(Anchor::Middle));
+            scene.text_if_free(Label::centred(label, x, bottom + 22.0));
         }
     }
+}
+
+/// The smallest of 1, 2 and 5 times a power of ten that is at least `min`.
+pub(super) fn round_step(min: f64) -> f64 {
+    let power = libm::exp10(libm::log10(min).floor());
+    let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
+    (steps.into_iter().find(|step| *step >= min)).unwrap_or(10.0 * power)
 }
 
 /// Formats a value with enough decimals to distinguish it from the next step.

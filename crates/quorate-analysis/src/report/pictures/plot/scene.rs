@@ -4,18 +4,24 @@
 //! and bitmap alike, so that both show the same picture and tests can examine
 //! the layout (no text over text, nothing outside) without decoding an image.
 
-use super::font;
-use super::palette::{Colour, INK, PAPER, stripes_on};
+use super::font::{Face, REGULAR, Weight};
+use super::palette::{Colour, GRID, INK, PAPER, ink_on, stripes_on};
 use crate::diagnostic::Language;
 use crate::sort::Sort;
 
 /// A point in pixels, x to the right and y downwards from the upper left corner.
 pub(super) type Point = (f64, f64);
 
+/// The point at this share of the way from `from` to `to`.
+pub(super) fn between(from: Point, to: Point, share: f64) -> Point {
+    let along = |from: f64, to: f64| from + share * (to - from);
+    (along(from.0, to.0), along(from.1, to.1))
+}
+
 /// Free space in pixels at all four edges.
 pub(super) const MARGIN: f64 = 24.0;
 /// Smallest text size used, in pixels per em.
-pub(super) const TEXT_PX: f64 = 14.0;
+pub(super) const TEXT_PX: f64 = REGULAR.px;
 /// Distance in pixels between the lines of a wrapped title.
 pub(super) const TEXT_LINE: f64 = 18.0;
 
@@ -37,7 +43,7 @@ pub(super) struct Label {
     pub(super) x: f64,
     pub(super) baseline: f64,
     pub(super) px: f64,
-    pub(super) bold: bool,
+    pub(super) weight: Weight,
     pub(super) anchor: Anchor,
     pub(super) colour: Colour,
 }
@@ -52,10 +58,18 @@ impl Label {
             x,
             baseline,
             px: TEXT_PX,
-            bold: false,
+            weight: Weight::Regular,
             anchor: Anchor::Start,
             colour: INK,
         }
+    }
+
+    pub(super) fn centred(text: impl Into<String>, x: f64, baseline: f64) -> Self {
+        Label::new(text, x, baseline).anchor(Anchor::Middle)
+    }
+
+    pub(super) fn right_aligned(text: impl Into<String>, x: f64, baseline: f64) -> Self {
+        Label::new(text, x, baseline).anchor(Anchor::End)
     }
 
     pub(super) fn px(self, px: f64) -> Self {
@@ -63,7 +77,10 @@ impl Label {
     }
 
     pub(super) fn bold(self) -> Self {
-        Label { bold: true, ..self }
+        Label {
+            weight: Weight::Bold,
+            ..self
+        }
     }
 
     pub(super) fn anchor(self, anchor: Anchor) -> Self {
@@ -74,9 +91,16 @@ impl Label {
         Label { colour, ..self }
     }
 
+    pub(super) fn face(&self) -> Face {
+        Face {
+            px: self.px,
+            weight: self.weight,
+        }
+    }
+
     /// Left and right end in pixels.
     pub(super) fn extent(&self) -> (f64, f64) {
-        let width = font::width(&self.text, self.px, self.bold);
+        let width = self.face().width(&self.text);
         let left = self.left_end(width);
         (left, left + width)
     }
@@ -167,6 +191,40 @@ impl Scene {
         is_free
     }
 
+    /// The title of a horizontal axis, centred on `x`.
+    pub(super) fn x_title(&mut self, title: String, x: f64, baseline: f64) {
+        self.text(Label::centred(title, x, baseline).bold());
+    }
+
+    /// A vertical grid line with its label below the axis.
+    pub(super) fn x_tick(&mut self, label: String, x: f64, top: f64, bottom: f64) {
+        self.path(vec![(x, top), (x, bottom + 5.0)], 1.0, GRID);
+        self.text(Label::centred(label, x, bottom + 22.0));
+    }
+
+    /// A horizontal grid line, with its label to the left if there is room.
+    #[cfg(feature = "terminal")]
+    pub(super) fn y_tick(&mut self, label: String, y: f64, (left, right): (f64, f64)) {
+        self.path(vec![(left - 5.0, y), (right, y)], 1.0, GRID);
+        self.text_if_free(Label::right_aligned(label, left - 10.0, y + 5.0));
+    }
+
+    /// Names a segment of a bar by its letter and its amount, or by as much as fits.
+    pub(super) fn segment_label(
+        &mut self,
+        [from, to]: [Point; 2],
+        letter: char,
+        amount: &str,
+        fill: Colour,
+    ) {
+        let texts = [format!("{letter} {amount}"), letter.into()];
+        let fits = |text: &String| REGULAR.width(text) + 4.0 < to.0 - from.0;
+        if let Some(text) = texts.into_iter().find(fits) {
+            let label = Label::centred(text, from.0.midpoint(to.0), from.1.midpoint(to.1) + 5.0);
+            self.text(label.colour(ink_on(fill)));
+        }
+    }
+
     /// Diagonal hatching between two corners, wherever `background` gives a colour. It falls to the
     /// right, because most boundaries on a map rise.
     pub(super) fn stripes(
@@ -243,11 +301,7 @@ impl Scene {
             let (mut from, to) = (pair[0], pair[1]);
             let mut length = libm::hypot(to.0 - from.0, to.1 - from.1);
             while length > rest {
-                let part = rest / length;
-                from = (
-                    from.0 + part * (to.0 - from.0),
-                    from.1 + part * (to.1 - from.1),
-                );
+                from = between(from, to, rest / length);
                 dash.push(from);
                 let ended = std::mem::replace(&mut dash, vec![from]);
                 if piece % 2 == 0 {

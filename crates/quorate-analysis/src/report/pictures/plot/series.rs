@@ -2,12 +2,12 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::REGULAR;
 use super::frame::Page;
 use super::key::{Key, Picture};
-use super::palette::{AXIS, GRID, tint};
+use super::palette::tint;
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Point, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
 
@@ -65,23 +65,12 @@ impl SeriesChart {
         let top = top + 26.0;
         let up = (top + page.flexible(400.0, 140.0), top);
         let ticks = self.y.ticks(up, page.language);
-        let widths = ticks
-            .iter()
-            .map(|(_, text)| font::width(text, TEXT_PX, false));
-        let across = (MARGIN + widths.fold(0.0, f64::max) + 10.0, page.right());
-        for (y, text) in ticks {
-            scene.path(vec![(across.0 - 5.0, y), (across.1, y)], 1.0, GRID);
-            scene.text_if_free(Label::new(text, across.0 - 10.0, y + 5.0).anchor(Anchor::End));
-        }
-        self.x.draw_across(&mut scene, across, top, up.0);
-        scene.path(vec![(across.0, top), (across.0, up.0)], 1.0, AXIS);
+        let widest = REGULAR.widest(ticks.iter().map(|(_, text)| text));
+        let across = (MARGIN + widest + 10.0, page.right());
+        self.y.draw_over(&mut scene, &self.x, across, up);
         let middle = across.0.midpoint(across.1);
-        let title = Label::new(
-            self.x.title(across.1 - across.0, page.language),
-            middle,
-            up.0 + 46.0,
-        );
-        scene.text(title.anchor(Anchor::Middle).bold());
+        let title = self.x.title(across.1 - across.0, page.language);
+        scene.x_title(title, middle, up.0 + 46.0);
         let pixel = |x: f64, y: f64| (self.x.place(x, across), self.y.place(y, up));
         let mut key = Key::default();
         Series::draw_all(&self.series, &mut scene, &pixel, &mut key);

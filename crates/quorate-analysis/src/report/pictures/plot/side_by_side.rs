@@ -2,13 +2,13 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::names;
 use super::palette::{FAINT_GRID, FAINT_INK, INK};
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
 
@@ -62,13 +62,8 @@ impl SideBySide {
 
     fn scene(&self, page: Page) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
-        let widths = self
-            .designs
-            .iter()
-            .map(|name| font::width(name, TEXT_PX, true));
-        let name_room = widths
-            .fold(0.0, f64::max)
-            .min(WIDEST_NAME.min(0.27 * page.width));
+        let max_name = WIDEST_NAME.min(0.27 * page.width);
+        let name_room = BOLD.widest(&self.designs).min(max_name);
         let left = MARGIN + name_room + 24.0;
         let fit = ((page.right() - left + GAP) / (NARROWEST + GAP)).max(1.0) as usize;
         // Panels that do not fit in one line are spread evenly over several.
@@ -94,13 +89,7 @@ impl SideBySide {
     }
 
     fn draw_names(&self, scene: &mut Scene, page: Page, (top, pitch): (f64, f64), room: f64) {
-        let designs = names::clip(
-            scene,
-            &names::borrowed(&self.designs),
-            TEXT_PX,
-            true,
-            room + 1.0,
-        );
+        let designs = names::clip(scene, &self.designs, BOLD, room + 1.0);
         for (row, name) in designs.iter().enumerate() {
             let (from, is_chosen) = (top + pitch * row as f64, self.chosen == Some(row));
             if is_chosen {
@@ -142,7 +131,7 @@ impl Panel {
             .scale
             .as_ref()
             .map(|scale| scale.title(f64::INFINITY, language));
-        font::wrap(title.as_ref().unwrap_or(&self.title), TEXT_PX, true, room)
+        BOLD.wrap(title.as_ref().unwrap_or(&self.title), room)
     }
 
     fn draw(&self, scene: &mut Scene, across: (f64, f64), (top, pitch): (f64, f64)) {
@@ -164,7 +153,7 @@ impl Panel {
             if let Some(x) = self.limit.and_then(to_x) {
                 scene.dashed_vertical(x, y - 8.0, y + 14.0, INK);
             }
-            let text = font::clip(&reading.text, TEXT_PX, false, room);
+            let text = REGULAR.clip(&reading.text, room);
             let Some(x) = reading.value.and_then(to_x) else {
                 scene.text(Label::new(text, across.0, y - 5.0).colour(FAINT_INK));
                 continue;
@@ -179,9 +168,9 @@ impl Panel {
                 true => style.open(scene, (x, y)),
                 false => style.filled(scene, (x, y)),
             }
-            let half = (0.5 * font::width(&text, TEXT_PX, false)).min(0.5 * room);
+            let half = (0.5 * REGULAR.width(&text)).min(0.5 * room);
             let middle = x.max(across.0 + half).min(across.1 - half);
-            scene.text(Label::new(text, middle, y - 13.0).anchor(Anchor::Middle));
+            scene.text(Label::centred(text, middle, y - 13.0));
         }
     }
 }

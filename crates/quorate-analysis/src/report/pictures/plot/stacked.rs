@@ -2,13 +2,13 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::names;
-use super::palette::{AXIS, FAINT_INK, GRID};
+use super::palette::FAINT_INK;
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::series::Series;
 use crate::diagnostic::Language;
 
@@ -37,8 +37,8 @@ impl Stacked {
             .panels
             .iter()
             .flat_map(|(scale, _)| scale.ticks((height, 0.0), page.language));
-        let widths = labels.map(|(_, text)| font::width(&text, TEXT_PX, false));
-        let across = (MARGIN + widths.fold(0.0, f64::max) + 10.0, page.right());
+        let widest = REGULAR.widest(labels.map(|(_, text)| text));
+        let across = (MARGIN + widest + 10.0, page.right());
         let (ticks, explained): (Vec<_>, Vec<_>) =
             self.marks.iter().partition(|mark| mark.1.is_empty());
         let marks = || ('a'..).zip(explained.iter().take(Stacked::MAX_MARKS));
@@ -48,23 +48,12 @@ impl Stacked {
                 .iter()
                 .map(|(scale, _)| scale.title(f64::INFINITY, page.language)),
         );
-        let titles = names::clip(
-            &mut scene,
-            &names::borrowed(&titles),
-            TEXT_PX,
-            true,
-            page.room(),
-        );
+        let titles = names::clip(&mut scene, &titles, BOLD, page.room());
         for (index, (scale, all)) in self.panels.iter().enumerate() {
             scene.text(Label::new(&titles[index], MARGIN, y + 10.0).bold());
             let top = y + if index == 0 { 38.0 } else { 22.0 };
             let up = (top + height, top);
-            for (y, text) in scale.ticks(up, page.language) {
-                scene.path(vec![(across.0 - 5.0, y), (across.1, y)], 1.0, GRID);
-                scene.text_if_free(Label::new(text, across.0 - 10.0, y + 5.0).anchor(Anchor::End));
-            }
-            self.x.draw_across(&mut scene, across, up.1, up.0);
-            scene.path(vec![(across.0, up.1), (across.0, up.0)], 1.0, AXIS);
+            scale.draw_over(&mut scene, &self.x, across, up);
             for (x, _) in &ticks {
                 let x = self.x.place(*x, across);
                 scene.path(vec![(x, up.0 - 8.0), (x, up.0)], 1.5, FAINT_INK);
@@ -77,11 +66,7 @@ impl Stacked {
                     // The later letters need room too.
                     let last = page.width - TEXT_PX * (marks().count() - number) as f64;
                     let x = x.max(free).min(last);
-                    scene.text(
-                        Label::new(letter, x, up.1 - 4.0)
-                            .anchor(Anchor::Middle)
-                            .bold(),
-                    );
+                    scene.text(Label::centred(letter, x, up.1 - 4.0).bold());
                     free = x + TEXT_PX;
                 }
             }
@@ -90,8 +75,7 @@ impl Stacked {
             y = up.0 + 40.0;
         }
         let title = self.x.title(across.1 - across.0, page.language);
-        let title = Label::new(title, across.0.midpoint(across.1), y + 6.0);
-        scene.text(title.anchor(Anchor::Middle).bold());
+        scene.x_title(title, across.0.midpoint(across.1), y + 6.0);
         for (letter, (_, text)) in marks() {
             key.add_line(Picture::Letter(letter), text);
         }

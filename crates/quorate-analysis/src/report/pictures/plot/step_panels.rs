@@ -2,12 +2,13 @@
 //! as its legend: beside the data, or on a narrow page below them.
 
 use super::caption::Caption;
-use super::font;
+use super::duration;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::Key;
 use super::names;
 use super::palette::{AXIS, FAINT_INK, GRID};
-use super::scene::{Anchor, Label, MARGIN, Point, Scene, TEXT_PX};
+use super::scene::{Label, MARGIN, Point, Scene};
 use super::style::Style;
 use super::swept::axis_title;
 use super::time_axis::TimeAxis;
@@ -22,6 +23,14 @@ const COLUMN_GAP: f64 = 14.0;
 const LEGEND_LINE: f64 = 21.0;
 /// A change of a share that is too small to see, and so does not stretch the time axis.
 const INVISIBLE: f64 = 0.002;
+
+/// The percentiles that get the filled and the open marker.
+pub(super) const QUANTILES: [f64; 2] = [0.5, 0.99];
+
+/// A time in a legend, or a dash.
+pub(super) fn time_cell(seconds: Option<f64>) -> String {
+    seconds.map_or("–".to_owned(), duration::rough)
+}
 
 /// One curve and its entry in the legend.
 pub(super) struct Curve {
@@ -94,7 +103,7 @@ impl StepPanels {
         y += 14.0;
         let height = page.flexible((480.0 / self.panels.len() as f64).max(130.0), 70.0);
         let titles = Vec::from_iter(self.panels.iter().map(|panel| &*panel.name));
-        let titles = names::clip(&mut scene, &titles, 15.0, true, right - MARGIN);
+        let titles = names::clip(&mut scene, &titles, BOLD.sized(15.0), right - MARGIN);
         for (number, panel) in (1..).zip(&self.panels) {
             let name = &titles[number - 1];
             scene.text(Label::new(name, MARGIN, y + 18.0).px(15.0).bold());
@@ -107,8 +116,7 @@ impl StepPanels {
             y = bottom + 30.0;
             if number == self.panels.len() || page.is_narrow() {
                 let name = axis_title(&self.time_name, axis.is_logarithmic(), page.language);
-                let name = Label::new(name, (LEFT + right) / 2.0, y + 14.0);
-                scene.text(name.anchor(Anchor::Middle));
+                scene.text(Label::centred(name, (LEFT + right) / 2.0, y + 14.0));
                 y += 26.0;
             }
             if page.is_narrow() {
@@ -135,18 +143,17 @@ impl StepPanels {
     }
 
     fn legend(&self, page: Page) -> Legend {
-        let width = |text: &str| font::width(text, TEXT_PX, false);
         let mut columns = vec![0.0; self.columns.len()];
         let mut x = page.right();
         for (i, name) in self.columns.iter().enumerate().rev() {
             columns[i] = x;
             let cells = self
                 .curves()
-                .map(|curve| width(&page.language.times(&curve.cells[i])));
-            x -= cells.fold(width(name), f64::max) + COLUMN_GAP;
+                .map(|curve| page.language.times(&curve.cells[i]));
+            x -= REGULAR.widest(cells).max(REGULAR.width(name)) + COLUMN_GAP;
         }
-        let names = self.curves().map(|curve| width(&curve.name));
-        let widest = names.fold(0.0, f64::max).min(WIDEST_NAME) + 1.0;
+        let names = self.curves().map(|curve| &curve.name);
+        let widest = REGULAR.widest(names).min(WIDEST_NAME) + 1.0;
         let left = match page.is_narrow() {
             true => MARGIN,
             false => x - widest - NAMES,
@@ -161,11 +168,10 @@ impl StepPanels {
     /// The names of the columns stand above `top`.
     fn draw_legend(&self, scene: &mut Scene, legend: &Legend, panel: &Panel, top: f64) {
         for (name, x) in self.columns.iter().zip(&legend.columns) {
-            let name = Label::new(name, *x, top - 6.0).colour(FAINT_INK);
-            scene.text(name.anchor(Anchor::End));
+            scene.text(Label::right_aligned(name, *x, top - 6.0).colour(FAINT_INK));
         }
         let names = Vec::from_iter(panel.curves.iter().map(|curve| &*curve.name));
-        let names = names::clip(scene, &names, TEXT_PX, false, legend.name_room);
+        let names = names::clip(scene, &names, REGULAR, legend.name_room);
         for (line, curve) in panel.curves.iter().enumerate() {
             let middle = top + LEGEND_LINE * (line as f64 + 0.5);
             if !curve.steps.is_empty() {
@@ -177,8 +183,8 @@ impl StepPanels {
             }
             scene.text(Label::new(&names[line], legend.left + NAMES, middle + 5.0));
             for (cell, x) in curve.cells.iter().zip(&legend.columns) {
-                let cell = Label::new(scene.language.times(cell), *x, middle + 5.0);
-                scene.text(cell.anchor(Anchor::End));
+                let label = Label::right_aligned(scene.language.times(cell), *x, middle + 5.0);
+                scene.text(label);
             }
         }
     }
@@ -189,13 +195,11 @@ fn draw_grid(scene: &mut Scene, axis: &TimeAxis, area: Area) {
     for percent in (0..=100).step_by(if tall { 25 } else { 50 }) {
         let y = area.y(f64::from(percent) / 100.0);
         scene.path(vec![(LEFT - 5.0, y), (axis.right(), y)], 1.0, GRID);
-        let label = Label::new(format!("{percent}%"), LEFT - 10.0, y + 5.0);
-        scene.text(label.anchor(Anchor::End));
+        let label = Label::right_aligned(format!("{percent}%"), LEFT - 10.0, y + 5.0);
+        scene.text(label);
     }
     for tick in axis.ticks(scene.language) {
-        let ends = vec![(tick.x, area.top), (tick.x, area.bottom + 5.0)];
-        scene.path(ends, 1.0, GRID);
-        scene.text(Label::new(tick.label, tick.x, area.bottom + 22.0).anchor(Anchor::Middle));
+        scene.x_tick(tick.label, tick.x, area.top, area.bottom);
     }
     let corner = [
         (LEFT, area.top),

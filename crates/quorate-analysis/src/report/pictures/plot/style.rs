@@ -4,6 +4,9 @@
 use super::palette::{AXIS, Colour, FILLS, OKABE_ITO, PAPER};
 use super::scene::{Point, Scene};
 
+/// The least distance between the markers of a line in pixels: more would hide it.
+pub(super) const MARKER_PITCH: f64 = 20.0;
+
 /// The shape of a marker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Shape {

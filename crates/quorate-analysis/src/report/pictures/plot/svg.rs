@@ -8,7 +8,7 @@ use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontDesc, FontFamily, FontStyle, RGBColor, ShapeStyle, TextStyle};
 
 use super::error::PlotError;
-use super::font;
+use super::font::{self, Weight};
 use super::palette::{Colour, PAPER};
 use super::scene::{Anchor, BAND_OPACITY, Label, Mark, Point, Scene};
 use super::size::Size;
@@ -109,9 +109,9 @@ fn paint_text(label: &Label, area: &Area<'_>) -> Drawn {
         Anchor::Middle => HPos::Center,
         Anchor::End => HPos::Right,
     };
-    let weight = match label.bold {
-        true => FontStyle::Bold,
-        false => FontStyle::Normal,
+    let weight = match label.weight {
+        Weight::Bold => FontStyle::Bold,
+        Weight::Regular => FontStyle::Normal,
     };
     let size = label.px * UNITS_PER_PX * SIZE;
     let colour = rgb(label.colour);

@@ -1,14 +1,14 @@
 //! The swept values along an axis: in proportion where they are numbers, evenly
 //! spaced where they are not.
 
-use super::font;
+use super::font::REGULAR;
 use super::names;
-use super::scene::{Scene, TEXT_PX};
+use super::scene::Scene;
 use crate::diagnostic::Language;
 use crate::sort::Sort;
 
 /// Numbers that differ by more than this factor are placed by their logarithm.
-const LOGARITHMIC_FROM: f64 = 20.0;
+pub(super) const LOGARITHMIC_FROM: f64 = 20.0;
 /// Free space in pixels inside both ends of the axis.
 const INSET: f64 = 36.0;
 
@@ -94,12 +94,12 @@ pub(super) fn spread(
         let last = order.remove(order.len() - 1);
         order.insert(1, last);
     }
-    let labels = names::clip(scene, &names::borrowed(labels), TEXT_PX, false, widest);
+    let labels = names::clip(scene, labels, REGULAR, widest);
     let mut taken: Vec<(f64, f64)> = Vec::new();
     let mut kept = Vec::new();
     for at in order {
         let label = labels[at].clone();
-        let half = font::width(&label, TEXT_PX, false) / 2.0 + 5.0;
+        let half = REGULAR.width(&label) / 2.0 + 5.0;
         let (from, to) = (positions[at] - half, positions[at] + half);
         if taken.iter().all(|(a, b)| to <= *a || *b <= from) {
             taken.push((from, to));

@@ -1,8 +1,9 @@
 //! Turns a label into outlines: splits it into runs of one font and direction, and has harfrust
 //! shape each run.
 
+use super::font::{self, Weight};
+use super::installed;
 use super::scene::Label;
-use super::{font, installed};
 use harfrust::font::glyph::outline::{DrawMemory, DrawOptions, PathSink};
 use harfrust::{Direction, Font, GlyphId};
 use tiny_skia::{Path, PathBuilder, Transform};
@@ -25,21 +26,21 @@ struct Glyph {
 
 /// Whether the label has a character that neither the embedded font nor an installed one draws.
 pub(super) fn has_missing_glyph(label: &Label) -> bool {
-    let foreign = |letter: &char| !is_invisible(*letter) && !font::has(*letter, label.bold);
+    let foreign = |letter: &char| !is_invisible(*letter) && !font::has(*letter, label.weight);
     let mut letters = label.text.chars().filter(foreign);
-    letters.any(|letter| installed::with_letter(letter, label.bold).is_none())
+    letters.any(|letter| installed::with_letter(letter, label.weight).is_none())
 }
 
 /// The outlines of a label in scene pixels, or `None` if nothing of it is visible.
 pub(super) fn outline(label: &Label) -> Option<Path> {
-    let (glyphs, ems) = shape_line(&label.text, label.bold);
+    let (glyphs, ems) = shape_line(&label.text, label.weight);
     let mut line = PathBuilder::new();
     for path in glyphs.iter().filter_map(Glyph::outline) {
         line.push_path(&path);
     }
     // Layout is the same on every machine, so text that a fallback font makes wider is condensed.
     let natural = f64::from(ems) * label.px;
-    let width = natural.min(font::width(&label.text, label.px, label.bold));
+    let width = natural.min(label.face().width(&label.text));
     let (left, baseline) = (label.left_end(width), label.baseline.round());
     let to_scene = Transform::from_scale((label.px * width / natural) as f32, -label.px as f32)
         .post_translate(left as f32, baseline as f32);
@@ -47,9 +48,9 @@ pub(super) fn outline(label: &Label) -> Option<Path> {
 }
 
 /// The glyphs of a line from left to right, and its width in ems.
-fn shape_line(text: &str, bold: bool) -> (Vec<Glyph>, f32) {
+fn shape_line(text: &str, weight: Weight) -> (Vec<Glyph>, f32) {
     let (mut glyphs, mut pen) = (Vec::new(), 0.0);
-    for run in runs(text, bold) {
+    for run in runs(text, weight) {
         let direction = match run.right_to_left {
             true => Direction::RightToLeft,
             false => Direction::LeftToRight,
@@ -70,7 +71,7 @@ fn shape_line(text: &str, bold: bool) -> (Vec<Glyph>, f32) {
 }
 
 /// Splits a line into runs, in visual order (Unicode Bidirectional Algorithm, UAX #9).
-fn runs(text: &str, bold: bool) -> Vec<Run> {
+fn runs(text: &str, weight: Weight) -> Vec<Run> {
     let directions = ParagraphBidiInfo::new(text, Some(Level::ltr()));
     let (levels, pieces) = directions.visual_runs(0..text.len());
     let mut all = Vec::new();
@@ -78,7 +79,7 @@ fn runs(text: &str, bold: bool) -> Vec<Run> {
         let right_to_left = levels[piece.start].is_rtl();
         let mut runs: Vec<Run> = Vec::new();
         for letter in text[piece].chars() {
-            let font = font_of(letter, bold, runs.last().map(|run| run.font));
+            let font = font_of(letter, weight, runs.last().map(|run| run.font));
             match runs.last_mut() {
                 Some(run) if std::ptr::eq(run.font, font) => run.text.push(letter),
                 _ => runs.push(Run {
@@ -98,17 +99,17 @@ fn runs(text: &str, bold: bool) -> Vec<Run> {
 
 /// The font for a character. A word stays in its font if it can, because glyphs of two fonts do
 /// not join.
-fn font_of(letter: char, bold: bool, previous: Option<&'static Font>) -> &'static Font {
-    let embedded = font::embedded(bold);
+fn font_of(letter: char, weight: Weight, previous: Option<&'static Font>) -> &'static Font {
+    let embedded = font::embedded(weight);
     // The embedded font has Arabic letters, but not the tables that join them.
     if bidi_class(letter) == BidiClass::AL {
-        return installed::with_letter(letter, bold).unwrap_or(embedded);
+        return installed::with_letter(letter, weight).unwrap_or(embedded);
     }
     let continues = |font| is_invisible(letter) || installed::draws(font, letter);
     match previous {
         Some(font) if !letter.is_ascii() && continues(font) => font,
-        _ if font::has(letter, bold) => embedded,
-        _ => installed::with_letter(letter, bold).unwrap_or(embedded),
+        _ if font::has(letter, weight) => embedded,
+        _ => installed::with_letter(letter, weight).unwrap_or(embedded),
     }
 }
 
@@ -158,7 +159,7 @@ mod tests {
     use super::*;
 
     fn glyphs(text: &str) -> Vec<u32> {
-        let all = shape_line(text, false).0;
+        let all = shape_line(text, Weight::Regular).0;
         all.iter().map(|glyph| glyph.id.to_u32()).collect()
     }
 
@@ -180,7 +181,7 @@ mod tests {
     #[test]
     fn hebrew_runs_from_the_right_and_arabic_joins() {
         assert_eq!(glyphs("aאב"), ["a", "ב", "א"].map(glyphs).concat());
-        if installed::with_letter('خ', false).is_some() {
+        if installed::with_letter('خ', Weight::Regular).is_some() {
             assert_ne!(glyphs("خا"), ["ا", "خ"].map(glyphs).concat());
         }
     }

@@ -1,8 +1,7 @@
 //! Time axes with ticks at 1 s, 1 min, 1 h, 1 d rather than at powers of ten.
 
 use super::duration;
-use super::font;
-use super::scene::TEXT_PX;
+use super::font::REGULAR;
 use crate::diagnostic::Language;
 use crate::sort::Sort;
 
@@ -158,7 +157,7 @@ impl TimeAxis {
         for seconds in self.tick_times() {
             let label = language.times(&duration::text(seconds));
             let x = self.x(seconds);
-            let half = font::width(&label, TEXT_PX, false) / 2.0 + 8.0;
+            let half = REGULAR.width(&label) / 2.0 + 8.0;
             if taken
                 .iter()
                 .all(|(from, to)| x + half <= *from || x - half >= *to)

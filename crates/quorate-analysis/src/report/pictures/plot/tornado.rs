@@ -2,13 +2,13 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::font;
+use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::names;
 use super::palette::INK;
 use super::scale::Scale;
-use super::scene::{Anchor, Label, MARGIN, Scene, TEXT_PX};
+use super::scene::{Anchor, Label, MARGIN, Scene};
 use super::style::Style;
 
 const ROW: f64 = 48.0;
@@ -64,15 +64,13 @@ impl Tornado {
         let half = (0.3 * (pitch - above)).clamp(9.0, 20.0);
         let bottom = top + pitch * self.swings.len() as f64;
         let values = self.swings.iter().flat_map(|swing| &swing.ends);
-        let widest = values
-            .map(|(_, value)| font::width(value, TEXT_PX, false))
-            .fold(0.0, f64::max);
+        let widest = REGULAR.widest(values.map(|(_, value)| value));
         let value_room = widest.min(VALUE).min(0.25 * page.width) + 1.0;
         let across = (MARGIN + beside + value_room, page.right() - value_room);
         self.scale.draw_across(&mut scene, across, bottom, bottom);
         let middle = self.scale.place(self.middle, across);
         let paths = Vec::from_iter(self.swings.iter().map(|swing| &*swing.path));
-        let paths = names::clip(&mut scene, &paths, TEXT_PX, true, name_room);
+        let paths = names::clip(&mut scene, &paths, BOLD, name_room);
         for (row, swing) in self.swings.iter().enumerate() {
             let (from, to) = (
                 top + pitch * row as f64 + above,
@@ -92,8 +90,7 @@ impl Tornado {
             let values = names::clip(
                 &mut scene,
                 &[&swing.ends[0].1, &swing.ends[1].1],
-                TEXT_PX,
-                false,
+                REGULAR,
                 value_room,
             );
             for (((mean, _), value), (anchor, gap, is_worst)) in
@@ -111,12 +108,8 @@ impl Tornado {
             scene.dashed_vertical(middle, from + 2.0, to - 2.0, INK);
         }
         let room = page.room() - beside;
-        let title = Label::new(
-            self.scale.title(room, language),
-            (across.0 + across.1) / 2.0,
-            bottom + 48.0,
-        );
-        scene.text(title.anchor(Anchor::Middle).bold());
+        let title = self.scale.title(room, language);
+        scene.x_title(title, (across.0 + across.1) / 2.0, bottom + 48.0);
         page.finish(scene, &key, bottom + 62.0)
     }
 }

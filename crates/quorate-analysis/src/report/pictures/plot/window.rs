@@ -1,6 +1,6 @@
 //! The data area of a panel, and clipping to it.
 
-use super::scene::Point;
+use super::scene::{Point, between};
 
 /// The ends of both axes in pixels: left and right, bottom and top.
 #[derive(Clone, Copy)]
@@ -45,11 +45,7 @@ impl Window {
             let from = points[index.saturating_sub(1)];
             let (before, depth) = (self.depths(from)[edge], self.depths(*to)[edge]);
             if before * depth < 0.0 {
-                let part = before / (before - depth);
-                piece.push((
-                    from.0 + part * (to.0 - from.0),
-                    from.1 + part * (to.1 - from.1),
-                ));
+                piece.push(between(from, *to, before / (before - depth)));
             }
             match depth >= 0.0 {
                 true => piece.push(*to),

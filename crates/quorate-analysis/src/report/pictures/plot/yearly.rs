@@ -4,16 +4,12 @@ use super::caption::Caption;
 use super::chart::Chart;
 use super::designs::Designs;
 use super::distribution::Distribution;
-use super::duration;
 use super::key::{Key, Picture};
-use super::step_panels::{Curve, Panel, StepPanels};
+use super::step_panels::{Curve, Panel, QUANTILES, StepPanels, time_cell};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::estimate::{FEWEST, supports};
 use crate::report::text::numbers::grouped;
-
-const QUANTILES: [f64; 2] = [0.5, 0.99];
-const NOT_SHOWN: &str = "–";
 
 /// Downtime of one design in each simulated year.
 #[derive(Clone, Debug, PartialEq)]
@@ -92,8 +88,8 @@ fn curve(design: &YearlyDowntime, style: Style) -> Curve {
     } else {
         cells.push(format!("{:.0}/{years}", none * years as f64));
     }
-    let shown = |p: f64| Some(downtime.quantile(p)).filter(|s| s.is_finite() && supports(years, p));
-    cells.extend(QUANTILES.map(|p| shown(p).map_or(NOT_SHOWN.to_owned(), duration::rough)));
+    let shown = |p: f64| downtime.supported_quantile(p);
+    cells.extend(QUANTILES.map(shown).map(time_cell));
     let [filled, open] = QUANTILES.map(|p| {
         let on_axis = shown(p).filter(|seconds| *seconds > 0.0);
         on_axis

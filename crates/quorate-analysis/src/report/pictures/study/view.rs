@@ -337,12 +337,7 @@ impl View<'_> {
             };
             maps[all.level(sample, self.spec.by)]
                 .points
-                .push(LinePoint {
-                    value,
-                    unavailability: estimate.estimate,
-                    low: estimate.low,
-                    high: estimate.high,
-                });
+                .push(LinePoint::new(value, estimate));
         }
         let values = || self.shown.iter().map(|sample| sample.estimate().estimate);
         let scale = match unit {
