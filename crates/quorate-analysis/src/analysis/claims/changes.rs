@@ -149,7 +149,7 @@ impl Change {
                     return None;
                 };
                 let fault = Fault {
-                    when: When::At { low, high: low },
+                    when: exactly(low),
                     action: Action::Maintain {
                         name: (name.clone(), first.origin.clone()),
                         bad: matches!(self, Change::BadRelease(_)),
@@ -165,6 +165,10 @@ impl Change {
             && changed.faults.iter().zip(&script.faults).all(same);
         (!is_unchanged).then_some(changed)
     }
+}
+
+fn exactly(at: Nanos) -> When {
+    When::At { low: at, high: at }
 }
 
 fn each(script: &mut FaultScript, change: impl Fn(&mut Action)) {
@@ -201,16 +205,10 @@ fn crashed(fault: &Fault) -> Vec<Fault> {
     };
     match (&fault.when, process) {
         (_, None) => vec![with(&fault.when, Verb::Crash)],
-        (When::At { low, .. }, Some(_)) => {
-            let at = |time: Nanos| When::At {
-                low: time,
-                high: time,
-            };
-            vec![
-                with(&at(*low), Verb::Kill(KillTarget::All)),
-                with(&at(*low + AT_ONCE), Verb::Stop),
-            ]
-        }
+        (When::At { low, .. }, Some(_)) => vec![
+            with(&exactly(*low), Verb::Kill(KillTarget::All)),
+            with(&exactly(*low + AT_ONCE), Verb::Stop),
+        ],
         _ => vec![fault.clone()],
     }
 }
@@ -295,10 +293,7 @@ fn add(script: &mut FaultScript, moment: Moment, action: impl Fn(&Origin) -> Act
     let at = match moment {
         Moment::Later => Nanos(from.0 + next.0.saturating_sub(from.0) / 2),
         Moment::Soon => {
-            script.faults[last].when = When::At {
-                low: from,
-                high: from,
-            };
+            script.faults[last].when = exactly(from);
             from + SOON
         }
     };
@@ -307,7 +302,7 @@ fn add(script: &mut FaultScript, moment: Moment, action: impl Fn(&Origin) -> Act
     }
     let origin = script.faults[last].origin.clone();
     let fault = Fault {
-        when: When::At { low: at, high: at },
+        when: exactly(at),
         action: action(&origin),
         origin,
     };

@@ -5,7 +5,6 @@ use super::Judge;
 use crate::runner::RunError;
 use crate::scenario::claims::language::{CourseTime, Quantity, Statement, Who, Word};
 use crate::scenario::claims::{Binding, Case, ClaimSpec};
-use crate::scenario::error::ScenarioError;
 use crate::scenario::nearest::suggestion;
 
 impl Judge<'_> {
@@ -19,11 +18,8 @@ impl Judge<'_> {
             let mut scripts = Vec::new();
             case.statement.scripts(&mut scripts);
             for script in scripts {
-                if !self.scripts.contains_key(&script.text) {
-                    let message = format!("there is no fault script `{}`", script.text);
-                    let help = suggestion(&script.text, self.scripts.keys());
-                    return Err(RunError::Scenario(case.wrong(&script.span, message, help)));
-                }
+                let message = || format!("there is no fault script `{}`", script.text);
+                resolve(case, script, self.scripts.keys(), message)?;
             }
         }
         Ok(())
@@ -66,25 +62,40 @@ impl Judge<'_> {
             }
             Quantity::Tally(name) => {
                 let tallies = &self.designs[index].scenario.tallies;
-                if tallies.iter().any(|tally| tally.name == name.text) {
-                    return Ok(());
-                }
-                let message = format!("`{}` has no tally `{}`", self.names[index], name.text);
-                let help = suggestion(&name.text, tallies.iter().map(|tally| &tally.name));
-                Err(RunError::Scenario(case.wrong(&name.span, message, help)))
+                let message = || format!("`{}` has no tally `{}`", self.names[index], name.text);
+                resolve(case, name, tallies.iter().map(|tally| &tally.name), message).map(drop)
             }
             Quantity::Load(..) | Quantity::Course(..) => Ok(()),
         }
     }
 
     fn check_node(&self, case: &Case, index: usize, node: &Word) -> Result<(), RunError> {
-        let nodes = self.designs[index].nodes();
-        if nodes.contains(&node.text) {
-            return Ok(());
-        }
-        let message = format!("`{}` has no node `{}`", self.names[index], node.text);
-        let help = suggestion(&node.text, &nodes);
-        let error: Box<ScenarioError> = case.wrong(&node.span, message, help);
-        Err(RunError::Scenario(error))
+        let message = || format!("`{}` has no node `{}`", self.names[index], node.text);
+        resolve(case, node, self.designs[index].nodes().iter(), message).map(drop)
     }
+
+    pub(super) fn service(
+        &self,
+        case: &Case,
+        index: usize,
+        word: &Word,
+    ) -> Result<usize, RunError> {
+        let services = self.designs[index].scenario.services.iter();
+        let message = || format!("`{}` has no service `{}`", self.names[index], word.text);
+        resolve(case, word, services.map(|service| &service.name), message)
+    }
+}
+
+/// The index of a word among `names`, or an error that suggests the nearest name.
+fn resolve<'n>(
+    case: &Case,
+    word: &Word,
+    names: impl Iterator<Item = &'n String> + Clone,
+    message: impl Fn() -> String,
+) -> Result<usize, RunError> {
+    let index = names.clone().position(|name| *name == word.text);
+    index.ok_or_else(|| {
+        let help = suggestion(&word.text, names);
+        RunError::Scenario(case.wrong(&word.span, message(), help))
+    })
 }

@@ -3,10 +3,9 @@
 //!
 //! Reference: R. E. Moore, *Interval Analysis*, 1966 (order relations on intervals).
 
-use super::evidence::service;
 use super::finding::{About, Comparison, Example, Fact, TimesFound, Truth};
 use super::losses::{Question, script};
-use super::values::has_complement;
+use super::values::{has_complement, measures_in};
 use super::{Judge, Replayed};
 use crate::estimate::Estimate;
 use crate::experiment::replay_cache::Course;
@@ -64,10 +63,7 @@ impl Judge<'_> {
     }
 
     fn measured_designs(&self, case: &Case, compared: &Compared) -> Vec<usize> {
-        let mut measures = Vec::new();
-        compared.left.measures(&mut measures);
-        compared.right.measures(&mut measures);
-        let of_runs = measures.into_iter().filter(|measure| {
+        let of_runs = measures_in(&[&compared.left, &compared.right]).filter(|measure| {
             matches!(
                 measure.what,
                 Quantity::OfService(..)
@@ -119,11 +115,7 @@ impl Judge<'_> {
                 held: held as u64,
                 of: times.len() as u64,
             }),
-            truth: match held {
-                0 => Truth::No,
-                held if held == times.len() => Truth::Yes,
-                _ => Truth::Depends,
-            },
+            truth: Truth::of_count(held, times.len()),
             example: Some(Example {
                 design: index,
                 script: replayed.script,
@@ -237,7 +229,7 @@ impl Judge<'_> {
             return Ok(Vec::new());
         };
         let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name).map_or(Vec::new(), |service| {
+        Ok(outcome.service(&name).map_or(Vec::new(), |service| {
             service
                 .expected
                 .as_ref()
@@ -248,18 +240,14 @@ impl Judge<'_> {
 
     /// The design and service that a value measures.
     fn subject(&self, case: &Case, value: &Value) -> Option<(usize, String)> {
-        let mut measures = Vec::new();
-        value.measures(&mut measures);
-        measures
-            .into_iter()
-            .find_map(|measure| match &measure.what {
-                Quantity::OfService(OfService::FailedRequests, _) => None,
-                Quantity::OfService(_, service) | Quantity::Lengths(_, service, _) => {
-                    let index = self.design_of(case, measure.design.as_ref());
-                    Some((index, service.text.clone()))
-                }
-                _ => None,
-            })
+        measures_in(&[value]).find_map(|measure| match &measure.what {
+            Quantity::OfService(OfService::FailedRequests, _) => None,
+            Quantity::OfService(_, service) | Quantity::Lengths(_, service, _) => {
+                let index = self.design_of(case, measure.design.as_ref());
+                Some((index, service.text.clone()))
+            }
+            _ => None,
+        })
     }
 
     /// A counter-example: the smallest loss that stops the service, or the script behind the value.
@@ -285,26 +273,17 @@ impl Judge<'_> {
             }
             .smallest_failing_loss(&mut self.replays);
         }
-        let mut measures = Vec::new();
-        compared.left.measures(&mut measures);
-        let course = measures
-            .into_iter()
-            .find_map(|measure| match &measure.what {
-                Quantity::Course(which, script, subject, _) => {
-                    Some((measure, *which, script, subject))
-                }
-                _ => None,
-            });
+        let course = measures_in(&[&compared.left]).find_map(|measure| match &measure.what {
+            Quantity::Course(which, script, subject, _) => Some((measure, *which, script, subject)),
+            _ => None,
+        });
         let Some((measure, which, script, subject)) = course else {
             return Ok(self.load_example(case, compared));
         };
         let index = self.design_of(case, measure.design.as_ref());
         let Replayed { courses, script } = self.course(case, index, which, script, subject)?;
-        let longest = (0..courses.len()).max_by(|a, b| {
-            courses[*a]
-                .time_s(which)
-                .total_cmp(&courses[*b].time_s(which))
-        });
+        let time_s = |index: &usize| courses[*index].time_s(which);
+        let longest = (0..courses.len()).max_by(|a, b| time_s(a).total_cmp(&time_s(b)));
         Ok(longest.map(|replication| Example {
             design: index,
             script: script.clone(),
@@ -315,29 +294,19 @@ impl Judge<'_> {
 
     /// The script of the node loss that a load value refers to.
     fn load_example(&self, case: &Case, compared: &Compared) -> Option<Example> {
-        let mut measures = Vec::new();
-        compared.left.measures(&mut measures);
-        let (design, lost) = measures
-            .into_iter()
-            .find_map(|measure| match measure.what {
+        let (design, lost) =
+            measures_in(&[&compared.left]).find_map(|measure| match measure.what {
                 Quantity::Load(_, lost) if lost + self.more_lost() > 0 => {
                     Some((self.design_of(case, measure.design.as_ref()), lost))
                 }
                 _ => None,
             })?;
-        let nodes: Vec<String> = self.designs[design]
-            .machines()
-            .into_iter()
-            .take(lost + self.more_lost())
-            .collect();
+        let mut nodes = self.designs[design].machines();
+        nodes.truncate(lost + self.more_lost());
+        let deadline = self.designs[design].scenario.recovery_deadline;
         Some(Example {
             design,
-            script: script(
-                LossOrder::AtOnce,
-                (&[], &nodes),
-                false,
-                self.designs[design].scenario.recovery_deadline,
-            ),
+            script: script(LossOrder::AtOnce, (&[], &nodes), false, deadline),
             replication: 0,
             services: Vec::new(),
         })

@@ -6,6 +6,7 @@
 
 use super::Judge;
 use super::changes::{self, Change, Moment};
+use super::values::measures_in;
 use crate::automaton::{Distribution, Nanos};
 use crate::scenario::Scenario;
 use crate::scenario::claims::language::{Quantity, Statement, Who, Word};
@@ -16,21 +17,27 @@ use crate::sort::Sort;
 /// The maximum number of further nodes, and of further causes, that are tried.
 const MAX_CANDIDATES: usize = 6;
 
-/// The frequency of a cause per year, and the share of time for which it is present.
-pub type Cause = (f64, f64);
+/// A recurring fault.
+#[derive(Clone, Copy, Default)]
+pub struct Cause {
+    per_year: f64,
+    /// The share of time for which it is present.
+    share: f64,
+}
 
 fn cause(failure: &Distribution, repair: &Distribution) -> Cause {
     let (uptime, repair) = (failure.mean(), repair.mean());
     let cycle = uptime + repair;
     if !uptime.is_finite() || cycle <= 0.0 {
-        return (0.0, 0.0);
+        return Cause::default();
     }
     let share = if repair.is_finite() {
         repair / cycle
     } else {
         1.0
     };
-    (Nanos::SECONDS_PER_YEAR / cycle, share)
+    let per_year = Nanos::SECONDS_PER_YEAR / cycle;
+    Cause { per_year, share }
 }
 
 /// The possible second faults, the most frequent first.
@@ -54,10 +61,11 @@ pub fn causes(scenario: &Scenario) -> Vec<(Change, Cause)> {
         let every_s = round.every.mean();
         let per_year = Nanos::SECONDS_PER_YEAR / every_s;
         let share = (takes_s / every_s).min(1.0);
-        (Change::Maintenance(round.name.clone()), (per_year, share))
+        let change = Change::Maintenance(round.name.clone());
+        (change, Cause { per_year, share })
     });
     let mut causes: Vec<(Change, Cause)> = components.chain(partitions).chain(rounds).collect();
-    causes.order_by(|(_, a), (_, b)| b.0.total_cmp(&a.0));
+    causes.order_by(|(_, a), (_, b)| b.per_year.total_cmp(&a.per_year));
     causes.truncate(MAX_CANDIDATES);
     causes
 }
@@ -127,10 +135,7 @@ impl Dependencies {
                 self.script(judge, index, &test.script.text);
             }
             Statement::Compare(compared) => {
-                let mut measures = Vec::new();
-                compared.left.measures(&mut measures);
-                compared.right.measures(&mut measures);
-                for measure in measures {
+                for measure in measures_in(&[&compared.left, &compared.right]) {
                     let index = design(measure.design.as_ref());
                     match &measure.what {
                         Quantity::Course(_, script, ..) => {
@@ -168,7 +173,7 @@ impl Dependencies {
     /// The highest yearly failure frequency among the lost nodes.
     pub fn fails_per_year(&self, scenario: &Scenario) -> f64 {
         let nodes = self.lost.iter().flatten();
-        let causes = nodes.map(|&node| of_node(scenario, node).0);
+        let causes = nodes.map(|&node| of_node(scenario, node).per_year);
         causes.fold(0.0, f64::max)
     }
 
@@ -183,7 +188,7 @@ impl Dependencies {
             // One cause arrives while all others are present.
             let last = |(index, cause): (usize, &Cause)| {
                 let rest = all.iter().enumerate().filter(|(other, _)| *other != index);
-                cause.0 * rest.map(|(_, (_, share))| share).product::<f64>()
+                cause.per_year * rest.map(|(_, other)| other.share).product::<f64>()
             };
             all.iter().enumerate().map(last).sum::<f64>()
         };

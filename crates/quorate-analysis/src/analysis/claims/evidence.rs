@@ -7,7 +7,6 @@ use crate::engine::loss::Loss;
 use crate::experiment::{inspect, load};
 use crate::runner::evaluator::{self, Evaluator, Purpose};
 use crate::runner::failover_time::Crashes;
-use crate::runner::outcome::ServiceOutcome;
 use crate::runner::part::Read;
 use crate::runner::request::Request;
 use crate::runner::{ProgressObserver, RunError, RunOutcome, failover};
@@ -52,9 +51,9 @@ impl<'a> Evidence<'a> {
     /// The run of a design.
     pub fn run(&mut self, index: usize, design: &Design<'_>) -> Result<&RunOutcome, RunError> {
         if self.runs[index].is_none() {
-            self.evaluate(index, design, (Purpose::Claim, 1))?;
+            self.evaluate(index, design, Purpose::Claim, 1)?;
         }
-        self.runs[index].as_ref().ok_or_else(stopped)
+        self.runs[index].as_ref().ok_or(RunError::Interrupted)
     }
 
     /// Replaces the run of a design by a second stage: more replications unless the user fixed
@@ -75,7 +74,7 @@ impl<'a> Evidence<'a> {
         } else {
             Purpose::Claim
         };
-        self.evaluate(index, design, (purpose, EXTENSION))?;
+        self.evaluate(index, design, purpose, EXTENSION)?;
         Ok(true)
     }
 
@@ -83,7 +82,8 @@ impl<'a> Evidence<'a> {
         &mut self,
         index: usize,
         design: &Design<'_>,
-        (purpose, times): (Purpose, u64),
+        purpose: Purpose,
+        times: u64,
     ) -> Result<(), RunError> {
         // No other command shares a longer run, so it can omit the measures that are not read.
         let mut scenario = if times == 1 || evaluator::is_sampled_jointly(&design.scenario) {
@@ -110,7 +110,7 @@ impl<'a> Evidence<'a> {
             evaluator.availability(design, self.progress)?
         };
         if record.interrupted {
-            return Err(stopped());
+            return Err(RunError::Interrupted);
         }
         self.is_final[index] |= record.exact && scenario.ranges().is_empty();
         self.runs[index] = Some(record);
@@ -125,7 +125,7 @@ impl<'a> Evidence<'a> {
         service: &str,
     ) -> Result<Option<&Crashes>, RunError> {
         if self.crashes[index].is_none() {
-            let seed = self.settings.seed.unwrap_or(design.scenario.run.seed);
+            let seed = self.settings.seed_for(design);
             self.crashes[index] = Some(failover::of_services(
                 (&design.scenario, design.files),
                 seed,
@@ -148,22 +148,12 @@ impl<'a> Evidence<'a> {
                 most: design.scenario.nodes.len(),
                 how: Loss::AtOnce,
                 limit: None,
-                seed: self.settings.seed.unwrap_or(design.scenario.run.seed),
+                seed: self.settings.seed_for(design),
             };
             let stop = self.progress.stop();
             let analysis = survey_unless(&design.scenario, design.files, &question, stop)?;
             self.surveys[index] = Some(analysis);
         }
-        self.surveys[index].as_ref().ok_or_else(stopped)
+        self.surveys[index].as_ref().ok_or(RunError::Interrupted)
     }
-}
-
-/// The outcome of a service by its name.
-pub fn service<'o>(outcome: &'o RunOutcome, name: &str) -> Option<&'o ServiceOutcome> {
-    let mut matches = outcome.services.iter().filter(|(key, _)| key == name);
-    matches.next().map(|(_, service)| service)
-}
-
-fn stopped() -> RunError {
-    RunError::Interrupted
 }

@@ -100,6 +100,15 @@ impl Truth {
         })
     }
 
+    /// For a statement that held in some of `all` replications.
+    pub(super) fn of_count(held: usize, all: usize) -> Truth {
+        match held {
+            0 => Truth::No,
+            _ if held == all => Truth::Yes,
+            _ => Truth::Depends,
+        }
+    }
+
     /// The verdict for this truth value.
     pub fn verdict(self) -> Verdict {
         match self {

@@ -6,7 +6,7 @@ use super::changes::Change;
 use super::dependencies::Dependencies;
 use super::finding::{Judged, Nearest, Verdict};
 use super::partial_failure::PartialFailure;
-use super::robustness::Perturbation;
+use super::robustness::{Attempt, Perturbation};
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::runner::RunError;
 use crate::scenario::CLIENTS;
@@ -48,25 +48,13 @@ impl Judge<'_> {
             let words = clause.as_ref().map(ToString::to_string).unwrap_or_default();
             self.replays.warnings.clear();
             match self.attempt(claim, Perturbation::once(change))? {
-                None if self.replays.warnings.iter().any(is_missing_rule) => {
+                Attempt::Inconclusive if self.replays.warnings.iter().any(is_missing_rule) => {
                     evidence.unknown.push(words)
                 }
-                None => {}
-                Some(None) => judged.withstands.push(words),
-                Some(Some(fact)) => {
-                    let design = self
-                        .designs
-                        .iter()
-                        .position(|design| design.name == fact.design);
-                    evidence.breaks = Some(Nearest {
-                        words,
-                        clause,
-                        ordinary: false,
-                        design: design.unwrap_or(0),
-                        fact,
-                        elsewhere: None,
-                        set: Vec::new(),
-                    });
+                Attempt::Inconclusive => {}
+                Attempt::Holds => judged.withstands.push(words),
+                Attempt::Breaks(fact) => {
+                    evidence.breaks = Some(self.nearest(words, clause, *fact));
                     break;
                 }
             }

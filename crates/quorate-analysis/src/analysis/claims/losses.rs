@@ -85,22 +85,23 @@ pub fn test(
     how: LossOrder,
     choices: &[Vec<String>],
 ) -> Result<Option<Fact>, RunError> {
-    let results = question.replay(cache, how, choices)?;
+    let results = question.courses(cache, how, choices)?;
     if results.is_empty() {
         return Ok(None);
     }
-    let failing = results.iter().position(|result| result.share == 0.0);
-    let unreliable = results.iter().position(|result| result.share < 1.0);
+    let share = |result: &Replayed| question.share_holding(&result.courses);
+    let shares: Vec<f64> = results.iter().map(share).collect();
+    let failing = shares.iter().position(|share| *share == 0.0);
+    let unreliable = shares.iter().position(|share| *share < 1.0);
+    let fails = |course: &Course| !question.holds_in(course);
     let shown = &results[failing.or(unreliable).unwrap_or(0)];
     let example = Example {
         design: question.design.0,
         script: shown.script.clone(),
-        replication: shown.fails.unwrap_or(0),
+        replication: shown.courses.iter().position(fails).unwrap_or(0) as u64,
         services: vec![question.name().to_owned()],
     };
-    let shares = results
-        .iter()
-        .map(|result| (result.nodes.clone(), result.share));
+    let lost = results.into_iter().map(|result| result.nodes);
     Ok(Some(Fact {
         case: String::new(),
         contrary: false,
@@ -110,7 +111,7 @@ pub fn test(
             service: question.name().to_owned(),
             how,
             nodes: choices.first().map_or(0, Vec::len),
-            choices: shares.collect(),
+            choices: lost.zip(shares).collect(),
         }),
         truth: match (failing, unreliable) {
             (Some(_), _) => Truth::No,
@@ -126,16 +127,6 @@ struct Replayed {
     nodes: Vec<String>,
     script: String,
     courses: Arc<Vec<Course>>,
-}
-
-/// The result of losing one choice of nodes.
-struct LossResult {
-    nodes: Vec<String>,
-    script: String,
-    /// The share of replications in which the property holds.
-    share: f64,
-    /// The first replication in which it does not.
-    fails: Option<u64>,
 }
 
 impl Question<'_> {
@@ -156,30 +147,10 @@ impl Question<'_> {
             && (!has_deadline || node_loss::is_in_time(&self.design.1.scenario, Some(outage)))
     }
 
-    fn replay(
-        &self,
-        cache: &mut ReplayCache<'_>,
-        how: LossOrder,
-        choices: &[Vec<String>],
-    ) -> Result<Vec<LossResult>, RunError> {
-        let holds = |course: &Course| self.holds_in(course);
-        let replayed = self.courses(cache, how, choices)?.into_iter();
-        let results = replayed.map(|replayed| {
-            let Replayed {
-                nodes,
-                script,
-                courses,
-            } = replayed;
-            let held = courses.iter().filter(|course| holds(course)).count();
-            let first = courses.iter().position(|course| !holds(course));
-            LossResult {
-                nodes,
-                script,
-                share: held as f64 / courses.len().max(1) as f64,
-                fails: first.map(|index| index as u64),
-            }
-        });
-        Ok(results.collect())
+    /// The share of replications in which the property holds.
+    fn share_holding(&self, courses: &[Course]) -> f64 {
+        let held = courses.iter().filter(|course| self.holds_in(course));
+        held.count() as f64 / courses.len().max(1) as f64
     }
 
     /// See [`node_loss::fatal_after_rounds`].
@@ -215,10 +186,8 @@ impl Question<'_> {
     ) -> Result<Vec<Replayed>, RunError> {
         let returns = self.asked == Asked::Returns;
         let mut scripts: Vec<(&Vec<String>, String, FaultScript)> = Vec::new();
-        let (scenario, fragile) = (
-            &self.design.1.scenario,
-            self.fatal_after_rounds(how, choices, cache.stop)?,
-        );
+        let scenario = &self.design.1.scenario;
+        let fragile = self.fatal_after_rounds(how, choices, cache.stop)?;
         for (index, nodes) in choices.iter().enumerate() {
             let rounds = if fragile.contains(&(index, self.service)) {
                 node_loss::rounds(scenario)

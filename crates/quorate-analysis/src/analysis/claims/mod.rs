@@ -20,6 +20,7 @@ mod partial_failure;
 mod robustness;
 mod values;
 
+use crate::analysis::uncertain::unless_interrupted;
 use crate::experiment::choices::binomial;
 pub use crate::experiment::replay_cache::Design;
 use crate::experiment::replay_cache::{Course, Observed, ReplayCache};
@@ -31,7 +32,6 @@ use crate::scenario::claims::language::{
 use crate::scenario::claims::{Binding, Case, ClaimBook, ClaimSpec, written};
 use crate::scenario::expression::parse_condition;
 use crate::scenario::faults::FaultScript;
-use crate::scenario::nearest::suggestion;
 use evidence::Evidence;
 pub use finding::{
     About, Comparison, Example, Fact, Judged, LossFound, Measured, Nearest, TimesFound, Truth,
@@ -63,6 +63,12 @@ impl Default for Settings {
             replications: None,
             plays: 40,
         }
+    }
+}
+
+impl Settings {
+    fn seed_for(&self, design: &Design<'_>) -> u64 {
+        self.seed.unwrap_or(design.scenario.run.seed)
     }
 }
 
@@ -168,16 +174,10 @@ impl<'b> Task<'_, 'b> {
                 judge.try_gray_failures(claim, &mut judged, &mut gray)?;
                 Ok(judged)
             });
-            match judged {
-                Err(RunError::Interrupted) => return Ok(true),
-                judged => answered(
-                    Answer {
-                        claim,
-                        judged: judged?,
-                    },
-                    gray,
-                ),
-            }
+            let Some(judged) = unless_interrupted(judged)? else {
+                return Ok(true);
+            };
+            answered(Answer { claim, judged }, gray);
             progress.progress(done as u64 + 1, claims.len() as u64);
         }
         Ok(false)
@@ -270,12 +270,7 @@ impl Judge<'_> {
         let mut facts = Vec::new();
         let mut truths = Vec::new();
         for case in cases {
-            let from = facts.len();
-            let truth = self.statement(case, &case.statement, &mut facts)?;
-            facts[from..]
-                .iter_mut()
-                .for_each(|fact| fact.case.clone_from(&case.name));
-            truths.push((case.name.clone(), truth));
+            truths.push((case.name.clone(), self.case(case, &mut facts)?));
         }
         let truth = Truth::of_cases(truths.iter().map(|(_, truth)| *truth));
         Ok(Judged {
@@ -285,6 +280,16 @@ impl Judge<'_> {
             nearest: None,
             withstands: Vec::new(),
         })
+    }
+
+    /// Judges one case of a claim, and names it in the facts that this adds.
+    fn case(&mut self, case: &Case, facts: &mut Vec<Fact>) -> Result<Truth, RunError> {
+        let from = facts.len();
+        let truth = self.statement(case, &case.statement, facts)?;
+        for fact in &mut facts[from..] {
+            fact.case.clone_from(&case.name);
+        }
+        Ok(truth)
     }
 
     fn statement(
@@ -432,11 +437,9 @@ impl Judge<'_> {
         let holds: Vec<bool> = holds.collect();
         let held = holds.iter().filter(|holds| **holds).count();
         // `ever` is existential: one replication is enough.
-        let truth = match held {
-            0 => Truth::No,
-            held if held == holds.len() => Truth::Yes,
-            _ if test.when == When::Ever => Truth::Yes,
-            _ => Truth::Depends,
+        let truth = match test.when {
+            When::Ever if held > 0 => Truth::Yes,
+            _ => Truth::of_count(held, holds.len()),
         };
         let example = holds.iter().position(|holds| !holds).unwrap_or(0);
         Ok(Fact {
@@ -532,32 +535,16 @@ impl Judge<'_> {
     }
 
     fn replications(&self) -> u64 {
-        let perturbation = self
-            .perturbation
-            .as_ref()
-            .map(|perturbation| perturbation.replications);
-        perturbation.unwrap_or(self.settings.plays)
+        let perturbation = self.perturbation.as_ref();
+        perturbation.map_or(self.settings.plays, |tried| tried.replications)
     }
 
     fn seed(&self, index: usize) -> u64 {
-        let default = self.designs[index].scenario.run.seed;
-        self.settings.seed.unwrap_or(default)
+        self.settings.seed_for(&self.designs[index])
     }
 
     fn design_of(&self, case: &Case, named: Option<&Word>) -> usize {
         let named = named.and_then(|word| self.names.iter().position(|name| *name == word.text));
         named.unwrap_or(case.design)
-    }
-
-    fn service(&self, case: &Case, index: usize, word: &Word) -> Result<usize, RunError> {
-        let services = &self.designs[index].scenario.services;
-        let position = services
-            .iter()
-            .position(|service| service.name == word.text);
-        position.ok_or_else(|| {
-            let message = format!("`{}` has no service `{}`", self.names[index], word.text);
-            let help = suggestion(&word.text, services.iter().map(|service| &service.name));
-            RunError::Scenario(case.wrong(&word.span, message, help))
-        })
     }
 }

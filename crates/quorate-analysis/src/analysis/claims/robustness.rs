@@ -7,6 +7,7 @@
 use super::changes::{Change, Moment};
 use super::dependencies::{Dependencies, causes};
 use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
+use super::values::measures_in;
 use super::{Design, Elsewhere, Judge, Settings, Task};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
@@ -22,8 +23,9 @@ use crate::scenario::{Files, read};
 use crate::sort::Sort;
 use std::sync::Arc;
 
-/// Replications of each script under an ordinary perturbation, and under any other.
-const REPLICATIONS: [u64; 2] = [4, 1];
+/// Replications of each script under an ordinary perturbation. Any other cannot change the verdict,
+/// and gets one.
+const ORDINARY_REPLICATIONS: u64 = 4;
 /// How many other nodes are tried as a second loss while the cluster is still reacting.
 const EARLY_LOSSES: usize = 2;
 /// The factor on node failure rates when a claim about numbers is stressed.
@@ -40,6 +42,14 @@ pub struct Perturbation {
     pub replications: u64,
     /// Whether it has affected any test of the claim.
     pub matters: bool,
+}
+
+/// What a perturbation does to a supported claim.
+pub(super) enum Attempt {
+    /// It does not apply, or the result is undecided.
+    Inconclusive,
+    Holds,
+    Breaks(Box<Fact>),
 }
 
 /// The variant of the designs in which a perturbation is tried.
@@ -59,7 +69,7 @@ impl Perturbation {
         Perturbation {
             change,
             setting: Setting::Original,
-            replications: REPLICATIONS[1],
+            replications: 1,
             matters: false,
         }
     }
@@ -121,9 +131,7 @@ impl Perturbation {
 
 /// Whether a comparison is a warning: a lower bound on a time that should be short.
 fn warns(compared: &Compared) -> bool {
-    let mut measures = Vec::new();
-    compared.left.measures(&mut measures);
-    let bad = measures.iter().any(|measure| {
+    let bad = measures_in(&[&compared.left]).any(|measure| {
         use CourseTime::{Interruption, Recovery, TimeTo};
         let Quantity::Course(which, ..) = measure.what else {
             return false;
@@ -142,10 +150,8 @@ struct Sources {
 
 impl Sources {
     fn on(compared: &Compared) -> Sources {
-        let mut measures = Vec::new();
-        compared.left.measures(&mut measures);
-        compared.right.measures(&mut measures);
-        let any = |of: fn(&Quantity) -> bool| measures.iter().any(|measure| of(&measure.what));
+        let sides = [&compared.left, &compared.right];
+        let any = |of: fn(&Quantity) -> bool| measures_in(&sides).any(|measure| of(&measure.what));
         Sources {
             on_runs: any(|what| {
                 matches!(
@@ -182,26 +188,20 @@ impl Judge<'_> {
         usize::from(matches!(change, Some(Change::Another(..))))
     }
 
-    /// Checks a supported claim under a perturbation. Returns `None` if the perturbation does not
-    /// apply or the result is undecided, `Some(None)` if the claim holds, and otherwise the fact
-    /// that breaks it.
+    /// Checks a supported claim under a perturbation.
     pub(super) fn attempt(
         &mut self,
         claim: &ClaimSpec,
         perturbation: Perturbation,
-    ) -> Result<Option<Option<Fact>>, RunError> {
+    ) -> Result<Attempt, RunError> {
         let Binding::Holds(cases) = &claim.binding else {
-            return Ok(None);
+            return Ok(Attempt::Inconclusive);
         };
         self.perturbation = Some(perturbation);
         let mut facts = Vec::new();
         let mut result = Ok(Truth::Yes);
         for case in cases {
-            let from = facts.len();
-            result = self.statement(case, &case.statement, &mut facts);
-            for fact in &mut facts[from..] {
-                fact.case.clone_from(&case.name);
-            }
+            result = self.case(case, &mut facts);
             if !matches!(result, Ok(Truth::Yes)) {
                 break;
             }
@@ -213,17 +213,31 @@ impl Judge<'_> {
         let truth = match result {
             Err(RunError::Interrupted) => return Err(RunError::Interrupted),
             // What cannot happen in this design cannot break the claim.
-            Err(_) => return Ok(None),
+            Err(_) => return Ok(Attempt::Inconclusive),
             Ok(truth) => truth,
         };
         if !matters || truth == Truth::Unknown {
-            return Ok(None);
+            return Ok(Attempt::Inconclusive);
         }
         let breaks = |fact: &Fact| matches!(fact.supports(), Truth::No | Truth::Depends);
-        Ok(Some(match truth {
-            Truth::Yes => None,
-            _ => facts.into_iter().find(breaks),
-        }))
+        Ok(match facts.into_iter().find(breaks) {
+            Some(fact) if truth != Truth::Yes => Attempt::Breaks(Box::new(fact)),
+            _ => Attempt::Holds,
+        })
+    }
+
+    /// The counter-example of a perturbation that is not ordinary and leaves the designs unchanged.
+    pub(super) fn nearest(&self, words: String, clause: Option<Diagnostic>, fact: Fact) -> Nearest {
+        let is_named = |design: &Design<'_>| design.name == fact.design;
+        Nearest {
+            words,
+            clause,
+            ordinary: false,
+            design: self.designs.iter().position(is_named).unwrap_or(0),
+            fact,
+            elsewhere: None,
+            set: Vec::new(),
+        }
     }
 }
 
@@ -338,11 +352,15 @@ impl<'a> Robustness<'a> {
             return Ok(judged);
         }
         for candidate in self.candidates(judge, claim) {
+            let replications = if candidate.ordinary {
+                ORDINARY_REPLICATIONS
+            } else {
+                1
+            };
             let perturbation = Perturbation {
                 change: candidate.change.clone(),
                 setting: candidate.setting,
-                replications: REPLICATIONS[usize::from(!candidate.ordinary)]
-                    .min(judge.settings.plays),
+                replications: replications.min(judge.settings.plays),
                 matters: false,
             };
             let result = match candidate.setting {
@@ -360,13 +378,13 @@ impl<'a> Robustness<'a> {
             };
             let words = self.words(&candidate);
             match result {
-                None => {}
-                Some(None) => judged.withstands.push(words),
-                Some(Some(fact)) => {
+                Attempt::Inconclusive => {}
+                Attempt::Holds => judged.withstands.push(words),
+                Attempt::Breaks(fact) => {
                     if candidate.ordinary {
                         judged.verdict = Verdict::Depends;
                     }
-                    judged.nearest = Some(self.nearest(judge, &candidate, words, fact));
+                    judged.nearest = Some(self.nearest(judge, &candidate, words, *fact));
                     break;
                 }
             }
@@ -390,24 +408,18 @@ impl<'a> Robustness<'a> {
         words: String,
         fact: Fact,
     ) -> Nearest {
-        let design = judge
-            .designs
-            .iter()
-            .position(|design| design.name == fact.design);
-        let design = design.unwrap_or(0);
+        let nearest = judge.nearest(words, candidate.clause(), fact);
+        let design = nearest.design;
         let (elsewhere, set) = match candidate.setting {
             Setting::Original => (None, Vec::new()),
             Setting::LatentFault(index) => (Some(index), self.elsewhere[index].set[design].clone()),
             Setting::Degraded => (None, degraded_overrides(&judge.designs[design].scenario)),
         };
         Nearest {
-            words,
-            clause: candidate.clause(),
             ordinary: candidate.ordinary,
-            design,
-            fact,
             elsewhere,
             set,
+            ..nearest
         }
     }
 

@@ -4,7 +4,6 @@
 //! Reference: R. E. Moore, *Interval Analysis*, 1966.
 
 use super::Judge;
-use super::evidence::service;
 use super::finding::Measured;
 use crate::analysis::load::CapacityAnalysis;
 use crate::automaton::Nanos;
@@ -29,37 +28,21 @@ impl Judge<'_> {
         value: &Value,
         measured: &mut Vec<Measured>,
     ) -> Result<Estimate, RunError> {
-        match value {
-            Value::Number(number) => Ok(Estimate::exact(complement(number), self.confidence(case))),
-            _ => {
-                let whole = self.value(case, value, measured)?;
-                Ok(match measured.last() {
-                    // The run stores the unavailability at full precision.
-                    Some(_) => self
-                        .unavailability_of_measure(case, value)?
-                        .unwrap_or(whole.complement()),
-                    None => whole.complement(),
-                })
+        if let Value::Number(number) = value {
+            return Ok(Estimate::exact(complement(number), self.confidence(case)));
+        }
+        let whole = self.value(case, value, measured)?;
+        // The run stores the unavailability at full precision.
+        if let Value::Measure(measure) = value
+            && let Quantity::OfService(OfService::Availability, name) = &measure.what
+        {
+            let index = self.design_of(case, measure.design.as_ref());
+            let run = self.evidence.run(index, &self.designs[index])?;
+            if let Some(service) = run.service(&name.text) {
+                return Ok(service.judged_share(false));
             }
         }
-    }
-
-    fn unavailability_of_measure(
-        &mut self,
-        case: &Case,
-        value: &Value,
-    ) -> Result<Option<Estimate>, RunError> {
-        let Value::Measure(Measure {
-            what: Quantity::OfService(OfService::Availability, name),
-            design,
-            ..
-        }) = value
-        else {
-            return Ok(None);
-        };
-        let index = self.design_of(case, design.as_ref());
-        let outcome = self.evidence.run(index, &self.designs[index])?;
-        Ok(service(outcome, &name.text).map(|outcome| outcome.judged_share(false)))
+        Ok(whole.complement())
     }
 
     pub(super) fn value(
@@ -96,7 +79,9 @@ impl Judge<'_> {
         let (engine, value) = match &measure.what {
             Quantity::OfService(quantity, name) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
-                note = service(run, &name.text).and_then(|outcome| overlooked(outcome, *quantity));
+                note = run
+                    .service(&name.text)
+                    .and_then(|outcome| overlooked(outcome, *quantity));
                 (run.engine, of_service(run, *quantity, name)?)
             }
             Quantity::Lengths(Lengths::Failover, name, part) => {
@@ -115,7 +100,7 @@ impl Judge<'_> {
             }
             Quantity::Lengths(Lengths::Outage, name, part) => {
                 let run = self.evidence.run(index, &self.designs[index])?;
-                let outcome = service(run, &name.text);
+                let outcome = run.service(&name.text);
                 let value = outcome.and_then(|outcome| of_outages(outcome, *part, confidence));
                 let reason = || none_seen(run, &name.text);
                 ("simulate", value.ok_or_else(reason)?)
@@ -185,6 +170,15 @@ fn none_seen(run: &RunOutcome, name: &str) -> RunError {
     ))
 }
 
+/// The measures in these values, from left to right.
+pub(super) fn measures_in<'v>(values: &[&'v Value]) -> std::vec::IntoIter<&'v Measure> {
+    let mut measures = Vec::new();
+    for value in values {
+        value.measures(&mut measures);
+    }
+    measures.into_iter()
+}
+
 /// Whether a value can be compared by its complement.
 pub(super) fn has_complement(value: &Value) -> bool {
     match value {
@@ -209,11 +203,9 @@ fn complement(number: &Number) -> f64 {
 
 fn of_service(run: &RunOutcome, quantity: OfService, name: &Word) -> Result<Estimate, RunError> {
     let reason = || none_seen(run, &name.text);
-    let outcome = service(run, &name.text).ok_or_else(reason)?;
-    let ([down, failed], expected) = (
-        [false, true].map(|by_requests| outcome.judged_share(by_requests)),
-        outcome.expected.as_ref(),
-    );
+    let outcome = run.service(&name.text).ok_or_else(reason)?;
+    let [down, failed] = [false, true].map(|by_requests| outcome.judged_share(by_requests));
+    let expected = outcome.expected.as_ref();
     Ok(match quantity {
         OfService::Availability => down.complement(),
         OfService::Unavailability => down,
@@ -331,10 +323,13 @@ fn of_times(times: &[f64], part: Part, confidence: f64) -> Estimate {
     }
 }
 
-fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: [f64; 4]) -> Estimate {
+const UNBOUNDED: &[f64] = &[f64::NEG_INFINITY, f64::INFINITY];
+
+/// The smallest interval that contains all `ends`.
+fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: &[f64]) -> Estimate {
     // `min` and `max` skip NaN, which would turn an undefined value into an interval.
     let ends = match ends.iter().any(|end| end.is_nan()) {
-        true => [f64::NEG_INFINITY, f64::INFINITY, 0.0, 0.0],
+        true => UNBOUNDED,
         false => ends,
     };
     Estimate {
@@ -347,12 +342,12 @@ fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: [f64; 4]) -> Estima
 
 fn sum(a: &Estimate, b: &Estimate) -> Estimate {
     let (low, high) = (a.low + b.low, a.high + b.high);
-    combined(a, b, a.estimate + b.estimate, [low, low, high, high])
+    combined(a, b, a.estimate + b.estimate, &[low, high])
 }
 
 fn difference(a: &Estimate, b: &Estimate) -> Estimate {
     let (low, high) = (a.low - b.high, a.high - b.low);
-    combined(a, b, a.estimate - b.estimate, [low, low, high, high])
+    combined(a, b, a.estimate - b.estimate, &[low, high])
 }
 
 fn product(a: &Estimate, b: &Estimate) -> Estimate {
@@ -362,19 +357,12 @@ fn product(a: &Estimate, b: &Estimate) -> Estimate {
         a.high * b.low,
         a.high * b.high,
     ];
-    combined(a, b, a.estimate * b.estimate, ends)
+    combined(a, b, a.estimate * b.estimate, &ends)
 }
 
 fn ratio(a: &Estimate, b: &Estimate) -> Estimate {
     if b.low <= 0.0 && b.high >= 0.0 {
-        let estimate = a.estimate / b.estimate;
-        let all = [
-            f64::NEG_INFINITY,
-            f64::INFINITY,
-            f64::NEG_INFINITY,
-            f64::INFINITY,
-        ];
-        return combined(a, b, estimate, all);
+        return combined(a, b, a.estimate / b.estimate, UNBOUNDED);
     }
     let ends = [
         a.low / b.low,
@@ -382,7 +370,7 @@ fn ratio(a: &Estimate, b: &Estimate) -> Estimate {
         a.high / b.low,
         a.high / b.high,
     ];
-    combined(a, b, a.estimate / b.estimate, ends)
+    combined(a, b, a.estimate / b.estimate, &ends)
 }
 
 #[cfg(test)]
