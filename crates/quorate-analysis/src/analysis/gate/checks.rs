@@ -72,7 +72,8 @@ pub(super) fn add_planning_year(
     checks: &mut Vec<GateCheck>,
     design: &Scenario,
     year: YearLoad,
-    (question, confidence): (&Question<'_>, f64),
+    question: &Question<'_>,
+    confidence: f64,
 ) -> Option<Diagnostic> {
     let may_break = |check: &&mut GateCheck| {
         let is_of_requests =

@@ -109,6 +109,7 @@ pub fn run(
             },
             observer: progress,
             cache: Default::default(),
+            events: 0,
         },
         rule: Rule {
             tolerance: question.tolerance,
@@ -119,7 +120,6 @@ pub fn run(
         sizes: &sizes,
         checks,
         runs: 0,
-        events: 0,
         diagnostics,
     };
     let year = YearLoad::of((scenario, design.1), config.seed, progress.stop());
@@ -128,8 +128,8 @@ pub fn run(
         other => other.map(|()| false)?,
     };
     if let Some(year) = year {
-        let options = (question, config.confidence);
-        let outgrown = checks::add_planning_year(&mut search.checks, scenario, year, options);
+        let (all, confidence) = (&mut search.checks, config.confidence);
+        let outgrown = checks::add_planning_year(all, scenario, year, question, confidence);
         search.diagnostics.splice(0..0, outgrown);
     }
     let recover = |side: Design<'_>| disaster::of((side.0, side.1), config.seed, progress.stop());
@@ -163,7 +163,7 @@ pub fn run(
         horizon_years: config.horizon.years(),
         replications: search.runs,
         max_replications: sizes.last().copied().unwrap_or_default(),
-        events: search.events,
+        events: search.records.events,
         max_events: question.max_events,
         interrupted,
         notes: Vec::new(),
@@ -213,7 +213,6 @@ struct Search<'a> {
     sizes: &'a [u64],
     checks: Vec<GateCheck>,
     runs: u64,
-    events: u64,
     diagnostics: Vec<Diagnostic>,
 }
 
@@ -242,12 +241,12 @@ impl<'a> Search<'a> {
             .iter()
             .map(|pending| self.checks[pending.index].clone());
         let mut sample = Sample::new(self.records.designs, checks.collect(), &self.records.config)?;
-        let (before, mut incidents) = (self.events, None);
+        let (before, mut incidents) = (self.records.events, None);
         for (analysis, size) in self.sizes.iter().enumerate() {
             self.records.observer.about(&format!("{size} runs"));
             let spent = sample.events;
             sample.extend(*size, self.records.observer)?;
-            self.events += sample.events - spent;
+            self.records.events += sample.events - spent;
             self.runs = *size;
             self.note_invalid_cases(&sample)?;
             for (position, pending) in open.iter_mut().enumerate() {
@@ -260,7 +259,9 @@ impl<'a> Search<'a> {
                 self.checks[pending.index].verdict == GateVerdict::Undecided
             };
             // The next analysis costs as much as all before it.
-            if self.has_failed() || !open.iter().any(is_open) || !self.affords(self.events - before)
+            if self.has_failed()
+                || !open.iter().any(is_open)
+                || !self.affords(self.records.events - before)
             {
                 break;
             }
@@ -273,7 +274,7 @@ impl<'a> Search<'a> {
     }
 
     fn affords(&self, events: u64) -> bool {
-        (self.question.max_events).is_none_or(|max| self.events + events <= max)
+        (self.question.max_events).is_none_or(|max| self.records.events + events <= max)
     }
 
     fn required_probability(&self, check: &GateCheck) -> Option<f64> {
@@ -335,9 +336,8 @@ impl<'a> Search<'a> {
             Some(HALVING * size).filter(|next| *next <= max)
         });
         for size in sizes.take(self.sizes.len().max(SOLVED_CASES.len())) {
-            let (forecast, events) = self.records.forecast(0, check, size)?;
-            self.events += events;
-            let Some(forecast) = forecast else {
+            let before = self.records.events;
+            let Some(forecast) = self.records.forecast(0, check, size)? else {
                 break;
             };
             self.runs = self.runs.max(size);
@@ -349,7 +349,7 @@ impl<'a> Search<'a> {
             }
             if check.verdict != GateVerdict::Undecided
                 || self.has_failed()
-                || !self.affords(HALVING * events)
+                || !self.affords(HALVING * (self.records.events - before))
             {
                 break;
             }
@@ -359,14 +359,10 @@ impl<'a> Search<'a> {
 
     /// Whether the forecasts of both designs show a regression. Smaller ones need paired runs.
     fn fails_by_forecasts(&mut self, check: &mut GateCheck) -> Result<bool, RunError> {
+        let runs = self.records.config.replications.min(self.sizes[0]);
         let mut means = Vec::new();
         for side in 0..check.sides() {
-            let Some((mean, _)) = self.expected(
-                side,
-                check,
-                self.records.config.replications.min(self.sizes[0]),
-            )?
-            else {
+            let Some((mean, _)) = self.expected(side, check, runs)? else {
                 return Ok(false);
             };
             means.push(mean);
@@ -389,7 +385,7 @@ impl<'a> Search<'a> {
             if !self.records.solve_cases(done..cases, check, &mut sides)? {
                 return Ok(false);
             }
-            self.events += EVENTS_PER_CASE * ((cases - done) * sides.len()) as u64;
+            self.records.events += EVENTS_PER_CASE * ((cases - done) * sides.len()) as u64;
             done = cases;
             self.rule.by_samples(check, &sides, GateMethod::Solve);
             let next = EVENTS_PER_CASE * (3 * cases * sides.len()) as u64;
@@ -440,10 +436,8 @@ impl<'a> Search<'a> {
         let best = |(side, other): (&Series, &Option<(Estimate, GateMethod)>)| {
             let simulated = side.mean(self.rule.confidence);
             let other = other.filter(|(share, _)| share.half_width() < simulated.half_width());
-            (
-                other.map_or(simulated, |pair| pair.0),
-                other.map(|pair| pair.1),
-            )
+            let (share, method) = other.unzip();
+            (share.unwrap_or(simulated), method)
         };
         let (means, methods): (Vec<_>, Vec<_>) =
             sides.iter().zip(&open.estimates).map(best).unzip();
@@ -498,7 +492,7 @@ impl<'a> Search<'a> {
             };
             let spent = sample.events;
             sample.extend(self.runs / RUNS_PER_CASE)?;
-            self.events += sample.events - spent;
+            self.records.events += sample.events - spent;
         }
         for index in indices {
             let mut check = self.checks[index].clone();
@@ -518,8 +512,7 @@ impl<'a> Search<'a> {
         check: &GateCheck,
         runs: u64,
     ) -> Result<Option<(Estimate, GateMethod)>, RunError> {
-        let (expected, events) = self.records.expected(side, check, runs)?;
-        self.events += events;
+        let expected = self.records.expected(side, check, runs)?;
         self.runs = self.runs.max(runs);
         Ok(expected)
     }

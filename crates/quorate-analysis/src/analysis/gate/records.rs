@@ -21,13 +21,15 @@ pub(super) struct Records<'a> {
     pub config: RunConfig,
     pub observer: &'a dyn ProgressObserver,
     pub cache: BTreeMap<(usize, u64), RunOutcome>,
+    /// The events that the gate has spent, on records and on samples.
+    pub events: u64,
 }
 
 impl Records<'_> {
-    /// The record with the work of this many replications, and the events that were spent on it now.
-    fn record(&mut self, side: usize, replications: u64) -> Result<(&RunOutcome, u64), RunError> {
+    /// The record with the work of this many replications.
+    fn record(&mut self, side: usize, replications: u64) -> Result<&RunOutcome, RunError> {
         let entry = match self.cache.entry((side, replications)) {
-            Entry::Occupied(cached) => return Ok((cached.into_mut(), 0)),
+            Entry::Occupied(cached) => return Ok(cached.into_mut()),
             Entry::Vacant(entry) => entry,
         };
         let evaluator = self.designs.evaluator.sized(replications);
@@ -35,28 +37,25 @@ impl Records<'_> {
         if record.interrupted {
             return Err(RunError::Interrupted);
         }
-        let events = record.work();
-        Ok((entry.insert(record), events))
+        self.events += record.work();
+        Ok(entry.insert(record))
     }
 
-    /// The expected bad share if its interval can be trusted, and the events spent.
+    /// The expected bad share if its interval can be trusted.
     pub fn expected(
         &mut self,
         side: usize,
         check: &GateCheck,
         replications: u64,
-    ) -> Result<(Option<(Estimate, GateMethod)>, u64), RunError> {
-        if self.designs.evaluator.has_ranges() {
-            let (forecast, events) = self.forecast(side, check, replications)?;
-            return Ok((
-                forecast
-                    .map(|range| (range.expected(self.config.confidence), GateMethod::Forecast)),
-                events,
-            ));
-        }
+    ) -> Result<Option<(Estimate, GateMethod)>, RunError> {
         let confidence = self.config.confidence;
+        if self.designs.evaluator.has_ranges() {
+            let forecast = self.forecast(side, check, replications)?;
+            let mean = forecast.map(|range| range.expected(confidence));
+            return Ok(mean.map(|mean| (mean, GateMethod::Forecast)));
+        }
         let unseen = unseen_bound(self.designs.all[side], &check.service, &self.config)?;
-        let (record, events) = self.record(side, replications)?;
+        let record = self.record(side, replications)?;
         let has_warning = record
             .remarks_on(&check.service)
             .iter()
@@ -79,20 +78,17 @@ impl Records<'_> {
                     GateMethod::Simulate,
                 ),
             });
-        Ok((
-            expected.filter(|(_, method)| *method == GateMethod::Simulate || !has_warning),
-            events,
-        ))
+        Ok(expected.filter(|(_, method)| *method == GateMethod::Simulate || !has_warning))
     }
 
-    /// The forecast of the bad share if there is one, and the events spent.
+    /// The forecast of the bad share if there is one.
     pub fn forecast(
         &mut self,
         side: usize,
         check: &GateCheck,
         replications: u64,
-    ) -> Result<(Option<Forecast>, u64), RunError> {
-        let (record, events) = self.record(side, replications)?;
+    ) -> Result<Option<Forecast>, RunError> {
+        let record = self.record(side, replications)?;
         let measured = record
             .service(&check.service)
             .and_then(|service| match check.measure {
@@ -104,12 +100,9 @@ impl Records<'_> {
                     .map(|(forecast, _)| forecast),
                 measure => service.measured(measure == GateMeasure::Requests).1,
             });
-        Ok((
-            measured
-                .filter(|forecast| forecast.sampling_error().is_finite())
-                .cloned(),
-            events,
-        ))
+        Ok(measured
+            .filter(|forecast| forecast.sampling_error().is_finite())
+            .cloned())
     }
 
     /// The exact bad share, in a plausible case or at the central values, if the chain is small.
