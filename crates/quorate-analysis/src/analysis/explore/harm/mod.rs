@@ -192,10 +192,8 @@ impl<'a> Search<'a> {
             return Some(self.plain.clone());
         }
         let script = unrepaired(&case.steps).script(&self.origin);
-        let (scenario, seed) = (
-            self.scenario.for_script(&script).ok()?,
-            self.question.limits.seed,
-        );
+        let scenario = self.scenario.for_script(&script).ok()?;
+        let seed = self.question.limits.seed;
         let built = replayer(scenario, self.files, seed, &mut self.meter);
         built.ok().map(Rc::from)
     }
@@ -307,11 +305,11 @@ impl<'a> Search<'a> {
 
     /// Follows one fault of each symmetry class by every crash, then isolation, then cut path.
     fn pairs(&mut self, singles: &[Single<'_>]) {
-        let is_first = |single: &&Single<'_>| {
+        let is_first = |(_, single): &(usize, &Single<'_>)| {
             single.case.rank == 0 && single.case.kind != FaultKind::BadRelease
         };
         for kind in [FaultKind::Crash, FaultKind::Isolation, FaultKind::Path] {
-            for first in singles.iter().filter(is_first) {
+            for (index, first) in singles.iter().enumerate().filter(is_first) {
                 // A second partition would replace the first.
                 if (first.case.kind, kind) == (FaultKind::Isolation, FaultKind::Isolation) {
                     continue;
@@ -319,13 +317,14 @@ impl<'a> Search<'a> {
                 let prepared = self
                     .replayer(first.case)
                     .and_then(|replayer| Some((self.moments(&*replayer, first.case)?, replayer)));
-                let others = singles
-                    .iter()
-                    .filter(|single| !std::ptr::eq(single.case, first.case));
+                let others = singles[..index].iter().chain(&singles[index + 1..]);
                 for second in others.filter(|single| single.case.kind == kind) {
-                    let done = (prepared.as_ref().filter(|_| !self.must_stop())).and_then(
-                        |(moments, replayer)| self.pair(&**replayer, [first, second], moments),
-                    );
+                    let done = match &prepared {
+                        Some((moments, replayer)) if !self.must_stop() => {
+                            self.pair(&**replayer, [first, second], moments)
+                        }
+                        _ => None,
+                    };
                     let coverage = &mut self.result.faults[FaultKind::SecondFault as usize];
                     coverage.tried += usize::from(done.is_some());
                     coverage.skipped += usize::from(done.is_none());
@@ -442,7 +441,7 @@ impl<'a> Search<'a> {
 
 /// The names of the selected services.
 fn services(scenario: &Scenario, question: &Question) -> Vec<String> {
-    let names = scenario.services.iter().map(|step| step.name.clone());
+    let names = scenario.services.iter().map(|spec| spec.name.clone());
     names
         .filter(|name| is_selected(&question.services, name))
         .collect()

@@ -1,7 +1,7 @@
 //! Single points of failure: each site, host, storage, machine, process or path whose loss keeps a service
 //! down beyond the recovery deadline.
 
-use super::cases::{Step, step};
+use super::cases::step;
 use super::outcome::FaultKind;
 use super::{BUDGET, REPLICATIONS, unrepaired, words};
 use crate::automaton::{KillTarget, Nanos};
@@ -143,42 +143,29 @@ impl<'a> SinglePoints<'a> {
     }
 
     fn script(&self, rounds: &[&str], loss: Loss) -> FaultScript {
-        let mut steps = Vec::from_iter(rounds.iter().map(|&name| {
-            step(
-                FaultKind::BadRelease,
-                Action::Maintain {
-                    name: (name.to_owned(), self.origin.clone()),
-                    bad: false,
-                },
-                None,
-            )
-        }));
-        let rounds = steps.len();
-        steps.extend(self.steps(loss));
+        let maintain = |&name: &&str| Action::Maintain {
+            name: (name.to_owned(), self.origin.clone()),
+            bad: false,
+        };
+        // The script does not depend on the kind of a step.
+        let actions = rounds.iter().map(maintain).chain(self.actions(loss));
+        let mut steps = Vec::from_iter(actions.map(|action| step(FaultKind::Crash, action, None)));
         for (index, step) in steps.iter_mut().enumerate() {
-            step.at = step.at + Nanos(ROUND.0 * index.min(rounds) as u64);
+            step.at = step.at + Nanos(ROUND.0 * index.min(rounds.len()) as u64);
         }
         let mut script = unrepaired(&steps).script(&self.origin);
         script.until = script.until + self.scenario.recovery_deadline.since(harm::GRACE);
         script
     }
 
-    fn steps(&self, loss: Loss) -> Vec<Step> {
+    fn actions(&self, loss: Loss) -> Vec<Action> {
         let scenario = self.scenario;
         let named = |name: &str| (name.to_owned(), self.origin.clone());
         let node = |node: &usize| named(&scenario.nodes[*node].name);
-        let act = |verb, nodes: &[usize], process: Option<usize>| {
-            let nodes = nodes.iter().map(node).collect();
-            let process = process.map(|index| named(&scenario.processes[index].name));
-            step(
-                FaultKind::Crash,
-                Action::Do {
-                    verb,
-                    nodes,
-                    process,
-                },
-                None,
-            )
+        let act = |verb, nodes: &[usize], process: Option<usize>| Action::Do {
+            verb,
+            nodes: nodes.iter().map(node).collect(),
+            process: process.map(|index| named(&scenario.processes[index].name)),
         };
         match loss {
             Loss::Nothing => Vec::new(),
@@ -193,15 +180,11 @@ impl<'a> SinglePoints<'a> {
                     "{DEPENDENCY}.{}",
                     scenario.dependencies[part].name
                 ))];
-                vec![step(
-                    FaultKind::Crash,
-                    Action::Do {
-                        verb: Verb::Stop,
-                        nodes,
-                        process: None,
-                    },
-                    None,
-                )]
+                vec![Action::Do {
+                    verb: Verb::Stop,
+                    nodes,
+                    process: None,
+                }]
             }
             Loss::Machine(node) => vec![act(Verb::Crash, &[node], None)],
             // The stop cancels the automatic restart.
@@ -210,11 +193,7 @@ impl<'a> SinglePoints<'a> {
                 .into(),
             Loss::Path(a, b) => {
                 let other = b.as_ref().map_or_else(|| named(CLIENTS), node);
-                vec![step(
-                    FaultKind::Path,
-                    Action::CutLink(node(&a), other),
-                    None,
-                )]
+                vec![Action::CutLink(node(&a), other)]
             }
         }
     }
