@@ -2,6 +2,7 @@
 
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
+use crate::scenario::range;
 
 pub(super) fn named(code: &str, name: &str) -> Diagnostic {
     Diagnostic::note(code).value("name", name)
@@ -9,7 +10,7 @@ pub(super) fn named(code: &str, name: &str) -> Diagnostic {
 
 /// Six significant digits, so that equal inputs give equal entries. Infinity becomes `null`.
 pub(super) fn rounded(number: f64) -> f64 {
-    format!("{number:.5e}").parse().unwrap_or(number)
+    range::rounded(number, 6)
 }
 
 pub(super) fn mean(time: &Distribution) -> f64 {

@@ -49,8 +49,10 @@ pub(super) fn count(pool: usize, size: usize) -> f64 {
 impl Groups {
     /// About `runs` runs; fewer if the groups are few, unless `is_chosen` says that the user asked.
     pub fn new(
-        (fleet, placement): (&Fleet<'_>, &Placement),
-        (runs, is_chosen): (usize, bool),
+        fleet: &Fleet<'_>,
+        placement: &Placement,
+        runs: usize,
+        is_chosen: bool,
         random: &mut Random,
     ) -> Groups {
         let (pool, size) = (&placement.pool[..], placement.free());

@@ -134,8 +134,8 @@ pub fn run(
             horizon_ns: Some(fleet.until.0),
             ..Request::default()
         };
-        let inputs = (fitted.profile.as_str(), &transitions[..]);
-        let record = unless_interrupted(split::forecast(design, inputs, &request, progress))?;
+        let forecast = split::forecast(design, &fitted.profile, &transitions, &request, progress);
+        let record = unless_interrupted(forecast)?;
         result.interrupted |= record.as_ref().is_none_or(|record| record.interrupted);
         add_forecasts(&mut result, fitted, record.as_ref());
     }

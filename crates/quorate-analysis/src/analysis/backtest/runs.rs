@@ -21,7 +21,8 @@ const EVENTS: f64 = 6e6;
 /// A backtest that needs more events is refused.
 const MAX_EVENTS: f64 = 2e9;
 /// The default number of runs stays within these limits.
-const RUNS: (usize, usize) = (100, 4000);
+const MIN_RUNS: usize = 100;
+const MAX_RUNS: usize = 4000;
 /// The number of runs that estimate the events per run.
 const PILOT_RUNS: usize = 8;
 /// Runs that share an event loop.
@@ -64,11 +65,9 @@ impl<'a> Replayer<'a> {
     /// If interrupted, it averages the complete rounds.
     pub fn run(&self) -> Result<Replayed, AnalysisError> {
         let mut random = Random::new(self.question.seed, CHOICE);
-        let wanted = (
-            self.runs(&mut random)?,
-            self.question.replications.is_some(),
-        );
-        let groups = Groups::new((self.fleet, self.placement), wanted, &mut random);
+        let wanted = self.runs(&mut random)?;
+        let is_chosen = self.question.replications.is_some();
+        let groups = Groups::new(self.fleet, self.placement, wanted, is_chosen, &mut random);
         let mut runs = self.all(&groups)?;
         let interrupted = runs.len() < groups.runs.len();
         runs.truncate(runs.len() / groups.round * groups.round);
@@ -127,7 +126,7 @@ impl<'a> Replayer<'a> {
             self.replay(engine.as_mut(), &outages, run)?;
             events += (engine.events() as f64 + 2.0 * outages.len() as f64) / PILOT_RUNS as f64;
         }
-        let default = ((EVENTS / events) as usize).clamp(RUNS.0, RUNS.1);
+        let default = ((EVENTS / events) as usize).clamp(MIN_RUNS, MAX_RUNS);
         let runs = self
             .question
             .replications

@@ -28,7 +28,8 @@ impl Files for Profile {
 /// Forecasts all services. `request` has the length of the period as its horizon.
 pub(super) fn forecast(
     (scenario, files): Design<'_>,
-    (profile, transitions): (&str, &[String]),
+    profile: &str,
+    transitions: &[String],
     request: &Request,
     progress: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {

@@ -12,7 +12,8 @@ const RATE_PRIOR: f64 = 2.0;
 /// The log standard deviation of the prior on a mean repair time: a factor of 12 either way.
 const MEAN_PRIOR: f64 = 1.5;
 /// The log standard deviation of single repair times at LANL, and how many repairs it counts for.
-pub(super) const USUAL_SPREAD: (f64, f64) = (1.4, 4.0);
+pub(super) const USUAL_SPREAD: f64 = 1.4;
+pub(super) const USUAL_SPREAD_WEIGHT: f64 = 4.0;
 /// A sample usually lacks the longest repairs, so its variance is raised by this factor.
 const UNSEEN_TAIL: f64 = 1.5;
 /// No larger squared coefficient of variation is inferred from the logarithms alone.
@@ -73,6 +74,22 @@ pub(super) fn share_of(odds: f64) -> f64 {
     odds / (1.0 + odds)
 }
 
+/// The number of some values, their sum and the sum of their squares.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Sums {
+    pub count: f64,
+    pub sum: f64,
+    pub squares: f64,
+}
+
+impl Sums {
+    pub fn add(&mut self, value: f64) {
+        self.count += 1.0;
+        self.sum += value;
+        self.squares += value * value;
+    }
+}
+
 /// Sums over outages, which are added in the order of their starts.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Sample {
@@ -88,9 +105,9 @@ pub(super) struct Sample {
     /// The start and the size of the latest event.
     event: (f64, usize),
     squared_sizes: f64,
-    /// The number, the sum and the sum of squares of the known lengths, and of their logarithms.
-    lengths: [f64; 3],
-    logarithms: [f64; 3],
+    /// The known lengths, and their logarithms.
+    lengths: Sums,
+    logarithms: Sums,
 }
 
 impl Sample {
@@ -111,13 +128,11 @@ impl Sample {
         } else {
             self.repairs += 1;
         }
-        let add =
-            |sums: &mut [f64; 3], x: f64| *sums = [sums[0] + 1.0, sums[1] + x, sums[2] + x * x];
         if down_s > 0.0 {
-            add(&mut self.lengths, down_s);
+            self.lengths.add(down_s);
         }
         if down_s > 0.0 && !outage.is_open {
-            add(&mut self.logarithms, log(down_s));
+            self.logarithms.add(log(down_s));
         }
         if outage.start_s < from_s {
             return;
@@ -184,9 +199,9 @@ impl Sample {
 
     /// A cautious estimate of the squared coefficient of variation of the lengths.
     pub fn variation(&self) -> f64 {
-        let [count, sum, squares] = self.lengths;
+        let Sums { count, sum, .. } = self.lengths;
         let seen = if sum > 0.0 {
-            count * squares / (sum * sum) - 1.0
+            count * self.lengths.squares / (sum * sum) - 1.0
         } else {
             0.0
         };
@@ -196,9 +211,9 @@ impl Sample {
 
     /// The standard deviation of the logarithms of the lengths, drawn towards the usual one.
     pub fn spread(&self) -> f64 {
-        let [count, sum, squares] = self.logarithms;
-        let (usual, weight) = USUAL_SPREAD;
-        let scatter = (squares - sum * sum / count.max(1.0)).max(0.0);
+        let Sums { count, sum, .. } = self.logarithms;
+        let (usual, weight) = (USUAL_SPREAD, USUAL_SPREAD_WEIGHT);
+        let scatter = (self.logarithms.squares - sum * sum / count.max(1.0)).max(0.0);
         ((scatter + weight * usual * usual) / ((count - 1.0).max(0.0) + weight)).sqrt()
     }
 }

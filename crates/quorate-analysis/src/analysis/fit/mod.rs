@@ -57,7 +57,7 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     let uptime_s = (observed_s - all.down_s - planned_s).max(1.0);
 
     let levels = Levels::of(frame, outages.iter().map(|outage| overlap::span(outage)));
-    let model = Model::fit(history, (&outages, &all, &levels), uptime_s, prior);
+    let model = Model::fit(history, &outages, &all, &levels, uptime_s, prior);
     let planned = model::planned(frame, &work, uptime_s);
     let rate = all.rate(uptime_s, 1.0 / prior.mtbf_s);
     let mean_s = all.mean_s(prior.mttr_s);
@@ -80,20 +80,20 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
             .saturating_sub(by_node.iter().filter(|count| **count > 0).count()),
         mtbf_hours: fitted(
             (all.failures > 0).then(|| hours(uptime_s / all.failures as f64)),
-            (rate.inverse(), drifts.rate),
+            rate.inverse(),
+            drifts.rate,
             hours,
         ),
         mttr_hours: fitted(
             all.observed_mean_s().map(hours),
-            (mean_s, drifts.repair),
+            mean_s,
+            drifts.repair,
             hours,
         ),
         downtime_minutes_per_year: fitted(
             (all.repairs > 0 || all.open == 0).then_some(recorded_down * YEAR_MINUTES),
-            (
-                mean_s.times(rate.centre).widened(rate.sigma),
-                libm::hypot(drifts.rate, drifts.repair),
-            ),
+            mean_s.times(rate.centre).widened(rate.sigma),
+            libm::hypot(drifts.rate, drifts.repair),
             |odds| share_of(odds) * YEAR_MINUTES,
         ),
         repair: RepairFit {
@@ -125,21 +125,14 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     let named = history.nodes.iter().map(String::as_str).zip(by_node);
     let warnings = checks::diagnostics(&fit, &all, named.max_by_key(|(_, count)| *count));
     fit.diagnose(history.diagnostics.iter().cloned().chain(warnings));
-    fit.diagnose(profile::base_note(&fit, (&model, planned.as_ref())));
+    fit.diagnose(profile::base_note(&fit, &model, planned.as_ref()));
     fit.profile = profile::profile(&fit, &model, planned.as_ref());
     fit
 }
 
 /// A belief about the recorded period with its drift, in the unit that `shown` converts to.
-fn fitted(
-    observed: Option<f64>,
-    (belief, drift): (Belief, f64),
-    shown: impl Fn(f64) -> f64,
-) -> Fitted {
-    let bounds = |belief: Belief| {
-        let Ranged { low, high, .. } = belief.mapped(&shown);
-        Bounds { low, high }
-    };
+fn fitted(observed: Option<f64>, belief: Belief, drift: f64, shown: impl Fn(f64) -> f64) -> Fitted {
+    let bounds = |belief: Belief| belief.mapped(&shown).bounds();
     Fitted {
         observed,
         estimate: shown(belief.centre),

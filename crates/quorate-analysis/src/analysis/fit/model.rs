@@ -76,7 +76,9 @@ impl Model {
     /// `outages` are the unplanned ones, `all` is their sample, and `levels` their overlap.
     pub fn fit(
         history: &History,
-        (outages, all, levels): (&[&Outage], &Sample, &Levels),
+        outages: &[&Outage],
+        all: &Sample,
+        levels: &Levels,
         uptime_s: f64,
         prior: &Prior,
     ) -> Model {

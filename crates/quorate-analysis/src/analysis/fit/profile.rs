@@ -7,7 +7,7 @@ use super::{HOUR_S, YEAR_S};
 use crate::automaton::special::log;
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::scenario::library::DEFAULT_PROFILE;
-use crate::scenario::range::UPPER_SCORE;
+use crate::scenario::range::{UPPER_SCORE, rounded};
 
 /// The names of ranges. Ranges with the same name move together.
 const MTBF: &str = "node MTBF";
@@ -68,7 +68,7 @@ pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> St
     let mut text = Text::default();
     introduction(&mut text, fit);
     if !fit.is_service {
-        base(&mut text, fit, (model, planned));
+        base(&mut text, fit, model, planned);
     }
     node(&mut text, fit, model);
     for correlated in &model.shocks {
@@ -120,7 +120,7 @@ fn base_name(fit: &Fit) -> &'static str {
 }
 
 /// The sections of the base profile for which the record has its own figures.
-fn covered(fit: &Fit, (model, planned): (&Model, Option<&Planned>)) -> Vec<&'static str> {
+fn covered(fit: &Fit, model: &Model, planned: Option<&Planned>) -> Vec<&'static str> {
     let has_shared = model.fleet_wide.as_ref().is_some_and(covers_shared_causes);
     let is_cloud = base_name(fit) == "cloud-region";
     let sections = [
@@ -147,12 +147,12 @@ fn covers_patching(planned: &Planned) -> bool {
 }
 
 /// A note on the causes that the profile takes from its base.
-pub(super) fn base_note(fit: &Fit, fitted: (&Model, Option<&Planned>)) -> Option<Diagnostic> {
+pub(super) fn base_note(fit: &Fit, model: &Model, planned: Option<&Planned>) -> Option<Diagnostic> {
     let note = Diagnostic::note("fit-base-profile").value("profile", base_name(fit));
-    (!fit.is_service).then(|| note.value("sections", covered(fit, fitted)))
+    (!fit.is_service).then(|| note.value("sections", covered(fit, model, planned)))
 }
 
-fn base(text: &mut Text, fit: &Fit, fitted: (&Model, Option<&Planned>)) {
+fn base(text: &mut Text, fit: &Fit, model: &Model, planned: Option<&Planned>) {
     text.comment(
         "A record of node outages does not show process crashes, bad releases or failed failovers. \
          A design with software gets these and the other causes of the base profile, except those \
@@ -163,7 +163,7 @@ fn base(text: &mut Text, fit: &Fit, fitted: (&Model, Option<&Planned>)) {
     text.line("");
     text.line("[environment]");
     text.value("needs_software", "true");
-    for section in covered(fit, fitted) {
+    for section in covered(fit, model, planned) {
         text.value(section, "false");
     }
 }
@@ -355,11 +355,7 @@ fn causes(text: &mut Text, fit: &Fit) {
     }
     text.line("");
     text.comment("The causes in the recorded period. The rates above include all of them.");
-    let ranged = |Ranged {
-                      estimate,
-                      low,
-                      high,
-                  }| hours(estimate, Bounds { low, high });
+    let ranged = |range: Ranged| hours(range.estimate, range.bounds());
     for cause in &fit.causes {
         let name: String = cause
             .name
@@ -368,12 +364,8 @@ fn causes(text: &mut Text, fit: &Fit) {
             .chars()
             .take(60)
             .collect();
-        let Ranged {
-            estimate,
-            low,
-            high,
-        } = cause.downtime_share;
-        let [share, low, high] = [estimate, low, high].map(percent);
+        let range = cause.downtime_share;
+        let [share, low, high] = [range.estimate, range.low, range.high].map(percent);
         text.comment(&format!(
             "- {name}: failures {}, MTBF {}, MTTR {}, {share} ({low} to {high}) of the downtime",
             cause.failures,
@@ -429,6 +421,5 @@ fn percent(share: f64) -> String {
 
 /// Three significant digits.
 fn number(value: f64) -> String {
-    let rounded = format!("{value:.2e}").parse().unwrap_or(value);
-    rounded.to_string()
+    rounded(value, 3).to_string()
 }

@@ -1,7 +1,7 @@
 //! The distribution of repair times: a mixture of lognormals, fitted to censored lengths.
 
 use super::HOUR_S;
-use super::belief::USUAL_SPREAD;
+use super::belief::{Sums, USUAL_SPREAD, USUAL_SPREAD_WEIGHT};
 use super::result::{RepairPart, SurvivalPoint};
 use crate::automaton::special::{exp, log, normal_above};
 use crate::history::Outage;
@@ -16,19 +16,13 @@ const MAX_PARTS: usize = 3;
 const REPAIRS_PER_PART: f64 = 25.0;
 const MAX_ITERATIONS: usize = 150;
 /// With a wider part, the mean would rest on repairs too rare to be simulated.
-const SIGMAS: (f64, f64) = (0.05, 2.0);
+const MAX_SIGMA: f64 = 2.0;
+/// Keeps a part from collapsing onto one repeated length.
+const MIN_SIGMA: f64 = 0.05;
 
-/// The lengths in one bin: their number, and the sum and the sum of squares of their logarithms.
-#[derive(Clone, Copy, Debug, Default)]
-struct Bin {
-    count: f64,
-    sum: f64,
-    squares: f64,
-}
-
-/// Recorded lengths by bin: of completed repairs, and of open outages.
+/// The logarithms of recorded lengths by bin: of completed repairs, and of open outages.
 pub(super) struct Lengths {
-    bins: BTreeMap<i32, [Bin; 2]>,
+    bins: BTreeMap<i32, [Sums; 2]>,
     pub completed: f64,
 }
 
@@ -61,14 +55,11 @@ impl Lengths {
         let positive = outages.clone().map(length_s).filter(|length| *length > 0.0);
         // A length of zero was shorter than the clock of the record can show.
         let min_s = 0.5 * positive.fold(120.0, f64::min);
-        let mut bins: BTreeMap<i32, [Bin; 2]> = BTreeMap::new();
+        let mut bins: BTreeMap<i32, [Sums; 2]> = BTreeMap::new();
         for outage in outages.filter(|outage| !outage.is_open || length_s(outage) > 0.0) {
             let x = log(length_s(outage).max(min_s));
             let both = bins.entry((x / BIN).floor() as i32).or_default();
-            let bin = &mut both[usize::from(outage.is_open)];
-            bin.count += 1.0;
-            bin.sum += x;
-            bin.squares += x * x;
+            both[usize::from(outage.is_open)].add(x);
         }
         let completed = bins.values().map(|[closed, _]| closed.count).sum();
         Lengths { bins, completed }
@@ -76,7 +67,7 @@ impl Lengths {
 
     /// The Kaplan-Meier estimate at the edges of the bins, beside a fitted distribution.
     pub fn survival(&self, repair: &Repair) -> Vec<SurvivalPoint> {
-        let count = |[closed, open]: &[Bin; 2]| closed.count + open.count;
+        let count = |[closed, open]: &[Sums; 2]| closed.count + open.count;
         let mut at_risk: f64 = self.bins.values().map(count).sum();
         let (Some(first), Some(last)) = (self.bins.keys().next(), self.bins.keys().last()) else {
             return Vec::new();
@@ -129,13 +120,13 @@ impl Lengths {
 
     /// One step. Returns the log-likelihood before it.
     fn improve(&self, parts: &mut [Part]) -> f64 {
-        let mut sums = [Bin::default(); MAX_PARTS];
+        let mut sums = [Sums::default(); MAX_PARTS];
         let mut likelihood = 0.0;
         for (kind, bin) in self.bins.values().flat_map(|both| both.iter().enumerate()) {
             if bin.count == 0.0 {
                 continue;
             }
-            let mut terms = [Bin::default(); MAX_PARTS];
+            let mut terms = [Sums::default(); MAX_PARTS];
             for (term, part) in terms.iter_mut().zip(parts.iter()) {
                 *term = expected(part, bin, kind == 1);
             }
@@ -149,15 +140,15 @@ impl Lengths {
             }
         }
         let all: f64 = sums.iter().map(|sum| sum.count).sum();
-        let (usual, weight) = USUAL_SPREAD;
-        let weight = weight / (parts.len() * parts.len()) as f64;
+        let weight = USUAL_SPREAD_WEIGHT / (parts.len() * parts.len()) as f64;
         for (part, sum) in parts.iter_mut().zip(&sums) {
             part.weight = sum.count / all;
             if sum.count > 1e-9 {
                 part.mu = sum.sum / sum.count;
                 let scatter = (sum.squares - sum.sum * part.mu).max(0.0);
-                let variance = (scatter + weight * usual * usual) / (sum.count + weight);
-                part.sigma = variance.sqrt().clamp(SIGMAS.0, SIGMAS.1);
+                let variance =
+                    (scatter + weight * USUAL_SPREAD * USUAL_SPREAD) / (sum.count + weight);
+                part.sigma = variance.sqrt().clamp(MIN_SIGMA, MAX_SIGMA);
             }
         }
         likelihood
@@ -166,13 +157,13 @@ impl Lengths {
 
 /// The weighted likelihood of a length in a bin under one part, and the first two moments of its
 /// logarithm. An open outage lasts as long as the part's repairs that got this far.
-fn expected(part: &Part, bin: &Bin, is_open: bool) -> Bin {
+fn expected(part: &Part, bin: &Sums, is_open: bool) -> Sums {
     const TINY: f64 = 1e-300;
     let x = bin.sum / bin.count;
     let z = (x - part.mu) / part.sigma;
     let density = exp(-0.5 * z * z) / std::f64::consts::TAU.sqrt();
     if !is_open {
-        return Bin {
+        return Sums {
             count: (part.weight * density / part.sigma).max(TINY),
             sum: x,
             squares: bin.squares / bin.count,
@@ -182,7 +173,7 @@ fn expected(part: &Part, bin: &Bin, is_open: bool) -> Bin {
     let hazard = if above > TINY { density / above } else { z };
     let mean = part.mu + part.sigma * hazard;
     let variance = part.sigma * part.sigma * (1.0 + hazard * (z - hazard)).max(0.0);
-    Bin {
+    Sums {
         count: (part.weight * above).max(TINY),
         sum: mean,
         squares: variance + mean * mean,
@@ -195,7 +186,7 @@ impl Repair {
         let mut parts = vec![Part {
             weight: 1.0,
             mu: 0.0,
-            sigma: USUAL_SPREAD.0,
+            sigma: USUAL_SPREAD,
         }];
         if lengths.completed > 0.0 {
             let max_parts = MAX_PARTS.min(1 + (lengths.completed / REPAIRS_PER_PART) as usize);
@@ -230,7 +221,7 @@ impl Repair {
         let wanted_s = (tail.mean_s() + missing_s / tail.weight).max(1e-9);
         let sigma = (2.0 * (log(wanted_s) - tail.mu)).max(0.0).sqrt();
         let sigma = sigma.clamp(tail.sigma / 1.5, tail.sigma * 1.5);
-        tail.sigma = sigma.clamp(SIGMAS.0, SIGMAS.1);
+        tail.sigma = sigma.clamp(MIN_SIGMA, MAX_SIGMA);
     }
 
     pub fn mean_s(&self) -> f64 {

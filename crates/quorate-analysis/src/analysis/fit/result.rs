@@ -83,6 +83,13 @@ pub struct Ranged {
     pub high: f64,
 }
 
+impl Ranged {
+    pub(super) fn bounds(self) -> Bounds {
+        let Ranged { low, high, .. } = self;
+        Bounds { low, high }
+    }
+}
+
 /// A fitted quantity.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 #[non_exhaustive]

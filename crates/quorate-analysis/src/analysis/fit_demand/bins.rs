@@ -1,7 +1,7 @@
 //! Averages a series into bins of at least five minutes, each with its slot in the local week.
 
 use super::rates::Rates;
-use super::{HOUR_S, WEEK_S, YEAR_S};
+use super::{HOUR_S, WEEK_S, YEAR_S, mean_of};
 use crate::diagnostic::Diagnostic;
 use crate::history::time::{DAY_S, Zone};
 use crate::scenario::series::HOURS_OF_WEEK;
@@ -58,7 +58,7 @@ impl Bins {
             let hour = (rates.zone.wall_s(time_s) / HOUR_S).floor() as i64 + 72;
             Bin {
                 time_s,
-                value: points.iter().map(|point| point.1).sum::<f64>() / points.len() as f64,
+                value: mean_of(points, |point| point.1),
                 day: hour.div_euclid(24),
                 slot: hour.rem_euclid(HOURS_OF_WEEK as i64) as usize / slot_hours,
                 level: 1.0,
@@ -137,6 +137,12 @@ impl Bins {
         };
         let note = note.value("share", share).value("longest", longest_s);
         Some(note.value("time", self.zone.date_and_time(time_s + self.width_s / 2.0)))
+    }
+
+    /// The local date and time at which a bin begins.
+    pub fn start_of(&self, index: usize) -> String {
+        let start_s = self.all[index].time_s - self.width_s / 2.0;
+        self.zone.date_and_time(start_s)
     }
 
     pub fn start_s(&self) -> f64 {

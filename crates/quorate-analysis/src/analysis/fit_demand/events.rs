@@ -1,7 +1,7 @@
 //! Finds outages and one-off peaks, by comparison with medians that neither can move.
 
 use super::bins::{Bin, Bins, Mark};
-use super::{HOUR_S, RECENT_S, WEEK_S, median};
+use super::{HOUR_S, RECENT_S, WEEK_S, mean_of, median};
 use crate::diagnostic::Diagnostic;
 use crate::history::time::DAY_S;
 use crate::sort::Sort;
@@ -81,8 +81,7 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
                 .iter_mut()
                 .map(|all| median(all).unwrap_or_default()),
         );
-        let mean =
-            bins.all.iter().map(|bin| shape[class(bin)]).sum::<f64>() / bins.all.len() as f64;
+        let mean = mean_of(&bins.all, |bin| shape[class(bin)]);
         if mean <= 0.0 {
             return None;
         }
@@ -133,7 +132,7 @@ fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
         run.clone().any(is_clear) || run.len() as f64 * bins.width_s >= 6.0 * HOUR_S
     });
     let longest = outages.iter().max_by_key(|run| run.len())?;
-    let start_s = bins.all[longest.start].time_s - bins.width_s / 2.0;
+    let start = bins.start_of(longest.start);
     let length_s = outages.iter().map(Range::len).sum::<usize>() as f64 * bins.width_s;
     let is_current = outages
         .last()
@@ -146,7 +145,7 @@ fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
     for at in outages.into_iter().flatten() {
         bins.all[at].mark = Mark::Outage;
     }
-    Some(note.value("time", bins.zone.date_and_time(start_s)))
+    Some(note.value("time", start))
 }
 
 /// Runs of raised demand that reach the threshold, joined if they are less than a day apart.
@@ -195,8 +194,7 @@ fn keep_ongoing(bins: &Bins, events: &mut Vec<Event>) -> Option<Diagnostic> {
         // A quiet night hides a rise that lasts for days.
         since_s < length_s(bins, &event.bins).min(DAY_S) / 2.0
     })?;
-    let start_s = bins.all[last.bins.start].time_s - bins.width_s / 2.0;
-    Some(Diagnostic::warning("series-ongoing").value("time", bins.zone.date_and_time(start_s)))
+    Some(Diagnostic::warning("series-ongoing").value("time", bins.start_of(last.bins.start)))
 }
 
 /// Peaks of a height that comes back, such as those at the end of each month, are regular demand.

@@ -103,13 +103,12 @@ pub fn is_series(files: &[(&str, &[u8])]) -> bool {
 
 fn days(bins: &Bins, trend: &Trend) -> Vec<DemandDay> {
     let day = |day: &[bins::Bin]| {
-        let values = || day.iter().map(|bin| bin.value);
         let time_s = day[0].time_s.midpoint(day[day.len() - 1].time_s);
         DemandDay {
             date: bins.zone.date(time_s),
             time_s,
-            mean_per_s: values().sum::<f64>() / day.len() as f64,
-            highest_per_s: values().fold(0.0, f64::max),
+            mean_per_s: mean_of(day, |bin| bin.value),
+            highest_per_s: day.iter().map(|bin| bin.value).fold(0.0, f64::max),
             trend_per_s: trend.at(time_s),
             has_outage: day.iter().any(|bin| bin.mark == Mark::Outage),
         }
@@ -125,6 +124,10 @@ fn ranged(estimate: f64, sigma: f64) -> Ranged {
         low: estimate / factor,
         high: estimate * factor,
     }
+}
+
+fn mean_of<T>(items: &[T], value: impl Fn(&T) -> f64) -> f64 {
+    items.iter().map(value).sum::<f64>() / items.len() as f64
 }
 
 /// The lower of two middle values, so that one peak among two values does not count.

@@ -84,9 +84,9 @@ pub(super) fn one_off(
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Vec<OneOffPeak> {
     let describe = |event: &Event| {
-        let (top, start) = (&bins.all[event.top], &bins.all[event.bins.start]);
+        let top = &bins.all[event.top];
         OneOffPeak {
-            start: bins.zone.date_and_time(start.time_s - bins.width_s / 2.0),
+            start: bins.start_of(event.bins.start),
             length_s: length_s(bins, &event.bins),
             time_s: top.time_s,
             highest_per_s: top.value,

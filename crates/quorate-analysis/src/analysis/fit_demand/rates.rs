@@ -1,6 +1,6 @@
 //! From files to one series of requests per second: units, duplicates, counters and sums.
 
-use super::{median, overlap};
+use super::{mean_of, median, overlap};
 use crate::diagnostic::Diagnostic;
 use crate::history::files;
 use crate::history::read::{MAX_ROWS, examples, excerpt, too_many_rows};
@@ -315,7 +315,7 @@ fn sum(all: &[Samples], step_s: f64, diagnostics: &mut Vec<Diagnostic>) -> Vec<P
         let bridged = (BRIDGED + 1.0).max(1.5 * series_step_s / step_s);
         for same in series.points.chunk_by(|a, b| cell(a.0) == cell(b.0)) {
             let here = cell(same[0].0);
-            let value = same.iter().map(|point| point.1).sum::<f64>() / same.len() as f64;
+            let value = mean_of(same, |point| point.1);
             let sum = cells.entry(here as i64).or_default();
             *sum = (sum.0 + value, true);
             match previous.replace((here, value)) {

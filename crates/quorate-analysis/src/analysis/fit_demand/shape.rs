@@ -1,7 +1,7 @@
 //! The demand in each slot of the week, as a multiple of the mean.
 
 use super::bins::{Bin, Bins};
-use super::{WEEK_S, ranged};
+use super::{WEEK_S, mean_of, ranged};
 use crate::analysis::fit::Ranged;
 use crate::diagnostic::Diagnostic;
 
@@ -44,7 +44,7 @@ pub(super) fn fit(bins: &Bins, diagnostics: &mut Vec<Diagnostic>) -> Vec<Ranged>
     let mut slots = vec![Slot::default(); bins.slots];
     let regular: Vec<Bin> = bins.regular().copied().collect();
     for same in regular.chunk_by(|a, b| (a.day, a.slot) == (b.day, b.slot)) {
-        let value = same.iter().map(|bin| bin.value / bin.level).sum::<f64>() / same.len() as f64;
+        let value = mean_of(same, |bin| bin.value / bin.level);
         let weight = libm::exp((same[0].time_s - bins.end_s()) / MEMORY_S);
         let slot = &mut slots[same[0].slot];
         slot.weight += weight;

@@ -6,7 +6,7 @@
 
 use super::bins::{Bin, Bins};
 use super::result::DemandGrowth;
-use super::{WEEK_S, YEAR_S};
+use super::{WEEK_S, YEAR_S, mean_of};
 use crate::analysis::fit::{Bounds, Ranged};
 use crate::automaton::special::normal_below;
 use crate::diagnostic::Diagnostic;
@@ -23,7 +23,8 @@ const WIDEST: f64 = 10.0;
 /// The yearly factor is refused beyond this, and its inverse.
 const MAX_FACTOR: f64 = 100.0;
 /// Assumed: future growth differs from past growth by this standard deviation, and by this share.
-const DRIFT: (f64, f64) = (0.02, 0.15);
+const DRIFT: f64 = 0.02;
+const RELATIVE_DRIFT: f64 = 0.15;
 
 /// The grid points for the standard deviations of the noise and of a week's change: 0.1% to 28%.
 const SIZES: usize = 13;
@@ -53,14 +54,13 @@ impl Trend {
         let week = |week: &Vec<Bin>| {
             let expected: f64 = week.iter().map(|bin| shape[bin.slot].estimate).sum();
             let level = libm::log(week.iter().map(|bin| bin.value).sum::<f64>() / expected);
-            let time_s = week.iter().map(|bin| bin.time_s).sum::<f64>() / week.len() as f64;
+            let time_s = mean_of(week, |bin| bin.time_s);
             let years = (time_s - now_s) / YEAR_S;
             (level.is_finite() && years > -MAX_YEARS).then_some((years, level))
         };
         let mut weeks = Vec::from_iter(bins.weeks().iter().filter_map(week));
         if weeks.is_empty() {
-            let sum: f64 = bins.all.iter().map(|bin| bin.value).sum();
-            weeks.push((0.0, libm::log(sum / bins.all.len() as f64)));
+            weeks.push((0.0, libm::log(mean_of(&bins.all, |bin| bin.value))));
         }
         let (level, slope) = posterior(&weeks);
         let [low, estimate, high] = [0.05, 0.5, 0.95].map(|p| libm::exp(level.quantile(p)));
@@ -113,7 +113,7 @@ fn growth(
         diagnostics.push(Diagnostic::warning("series-growth-unclear"));
         return None;
     }
-    let drift = UPPER_SCORE * libm::hypot(DRIFT.0, DRIFT.1 * centre);
+    let drift = UPPER_SCORE * libm::hypot(DRIFT, RELATIVE_DRIFT * centre);
     // A range in a scenario is symmetric, so it takes the longer side.
     let reach = libm::hypot((high - centre).max(centre - low), drift);
     let mut future = (centre - reach, centre + reach);
