@@ -156,15 +156,13 @@ pub fn search_from(
         (!is_stopped()).then_some(tried)
     });
     let interrupted = is_interrupted || tried.iter().any(Option::is_none);
-    let tried = tried.into_iter().flatten().collect();
-    let advice = Advice {
+    Ok(Advice {
         baseline: record,
         interrupted,
-        tried,
+        tried: tried.into_iter().flatten().collect(),
         failed_share: None,
         ranks_by_requests: false,
-    };
-    Ok(advice)
+    })
 }
 
 /// The service to rank by if none is named: the main service if it is among `candidates`, or else

@@ -64,14 +64,16 @@ impl Missed {
 
 /// One unavailability for both targets: it is within `allowed` if and only if both are met.
 pub(crate) fn joint(down: Estimate, allowed: f64, missed: Option<Missed>) -> Estimate {
-    let Some(other) = missed.map(|missed| missed.equivalent(allowed)) else {
-        return down;
-    };
+    missed.map_or(down, |missed| larger(down, missed.equivalent(allowed)))
+}
+
+/// The maximum of two intervals, end by end, at the confidence level of the first.
+pub(super) fn larger(a: Estimate, b: Estimate) -> Estimate {
     Estimate {
-        estimate: down.estimate.max(other.estimate),
-        low: down.low.max(other.low),
-        high: down.high.max(other.high),
-        ..down
+        estimate: a.estimate.max(b.estimate),
+        low: a.low.max(b.low),
+        high: a.high.max(b.high),
+        ..a
     }
 }
 

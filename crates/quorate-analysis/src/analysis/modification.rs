@@ -7,13 +7,13 @@ use crate::experiment::explain::importance;
 use crate::experiment::inspect;
 use crate::runner::inventory::{Inventory, SITE};
 use crate::runner::part::{Read, told};
-use crate::runner::{self, ProgressObserver, RunConfig, RunError};
+use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::advice::{
     Catalogue, Costs, Headline, Overrides, Proposal, Risk, Timer, Tuning, Variant,
 };
 use crate::scenario::error::ScenarioError;
 use crate::scenario::read::settings::ranges;
-use crate::scenario::{Files, Scenario, refused};
+use crate::scenario::{Scenario, refused};
 use miette::Diagnostic as _;
 use std::sync::LazyLock;
 
@@ -92,6 +92,14 @@ pub(crate) struct Rejected {
 }
 
 impl Rejected {
+    pub fn new(kind: Rejection, reason: String) -> Rejected {
+        Rejected {
+            kind,
+            reason,
+            diagnostic: None,
+        }
+    }
+
     /// A diagnostic with this as its `reason`, so that a front end can spell the options in it.
     pub fn quoted_in(&self, outer: Diagnostic) -> Diagnostic {
         match &self.diagnostic {
@@ -150,11 +158,7 @@ impl Modification {
             Edit::Merge(fragment) => (design.merge(&self.id, fragment))
                 .map_err(|error| Rejected::of(Rejection::Invalid, &error)),
             Edit::Set(set) => Ok(design.with(set)),
-            Edit::Refused(reason) => Err(Rejected {
-                diagnostic: None,
-                kind: Rejection::Refused,
-                reason: reason.clone(),
-            }),
+            Edit::Refused(reason) => Err(Rejected::new(Rejection::Refused, reason.clone())),
         }
     }
 }
@@ -189,11 +193,7 @@ pub(crate) fn built(variant: &Variant<'_>) -> Result<Scenario, Rejected> {
 pub(crate) fn accepted(variant: &Variant<'_>, before: &Scenario) -> Result<Scenario, Rejected> {
     let scenario = built(variant)?;
     match new_refusal(before, &scenario) {
-        Some(reason) => Err(Rejected {
-            diagnostic: None,
-            kind: Rejection::Refused,
-            reason,
-        }),
+        Some(reason) => Err(Rejected::new(Rejection::Refused, reason)),
         None => Ok(scenario),
     }
 }
@@ -242,6 +242,12 @@ pub(crate) fn group_sizes(scenario: &Scenario) -> Vec<(String, u64)> {
     groups
         .map(|group| (group.name.clone(), group.members.len() as u64))
         .collect()
+}
+
+/// The size of each node group.
+pub(crate) fn group_counts(scenario: &Scenario) -> Vec<u64> {
+    let groups = scenario.groups.iter();
+    groups.map(|group| group.members.len() as u64).collect()
 }
 
 /// The override that resizes a group.
@@ -311,42 +317,52 @@ struct TuningCandidate {
     share_high: f64,
 }
 
-/// The effort of a short simulation that decides which changes are tried.
-pub(super) fn diagnosis_config(
-    part: &Scenario,
-    files: &dyn Files,
-    config: &RunConfig,
-    progress: &dyn ProgressObserver,
-) -> Result<RunConfig, RunError> {
-    let limit = config
-        .replications
-        .clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
-    let mut config = RunConfig {
-        replications: 1,
-        relative_error: None,
-        ..*config
-    };
-    let events = runner::run(part, files, &config, progress)?.events;
-    config.replications = (EVENTS / events.max(1)).clamp(MIN_REPLICATIONS, limit);
-    Ok(config)
+/// Short simulations of one service, which decide the changes that are tried.
+pub(crate) struct Diagnosis<'a> {
+    pub catalogue: &'a Catalogue,
+    pub design: &'a Variant<'a>,
+    /// `design`, already read.
+    pub scenario: &'a Scenario,
+    pub service: &'a str,
+    pub config: &'a RunConfig,
+    pub progress: &'a dyn ProgressObserver,
+}
+
+impl Diagnosis<'_> {
+    pub fn run(&self, part: &Scenario, config: &RunConfig) -> Result<RunOutcome, RunError> {
+        runner::run(part, self.design.files, config, self.progress)
+    }
+
+    /// The configuration that keeps a simulation of `part` within the event budget.
+    pub fn short_config(&self, part: &Scenario) -> Result<RunConfig, RunError> {
+        let limit = self
+            .config
+            .replications
+            .clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
+        let mut config = RunConfig {
+            replications: 1,
+            relative_error: None,
+            ..*self.config
+        };
+        let events = self.run(part, &config)?.events;
+        config.replications = (EVENTS / events.max(1)).clamp(MIN_REPLICATIONS, limit);
+        Ok(config)
+    }
 }
 
 /// Adds changes of the settings whose timers account for a tenth of a service's downtime, by the
 /// attribution of `explain`. Skips those that give the same design as one of `changes`.
-pub(crate) fn add_tuned(
+pub(super) fn add_tuned(
     changes: &mut Vec<Modification>,
-    catalogue: &Catalogue,
-    (design, scenario): (&Variant<'_>, &Scenario),
-    service: &str,
-    config: &RunConfig,
-    progress: &dyn ProgressObserver,
+    diagnosis: &Diagnosis<'_>,
 ) -> Result<(), RunError> {
+    let (design, scenario, service) = (diagnosis.design, diagnosis.scenario, diagnosis.service);
     let settings = design.settings(scenario).map_err(RunError::Scenario)?;
     let part = Read::downtime_of(service).of(scenario, design.files);
-    let config = diagnosis_config(&part, design.files, config, progress)?;
-    let diagnosis = importance::run(&part, design.files, service, &[], &config, progress)?;
+    let (config, progress) = (diagnosis.short_config(&part)?, diagnosis.progress);
+    let attribution = importance::run(&part, design.files, service, &[], &config, progress)?;
     let mut candidates: Vec<TuningCandidate> = Vec::new();
-    for waited in &diagnosis.waited {
+    for waited in &attribution.waited {
         let Some(rule) = &waited.rule else {
             continue;
         };
@@ -356,7 +372,7 @@ pub(crate) fn add_tuned(
             about: &rule.about,
             name: &rule.timer,
         };
-        for tuning in catalogue.tunings.of(timer, scenario, &settings) {
+        for tuning in diagnosis.catalogue.tunings.of(timer, scenario, &settings) {
             match candidates
                 .iter_mut()
                 .find(|entry| entry.tuning.path == tuning.path)

@@ -41,7 +41,7 @@ pub(crate) fn read_by_target(scenario: &Scenario, service: &str) -> Read {
 
 /// The unavailability to compare with `error_budget`, the share of requests or time that may fail.
 /// It is within the budget only if the latency objective is met too. Uses the central values.
-pub(crate) fn judged(service: &ServiceOutcome, error_budget: f64) -> Estimate {
+pub(crate) fn joint_unavailability(service: &ServiceOutcome, error_budget: f64) -> Estimate {
     let failed = failed_share(service).unwrap_or(service.unavailability);
     latency_target::joint(failed, error_budget, Missed::of(service))
 }

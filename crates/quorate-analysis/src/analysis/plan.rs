@@ -40,7 +40,7 @@ use peak::PeakGoal;
 use probability::{CentralRun, Requirement};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use verdict::Judgement;
+use verdict::{Examiner, Judgement};
 
 /// The maximum number of changes in one design.
 const MAX_CHANGES: usize = 4;
@@ -88,16 +88,14 @@ impl Further<'_> {
 
     /// What the search minimises: the yearly cost, with that of the downtime if it has a price.
     fn total_cost(&self, design: &Assessed) -> f64 {
-        let downtime =
-            self.downtime_cost
-                .zip(design.found.as_ref().ok())
-                .map(|(price, measured)| {
-                    downtime_cost(
-                        price,
-                        measured.expected.unwrap_or(measured.judged()).estimate,
-                    )
-                });
-        design.cost_per_year + downtime.unwrap_or_default()
+        let downtime = match (self.downtime_cost, &design.found) {
+            (Some(price), Ok(measured)) => {
+                let share = measured.expected.unwrap_or(measured.judged());
+                downtime_cost(price, share.estimate)
+            }
+            _ => 0.0,
+        };
+        design.cost_per_year + downtime
     }
 }
 
@@ -157,11 +155,11 @@ pub fn search(
     adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Planned, RunError> {
-    let expected = sizes
+    let mut search = Search::new(files, targets, config, adaptive, progress);
+    search.expected = sizes
         .iter()
         .map(|size| size.changes.len() + MAX_CHANGES)
         .sum();
-    let mut search = Search::new(files, targets, config, adaptive, progress, expected);
     for size in sizes {
         if let Some(base) = search.assess(size, &[], None) {
             search.refine(size, &base);
@@ -230,7 +228,6 @@ impl<'a> Search<'a> {
         config: &'a RunConfig,
         adaptive: bool,
         progress: &'a dyn ProgressObserver,
-        expected: usize,
     ) -> Search<'a> {
         Search {
             files,
@@ -239,7 +236,7 @@ impl<'a> Search<'a> {
             config,
             adaptive,
             progress,
-            expected,
+            expected: 1,
             extensions: MAX_EXTENDED,
             tried: Vec::new(),
             is_slow: false,
@@ -367,7 +364,7 @@ impl<'a> Search<'a> {
             return None;
         }
         let evaluated = (size.scenario)(chosen).and_then(|scenario| {
-            let (measured, simulated) = self.evaluate(&scenario, base, false, &progress)?;
+            let (measured, mut simulated) = self.evaluate(&scenario, base, false, &progress)?;
             let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
             let may_extend =
                 self.adaptive && self.extensions > 0 && self.further.required.is_none();
@@ -387,14 +384,8 @@ impl<'a> Search<'a> {
                 && !(measured.needs_more_runs(self.allowed())
                     && measured.shortfall(self.allowed(), None) <= self.allowed())
             {
-                let misses = measured.misses.len();
-                return Ok((
-                    measured,
-                    Simulated {
-                        misses,
-                        ..simulated
-                    },
-                ));
+                simulated.misses = measured.misses.len();
+                return Ok((measured, simulated));
             }
             let (measured, extended) = self.evaluate(&scenario, base, true, &progress)?;
             let saved = simulated.saved;
@@ -458,7 +449,7 @@ impl<'a> Search<'a> {
             config: self.config,
             stopping: self.stopping(),
             allowed: self.allowed(),
-            judged: objective::judged,
+            judged: objective::joint_unavailability,
             progress,
         };
         let evaluation = match same {
@@ -476,7 +467,6 @@ impl<'a> Search<'a> {
             None => variants.downtime(&part, before),
         };
         let Evaluation { run, saved } = evaluation.map_err(|error| error.to_string())?;
-        let (design, stop) = ((scenario, self.files), self.progress.stop());
         let judgement = match (same, self.further.required) {
             (Some(base), _) => base.judgement.clone(),
             (None, Some(required)) => required
@@ -489,12 +479,18 @@ impl<'a> Search<'a> {
             allowance
                 .charge(run.work() + judgement.as_ref().map_or(0, |judgement| judgement.events));
         }
-        let runs = (&run, judgement.as_ref());
-        let (goals, seed) = ((self.targets, &self.further), self.config.seed);
-        let mut measured = verdict::measure(goals, design, runs, seed, stop)?;
+        let examiner = Examiner {
+            targets: self.targets,
+            further: &self.further,
+            scenario,
+            files: self.files,
+            seed: self.config.seed,
+            stop: self.progress.stop(),
+        };
+        let mut measured = examiner.measure(&run, judgement.as_ref())?;
         // Of designs with changes, only those that could be recommended are worth the analysis.
         let is_notable = base.is_none() || measured.misses.is_empty();
-        measured.examine_peak(goals, design, is_notable, seed, stop);
+        examiner.add_peak(&mut measured, is_notable);
         measured.is_final = extended && !measured.needs_more_runs(self.allowed());
         let latency = measured.binding_latency(self.allowed());
         measured.central = (!scenario.ranges().is_empty()).then(|| {

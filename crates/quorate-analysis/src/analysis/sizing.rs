@@ -61,10 +61,9 @@ pub(crate) fn search(
                 continue;
             }
             if seen.len() == limit {
-                let is_over_budget = true;
                 return Ok(SearchResult {
                     best,
-                    is_over_budget,
+                    is_over_budget: true,
                 });
             }
             let score = evaluate(&counts)?;
@@ -82,10 +81,9 @@ pub(crate) fn search(
         });
         next.retain(|counts| !seen.contains(counts));
     }
-    let is_over_budget = false;
     Ok(SearchResult {
         best,
-        is_over_budget,
+        is_over_budget: false,
     })
 }
 

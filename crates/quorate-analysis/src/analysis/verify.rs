@@ -269,9 +269,7 @@ pub fn compare(scenario: &Scenario, config: &RunConfig, answers: Vec<Answer>) ->
         ];
         for (quantity, of) in quantities {
             comparisons.push(Comparison::of(&spec.name, quantity, &outcomes, |outcome| {
-                let services = outcome.services.iter();
-                let mut matches = services.filter(|(name, _)| *name == spec.name);
-                matches.next().map(|(_, service)| of(service))
+                outcome.service(&spec.name).map(of)
             }));
         }
     }

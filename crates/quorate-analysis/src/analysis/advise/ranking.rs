@@ -5,7 +5,7 @@ use super::over_ranges::{self, OverRanges};
 use super::requests::{self, Changed};
 use super::{Advice, Candidate, overload, search_from, timeouts, worst};
 use crate::analysis::decision::remedy::cause_key;
-use crate::analysis::modification::{self, Modification, Rejected, Rejection, TUNE};
+use crate::analysis::modification::{self, Diagnosis, Modification, Rejected, Rejection, TUNE};
 use crate::analysis::objective;
 use crate::analysis::uncertain::ServiceForecaster;
 use crate::diagnostic::Diagnostic;
@@ -167,18 +167,22 @@ impl Question<'_> {
         changes.extend(
             resizes.filter(|change| only.contains(&change.id) || !existing.contains(&set(change))),
         );
+        let diagnosis = Diagnosis {
+            catalogue: &catalogue,
+            design,
+            scenario,
+            service,
+            config: self.evaluator.config(),
+            progress,
+        };
         let wants_diagnosis = only.is_empty() || only.iter().any(|id| id.starts_with(TUNE));
         if wants_diagnosis && !scenario.services.is_empty() {
-            let (base, config) = ((design, scenario), self.evaluator.config());
-            modification::add_tuned(&mut changes, &catalogue, base, service, config, progress)?;
-            timeouts::add(&mut changes, &catalogue, base, service, config, progress)?;
+            modification::add_tuned(&mut changes, &diagnosis)?;
+            timeouts::add(&mut changes, &diagnosis)?;
         }
         let is_unknown = |id: &String| changes.iter().all(|change| change.id != *id);
         if only.is_empty() || only.iter().any(is_unknown) {
-            let (base, config) = ((design, scenario), self.evaluator.config());
-            changes.extend(overload::remedies(
-                &catalogue, base, service, config, progress,
-            )?);
+            changes.extend(overload::remedies(&diagnosis)?);
         }
         let ids: Vec<&str> = changes.iter().map(|change| change.id.as_str()).collect();
         if let Some(id) = only.iter().find(|id| !ids.contains(&id.as_str())) {

@@ -5,7 +5,7 @@
 //! requests. Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015.
 
 use super::{Advice, Requests};
-use crate::analysis::objective::{failed_share, judged, with_demands_only};
+use crate::analysis::objective::{failed_share, joint_unavailability, with_demands_only};
 use crate::runner::evaluator::variants::{Evaluation, Stopping, Variants};
 use crate::runner::requests::ExcessFailures;
 use crate::runner::{ProgressObserver, RunConfig, RunError, paired};
@@ -44,7 +44,7 @@ pub(crate) fn add(
         config,
         stopping,
         allowed: 1.0,
-        judged,
+        judged: joint_unavailability,
         progress,
     };
     let before = &advice.baseline;

@@ -4,11 +4,11 @@
 //! Where much is at stake, a grid search with common random numbers picks the value in each
 //! direction. It has a seed of its own, so that the selection does not bias the reported saving.
 
-use crate::analysis::modification::{self, LONGER, Modification, TUNE, accepted, diagnosis_config};
+use crate::analysis::modification::{self, Diagnosis, LONGER, Modification, TUNE, accepted};
 use crate::runner::part::Read;
-use crate::runner::{self, ProgressObserver, RunConfig, RunError};
+use crate::runner::{RunConfig, RunError};
 use crate::scenario::Scenario;
-use crate::scenario::advice::{Catalogue, Overrides, Tuning, Variant};
+use crate::scenario::advice::{Overrides, Tuning};
 
 /// Factors on the timeout. Two thirds is for daemons that reject half of their default.
 const SHORTER_BY: [f64; 5] = [0.5, 2.0 / 3.0, 0.25, 0.125, 0.0625];
@@ -21,35 +21,26 @@ const HOPELESS: f64 = 2.0;
 /// Adds the changes. A shorter timeout replaces the one that the diagnosis has proposed.
 pub(super) fn add(
     changes: &mut Vec<Modification>,
-    catalogue: &Catalogue,
-    (design, scenario): (&Variant<'_>, &Scenario),
-    service: &str,
-    config: &RunConfig,
-    progress: &dyn ProgressObserver,
+    diagnosis: &Diagnosis<'_>,
 ) -> Result<(), RunError> {
+    let (design, scenario, service) = (diagnosis.design, diagnosis.scenario, diagnosis.service);
     if scenario.protocols.is_empty() || !scenario.gray.fools_detectors() {
         return Ok(());
     }
     let part = (Read::downtime_of(service).with_causes()).of(scenario, design.files);
-    let search = Search {
-        design,
-        scenario,
-        service,
-        config: RunConfig {
-            seed: !config.seed,
-            ..diagnosis_config(&part, design.files, config, progress)?
-        },
-        progress,
-    };
+    let mut config = diagnosis.short_config(&part)?;
+    config.seed = !config.seed;
+    let search = Search { diagnosis, config };
     let is_gray = search.gray_share(&part)? >= SIGNIFICANT;
     let settings = design.settings(scenario).map_err(RunError::Scenario)?;
+    let tunings = &diagnosis.catalogue.tunings;
     let mut proposals = Vec::new();
     for protocol in &part.protocols {
         for (prefix, factors, purpose) in [
             (TUNE, &SHORTER_BY[..], "to detect failures sooner"),
             (LONGER, &LONGER_BY[..], "to avoid false failovers"),
         ] {
-            let Some(tuning) = catalogue.tunings.of_detector(protocol, &settings, factors) else {
+            let Some(tuning) = tunings.of_detector(protocol, &settings, factors) else {
                 continue;
             };
             let id = format!("{prefix}{}", tuning.path);
@@ -65,18 +56,15 @@ pub(super) fn add(
 }
 
 struct Search<'a> {
-    design: &'a Variant<'a>,
-    scenario: &'a Scenario,
-    service: &'a str,
+    diagnosis: &'a Diagnosis<'a>,
     config: RunConfig,
-    progress: &'a dyn ProgressObserver,
 }
 
 impl Search<'_> {
     /// The share of the downtime whose root cause is a gray failure.
     fn gray_share(&self, part: &Scenario) -> Result<f64, RunError> {
-        let run = runner::run(part, self.design.files, &self.config, self.progress)?;
-        let service = run.service(self.service).into_iter();
+        let run = self.diagnosis.run(part, &self.config)?;
+        let service = run.service(self.diagnosis.service).into_iter();
         let causes = service.flat_map(|service| &service.causes.root_causes);
         Ok((causes.filter(|cause| cause.kind == "gray_failure"))
             .map(|cause| cause.share)
@@ -85,12 +73,13 @@ impl Search<'_> {
 
     /// Infinite for a value that cannot be simulated, as when it exceeds the limit on events.
     fn unavailability(&self, variant: &Scenario) -> Result<f64, RunError> {
-        let part = Read::downtime_of(self.service).of(variant, self.design.files);
-        let run = match runner::run(&part, self.design.files, &self.config, self.progress) {
+        let (name, files) = (self.diagnosis.service, self.diagnosis.design.files);
+        let part = Read::downtime_of(name).of(variant, files);
+        let run = match self.diagnosis.run(&part, &self.config) {
             Err(RunError::Interrupted) => return Err(RunError::Interrupted),
             other => other.ok(),
         };
-        let service = run.as_ref().and_then(|run| run.service(self.service));
+        let service = run.as_ref().and_then(|run| run.service(name));
         Ok(service.map_or(f64::INFINITY, |service| service.unavailability.estimate))
     }
 
@@ -102,7 +91,8 @@ impl Search<'_> {
     ) -> Result<Option<&'t Overrides>, RunError> {
         let (mut best, mut lowest) = (None, f64::INFINITY);
         for set in &tuning.attempts {
-            let Ok(variant) = accepted(&self.design.with(set), self.scenario) else {
+            let changed = self.diagnosis.design.with(set);
+            let Ok(variant) = accepted(&changed, self.diagnosis.scenario) else {
                 continue;
             };
             if !searches {

@@ -78,10 +78,10 @@ impl<'a> Designs<'a> {
         limit: f64,
     ) -> Result<Designs<'a>, RunError> {
         let today = Arc::new(scenario.clone());
-        let counts = today.groups.iter().map(|group| group.members.len() as u64);
+        let counts = modification::group_counts(scenario);
         Ok(Designs {
             workload: crate::experiment::capacity_losses::workload(scenario, design.files)?,
-            resized: RefCell::new([(counts.collect(), Ok(today.clone()))].into()),
+            resized: RefCell::new([(counts, Ok(today.clone()))].into()),
             design,
             today,
             trial,

@@ -29,7 +29,7 @@ use result::{
     CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
     TierHeadroom,
 };
-use schedule::{Planner, Schedule, Step};
+use schedule::{Planner, Step};
 use std::sync::atomic::AtomicBool;
 
 /// The default horizon, unless the first shortfall is later.
@@ -153,7 +153,12 @@ impl Planning<'_> {
         let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
         let years = (self.question.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
         let horizon_days = years * DAYS_PER_YEAR;
-        let schedule = self.schedule(lost, &self.trend, horizon_days, self.question.cover_days)?;
+        let planner = Planner {
+            horizon_days,
+            cover_days: self.question.cover_days,
+            ..self.planner(lost, &self.trend)
+        };
+        let schedule = planner.schedule()?;
 
         let after = designs.cluster(&today, lost)?;
         let mut diagnostics = Vec::new();
@@ -225,22 +230,16 @@ impl Planning<'_> {
         Ok(plan)
     }
 
-    fn schedule(
-        &self,
-        lost: Lost,
-        trend: &Trend,
-        horizon: f64,
-        cover: f64,
-    ) -> Result<Schedule, RunError> {
-        let planner = Planner {
+    /// A planner for today alone, until the caller extends its horizon.
+    fn planner<'a>(&'a self, lost: Lost, trend: &'a Trend) -> Planner<'a> {
+        Planner {
             designs: self.designs,
             lost,
             trend,
-            horizon_days: horizon,
-            cover_days: cover,
+            horizon_days: 0.0,
+            cover_days: 0.0,
             prices: &self.prices,
-        };
-        planner.schedule()
+        }
     }
 
     fn reason(&self, row: &Headroom, horizon_days: f64) -> ShortfallReason {
@@ -261,7 +260,8 @@ impl Planning<'_> {
     fn headroom(&self, lost: Lost) -> Result<Headroom, RunError> {
         let cluster = self.designs.cluster(&self.designs.layout_today(), lost)?;
         // A demand that is exactly at the limit fits today, although it grows.
-        let needs = self.schedule(lost, &self.trend.without_growth(), 0.0, 0.0)?;
+        let flat = self.trend.without_growth();
+        let needs = self.planner(lost, &flat).schedule()?;
         let expansion =
             |step: &Step| (self.designs).expansion(step.knob, &step.before, &step.after);
         let steps = needs.steps.iter().map(expansion);

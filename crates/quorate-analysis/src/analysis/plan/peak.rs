@@ -1,6 +1,6 @@
 //! The busiest hour of a design with nodes lost, which a share over the whole year can hide.
 
-use super::verdict::{MAX_CHOICES_TO_CONFIRM, Verdict};
+use super::verdict::{Examiner, MAX_CHOICES_TO_CONFIRM, Verdict};
 use super::{Measured, TargetKind};
 use crate::analysis::latency_target::LatencyTarget;
 use crate::analysis::load::survey_within;
@@ -10,9 +10,7 @@ use crate::experiment::load::state::{State, exceeds};
 use crate::experiment::load::{self, Question, Reach, Row};
 use crate::experiment::lost::Lost;
 use crate::runner::saved;
-use crate::scenario::{Files, Scenario};
 use serde::{Deserialize, Serialize};
-use std::sync::atomic::AtomicBool;
 
 /// The busiest hour is examined with up to this many nodes lost, unless a target needs more.
 pub(crate) const SPARES: usize = 2;
@@ -50,30 +48,39 @@ pub struct PeakGoal {
     pub area: Option<Lost>,
 }
 
-impl PeakGoal {
+impl Examiner<'_> {
+    /// Adds the busiest hour if it has a target, or if it is shown for a design that `is_notable`.
+    pub fn add_peak(&self, measured: &mut Measured, is_notable: bool) {
+        let goal = self.further.peak;
+        if goal.lost.is_some() || goal.is_shown && is_notable {
+            measured.peak = self.busiest_hours();
+        }
+        if let Some(lost) = goal.lost {
+            let missed = format!("peak latency with {lost} lost");
+            let verdict = verdict(&measured.peak, lost);
+            measured.record(TargetKind::PeakLatency, missed, verdict);
+        }
+    }
+
     /// One entry for each number of lost nodes that leaves a node; none if the analysis fails.
-    pub(super) fn examine(
-        &self,
-        (scenario, files): (&Scenario, &dyn Files),
-        (service, limit): (&str, Option<f64>),
-        seed: u64,
-        stop: &AtomicBool,
-    ) -> Vec<BusiestHour> {
+    fn busiest_hours(&self) -> Vec<BusiestHour> {
+        let (scenario, service) = (self.scenario, &self.targets.service);
+        let limit = self.targets.utilisation.map(|(limit, _)| limit);
         let target = LatencyTarget::of(scenario, service);
         let survey = |max_lost, choices| {
             let reach = Reach {
                 choices,
                 ..Reach::at(planning_year::surge(scenario))
             };
-            let question = Question::at_once(max_lost, limit, seed);
-            let analysis = survey_within((scenario, files), &question, reach, stop).ok()?;
+            let question = Question::at_once(max_lost, limit, self.seed);
+            let analysis = survey_within(self.design(), &question, reach, self.stop).ok()?;
             let hour = |row| BusiestHour::of(row, service, target, analysis.limit);
             analysis.rows.iter().map(hour).collect::<Option<Vec<_>>>()
         };
-        let max_lost = self.lost.unwrap_or_default().max(SPARES);
+        let max_lost = self.further.peak.lost.unwrap_or_default().max(SPARES);
         let mut hours = survey(max_lost, load::MAX_CHOICES).unwrap_or_default();
         let is_open = |lost: &usize| hours.get(*lost).is_some_and(|hour| hour.holds.is_none());
-        let lost = self.lost.filter(is_open);
+        let lost = self.further.peak.lost.filter(is_open);
         if let Some(confirmed) = lost.and_then(|lost| survey(lost, MAX_CHOICES_TO_CONFIRM)) {
             hours.splice(..confirmed.len(), confirmed);
         }
@@ -117,17 +124,6 @@ impl BusiestHour {
 pub(crate) fn spares(hours: &[BusiestHour]) -> Option<usize> {
     let holding = hours.iter().take_while(|hour| hour.has_capacity);
     holding.count().checked_sub(1)
-}
-
-impl Measured {
-    /// Adds the busiest hour, in which the latency objective has to hold with `lost` nodes lost.
-    pub(super) fn add_peak(&mut self, hours: Vec<BusiestHour>, lost: Option<usize>) {
-        if let Some(lost) = lost {
-            let missed = format!("peak latency with {lost} lost");
-            self.record(TargetKind::PeakLatency, missed, verdict(&hours, lost));
-        }
-        self.peak = hours;
-    }
 }
 
 /// The verdict on the latency objective with `lost` nodes lost.

@@ -48,8 +48,8 @@ impl Requirement<'_> {
     ) -> Result<Judgement, RunError> {
         let central = run.service(&targets.service);
         let allowed = 1.0 - targets.availability;
-        let misses_centrally =
-            central.is_some_and(|service| objective::judged(service, allowed).low > allowed);
+        let misses_centrally = central
+            .is_some_and(|service| objective::joint_unavailability(service, allowed).low > allowed);
         if misses_centrally && self.probability.is_none_or(|min| min >= BEYOND_CENTRAL) {
             return Ok(Judgement::without_forecast(Verdict::Missed));
         }

@@ -1,6 +1,7 @@
 //! Replaces the rough figures of a design by those of its record, which `run` shows for it.
 
-use super::{Assessed, Further, Measured, Targets, verdict};
+use super::verdict::Examiner;
+use super::{Assessed, Further, Measured, Targets};
 use crate::analysis::modification;
 use crate::analysis::objective::read_by_target;
 use crate::diagnostic::Diagnostic;
@@ -88,17 +89,19 @@ pub(super) fn confirm(
     let judgement = further
         .required
         .map(|required| required.by_forecast(targets, scenario, &record));
-    let (goals, seed, stop) = ((targets, further), record.seed, progress.stop());
-    let mut measured = verdict::measure(
-        goals,
-        (scenario, files),
-        (&record, judgement.as_ref()),
-        seed,
-        stop,
-    )
-    .map_err(RunError::Effort)?;
+    let examiner = Examiner {
+        targets,
+        further,
+        scenario,
+        files,
+        seed: record.seed,
+        stop: progress.stop(),
+    };
+    let mut measured = examiner
+        .measure(&record, judgement.as_ref())
+        .map_err(RunError::Effort)?;
     let is_notable = !rough.peak.is_empty() || measured.misses.is_empty();
-    measured.examine_peak(goals, (scenario, files), is_notable, seed, stop);
+    examiner.add_peak(&mut measured, is_notable);
     Ok(Some(Measured {
         central: rough.central.clone(),
         is_final: true,

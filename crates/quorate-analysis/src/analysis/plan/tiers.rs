@@ -12,7 +12,7 @@ use super::{Assessed, Change, Further, Planned, Search, Simulated, Size, Targets
 use crate::analysis::advise::overload;
 use crate::analysis::decision::rule::is_materially_worse;
 use crate::analysis::demand_sizes::{Needed, Sizer};
-use crate::analysis::modification::{self, Modification, Rejected, Rejection};
+use crate::analysis::modification::{self, Diagnosis, Modification, Rejected, Rejection};
 use crate::analysis::planning_year;
 use crate::analysis::sizing::{self, Score};
 use crate::diagnostic::Diagnostic;
@@ -82,9 +82,9 @@ pub fn search(
         stop: progress.stop(),
     };
     let now = space.centre.clone();
+    let mut search = Search::new(design.files, targets, config, adaptive, progress);
+    search.further = further;
     if let Some(reason) = sizer.unreachable_objective() {
-        let mut search = Search::new(design.files, targets, config, adaptive, progress, 1);
-        search.further = further;
         space.evaluate(&mut search, &now)?;
         return Ok(search.finish(vec![reason])?);
     }
@@ -116,27 +116,18 @@ pub fn search(
     // These sizes are of interest even if a cheaper one meets the targets.
     let mut landmarks = vec![now.clone()];
     if let Some(needed) = &needed {
-        landmarks = space.widen(needed, (spares, lost as u64), sizer.surge)?;
+        landmarks = space.widen(needed, spares, lost as u64, sizer.surge)?;
         // N+k also keeps the default utilisation limit, although that is no target.
         let shows_spares = further.peak.is_shown && targets.utilisation.is_none();
         if let Some(Some(roomy)) = shows_spares.then(|| sizer.needed(scenario.load.limit)) {
-            landmarks.extend(space.widen(&roomy, (spares, lost as u64), sizer.surge)?);
+            landmarks.extend(space.widen(&roomy, spares, lost as u64, sizer.surge)?);
         }
         starts.extend(landmarks.clone());
     }
     if further.needs_probability() || further.peak.area.is_some() {
         space.allow_growth()?;
     }
-    let expected = starts.len() + USUAL_CHANGES * starts.len().min(MAX_REFINED);
-    let mut search = Search::new(
-        space.design.files,
-        targets,
-        config,
-        adaptive,
-        progress,
-        expected,
-    );
-    search.further = further;
+    search.expected = starts.len() + USUAL_CHANGES * starts.len().min(MAX_REFINED);
     let mut sized: Vec<EvaluatedSize> = Vec::new();
     let result = sizing::search(&space.allowed, starts, &mut |counts| {
         let is_optional = !is_exhaustive && landmarks.iter().all(|sizes| sizes != counts);
@@ -237,11 +228,7 @@ impl<'a> Space<'a> {
             scenario,
             inventory: Inventory::of(scenario),
             allowed,
-            centre: Vec::from_iter(
-                modification::group_sizes(scenario)
-                    .iter()
-                    .map(|group| group.1),
-            ),
+            centre: modification::group_counts(scenario),
             is_named,
             costs,
             catalogue: Catalogue::built_in()?,
@@ -287,14 +274,11 @@ impl<'a> Space<'a> {
     fn widen(
         &mut self,
         needed: &Needed,
-        (spares, lost): (u64, u64),
+        spares: u64,
+        lost: u64,
         surge: f64,
     ) -> Result<Vec<Vec<u64>>, AnalysisError> {
-        let now = Vec::from_iter(
-            modification::group_sizes(self.scenario)
-                .iter()
-                .map(|group| group.1),
-        );
+        let now = modification::group_counts(self.scenario);
         let majority = (2 * lost + 1).min(modification::MAX_NODES);
         for (group, sizes) in self.allowed.iter_mut().enumerate() {
             if self.is_named[group] {
@@ -392,11 +376,7 @@ impl<'a> Space<'a> {
         let nearest = self.nearest();
         let scores: Vec<Score> = sized.iter().map(|size| size.score).collect();
         let rank = |size: &EvaluatedSize| {
-            let Score {
-                cost,
-                unavailability,
-                ..
-            } = size.score;
+            let (cost, unavailability) = (size.score.cost, size.score.unavailability);
             let beats = |other: &Score| other.cost <= cost && other.unavailability < unavailability;
             (size.counts != nearest, scores.iter().any(beats))
         };
@@ -515,19 +495,26 @@ impl<'a> Space<'a> {
         let mut all =
             modification::from_catalogue(&self.catalogue, &design).map_err(RunError::Scenario)?;
         all.retain(|change| !change.resizes);
-        let (service, shares) = (&search.targets.service, search.shares());
+        let shares = search.shares();
         let progress = shares.begin("diagnosis");
-        let (base, config) = ((&design, &scenario), search.config);
+        let diagnosis = Diagnosis {
+            catalogue: &self.catalogue,
+            design: &design,
+            scenario: &scenario,
+            service: &search.targets.service,
+            config: search.config,
+            progress: &progress,
+        };
         if search.prunes_if(sized.simulated.is_overloaded) {
             let changed = |change: &Modification| change.apply(&design).ok()?.scenario().ok();
             all.retain(|change| {
                 changed(change).is_none_or(|after| changes_load(&scenario, &after))
             });
         } else {
-            modification::add_tuned(&mut all, &self.catalogue, base, service, config, &progress)?;
+            modification::add_tuned(&mut all, &diagnosis)?;
         }
         // Autoscaling adds servers that the price of a size does not include.
-        let remedies = overload::remedies(&self.catalogue, base, service, config, &progress)?;
+        let remedies = overload::remedies(&diagnosis)?;
         all.extend(
             remedies
                 .into_iter()

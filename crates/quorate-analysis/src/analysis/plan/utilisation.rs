@@ -1,7 +1,7 @@
 //! Judges the busiest hour of the planning year after a loss against a utilisation limit.
 
 use super::peak::BusiestHour;
-use super::verdict::{MAX_CHOICES_TO_CONFIRM, Verdict};
+use super::verdict::{Examiner, MAX_CHOICES_TO_CONFIRM, Verdict};
 use super::{Measured, TargetKind};
 use crate::analysis::latency_target::LatencyTarget;
 use crate::analysis::load::survey_within;
@@ -11,36 +11,15 @@ use crate::experiment::load::state::exceeds;
 use crate::experiment::load::{self, Question, Reach, Row};
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
-use crate::scenario::{Files, Scenario};
-use std::sync::atomic::AtomicBool;
 
-impl Measured {
-    /// Judges the limit with `lost` nodes lost, or with an `area` lost if one is given. In that
+impl Examiner<'_> {
+    /// Judges the limit with `lost` nodes lost, or with the area lost that the goal names. In that
     /// case the latency objective of the service has to hold too.
-    pub(super) fn add_utilisation(
-        &mut self,
-        (service, (limit, lost), area): (&str, (f64, usize), Option<Lost>),
-        design: (&Scenario, &dyn Files),
-        seed: u64,
-        stop: &AtomicBool,
-    ) {
-        let (question, loss) = (
-            Question::at_once(lost, Some(limit), seed),
-            area.unwrap_or(Lost::Nodes(lost)),
-        );
-        let survey = |choices| {
-            let surge = planning_year::surge(design.0);
-            after_loss(
-                design,
-                &question,
-                Reach {
-                    choices,
-                    surge,
-                    area,
-                },
-                stop,
-            )
-        };
+    pub fn add_utilisation(&self, measured: &mut Measured, limit: f64, lost: usize) {
+        let (service, area) = (&self.targets.service, self.further.peak.area);
+        let question = Question::at_once(lost, Some(limit), self.seed);
+        let loss = area.unwrap_or(Lost::Nodes(lost));
+        let survey = |choices| self.after_loss(&question, choices);
         let mut row = survey(load::MAX_CHOICES);
         // A sample can show that the limit is missed, but not that it is met.
         if row
@@ -50,32 +29,47 @@ impl Measured {
             row = survey(MAX_CHOICES_TO_CONFIRM);
         }
         let verdict = match &row {
-            Ok(row) => self.judge_utilisation(row, service, (limit, loss)),
+            Ok(row) => measured.judge_utilisation(row, service, limit, loss),
             Err(reason) => Verdict::Unknown(reason.clone()),
         };
-        self.record(
-            TargetKind::Utilisation,
-            format!("utilisation with {loss} lost"),
-            verdict,
-        );
-        let objective = area.and(LatencyTarget::of(design.0, service));
+        let missed = format!("utilisation with {loss} lost");
+        measured.record(TargetKind::Utilisation, missed, verdict);
+        let objective = area.and(LatencyTarget::of(self.scenario, service));
         let hour =
             objective.and_then(|_| BusiestHour::of(row.as_ref().ok()?, service, objective, limit));
         if hour.is_some_and(|hour| hour.holds == Some(false)) {
-            self.record(
-                TargetKind::PeakLatency,
-                format!("peak latency with {loss} lost"),
-                Verdict::Missed,
-            );
+            let missed = format!("peak latency with {loss} lost");
+            measured.record(TargetKind::PeakLatency, missed, Verdict::Missed);
         }
     }
 
-    fn judge_utilisation(
-        &mut self,
-        row: &Row,
-        service: &str,
-        (limit, loss): (f64, Lost),
-    ) -> Verdict {
+    /// The row of `load` for the loss in question, or why there is none.
+    fn after_loss(&self, question: &Question, choices: usize) -> Result<Row, Diagnostic> {
+        let scenario = self.scenario;
+        if scenario.services.iter().all(|spec| spec.demand.is_none()) {
+            return Err(Diagnostic::warning("plan-no-demand"));
+        }
+        let failed = |error: RunError| {
+            Diagnostic::warning("plan-capacity-analysis-failed").value("reason", error.to_string())
+        };
+        let reach = Reach {
+            choices,
+            surge: planning_year::surge(scenario),
+            area: self.further.peak.area,
+        };
+        let mut survey =
+            survey_within(self.design(), question, reach, self.stop).map_err(failed)?;
+        let lost = question.most;
+        let row = survey
+            .rows
+            .pop()
+            .filter(|row| reach.area.is_some() || row.lost == lost);
+        row.ok_or_else(|| Diagnostic::warning("plan-no-node-left").value("lost", lost))
+    }
+}
+
+impl Measured {
+    fn judge_utilisation(&mut self, row: &Row, service: &str, limit: f64, loss: Lost) -> Verdict {
         // Work that no node takes is missing from every utilisation.
         let unserved = row.capacity.not_up.iter().filter(|name| *name == service);
         let unserved = row.unserved.iter().chain(unserved).next();
@@ -97,26 +91,4 @@ impl Measured {
             (None, _) => Verdict::Met,
         }
     }
-}
-
-/// The row of `load` for the loss in question, or why there is none.
-fn after_loss(
-    design: (&Scenario, &dyn Files),
-    question: &Question,
-    reach: Reach,
-    stop: &AtomicBool,
-) -> Result<Row, Diagnostic> {
-    if design.0.services.iter().all(|spec| spec.demand.is_none()) {
-        return Err(Diagnostic::warning("plan-no-demand"));
-    }
-    let failed = |error: RunError| {
-        Diagnostic::warning("plan-capacity-analysis-failed").value("reason", error.to_string())
-    };
-    let mut survey = survey_within(design, question, reach, stop).map_err(failed)?;
-    let lost = question.most;
-    let row = survey
-        .rows
-        .pop()
-        .filter(|row| reach.area.is_some() || row.lost == lost);
-    row.ok_or_else(|| Diagnostic::warning("plan-no-node-left").value("lost", lost))
 }

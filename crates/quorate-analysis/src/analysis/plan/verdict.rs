@@ -27,46 +27,6 @@ pub(super) enum Verdict {
 }
 
 impl Measured {
-    /// Adds the busiest hour if it has a target, or if it is shown for a design that `is_notable`.
-    pub(super) fn examine_peak(
-        &mut self,
-        (targets, further): (&Targets, &Further<'_>),
-        design: (&Scenario, &dyn Files),
-        is_notable: bool,
-        seed: u64,
-        stop: &AtomicBool,
-    ) {
-        let peak = further.peak;
-        if peak.lost.is_some() || peak.is_shown && is_notable {
-            let limit = targets.utilisation.map(|(limit, _)| limit);
-            self.add_peak(
-                peak.examine(design, (&targets.service, limit), seed, stop),
-                peak.lost,
-            );
-        }
-    }
-
-    fn add_recovery(&mut self, design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) {
-        let recoveries = disaster::of(design, seed, stop);
-        self.recovery_cautions = Some(disaster::cautions(design.0, &recoveries));
-        for recovery in recoveries {
-            for (objective, _, status) in recovery.targets() {
-                let kind = match objective {
-                    Objective::Rpo => TargetKind::Rpo,
-                    Objective::Rto => TargetKind::Rto,
-                };
-                let verdict = match status {
-                    TargetStatus::Met => Verdict::Met,
-                    TargetStatus::Missed => Verdict::Missed,
-                    TargetStatus::Undecided => {
-                        Verdict::Unknown(Diagnostic::warning("plan-recovery-unknown"))
-                    }
-                };
-                self.record(kind, format!("{kind} of {}", recovery.data), verdict);
-            }
-        }
-    }
-
     /// `missed` is the text for a target that is known to be missed.
     pub(super) fn record(&mut self, target: TargetKind, missed: String, verdict: Verdict) {
         match verdict {
@@ -90,139 +50,170 @@ impl Measured {
     }
 }
 
-/// Judges a design by its run and, for a utilisation limit, by a capacity analysis. A judgement
-/// over the ranges takes the place of the run's verdicts on availability and latency.
-pub(super) fn measure(
-    (targets, further): (&Targets, &Further<'_>),
-    (scenario, files): (&Scenario, &dyn Files),
-    (run, judgement): (&RunOutcome, Option<&Judgement>),
-    seed: u64,
-    stop: &AtomicBool,
-) -> Result<Measured, String> {
-    let Some(service) = run.service(&targets.service) else {
-        return Err(format!("it has no service `{}`", targets.service));
-    };
-    let failovers = service.failover_s.as_ref();
-    let mut diagnostics = run.remarks_on(&targets.service);
-    for warning in judgement
-        .iter()
-        .flat_map(|judgement| &judgement.diagnostics)
-    {
-        if !diagnostics.contains(warning) {
-            diagnostics.push(warning.clone());
-        }
+/// A design with its targets, and what the analyses beside its run need.
+pub(super) struct Examiner<'a> {
+    pub targets: &'a Targets,
+    pub further: &'a Further<'a>,
+    pub scenario: &'a Scenario,
+    pub files: &'a dyn Files,
+    pub seed: u64,
+    pub stop: &'a AtomicBool,
+}
+
+impl Examiner<'_> {
+    pub fn design(&self) -> (&Scenario, &dyn Files) {
+        (self.scenario, self.files)
     }
-    let mut measured = Measured {
-        unavailability: service.unavailability,
-        failed_share: objective::failed_share(service),
-        failover_s: failovers.map(|times| (times.p99, times.intervals.p99[1])),
-        remarks: diagnostics.iter().map(ToString::to_string).collect(),
-        diagnostics,
-        brief_misses: Vec::new(),
-        missed: Vec::new(),
-        utilisation: None,
-        misses: Vec::new(),
-        unknown: Vec::new(),
-        forecast: judgement.and_then(|judged| judged.forecast.clone()),
-        latency: Missed::of(service),
-        latency_p99_s: (further.peak.is_shown)
-            .then(|| latency_target::p99_s(service))
-            .flatten(),
-        peak: Vec::new(),
-        central: None,
-        is_final: false,
-        recovery_cautions: None,
-        expected: None,
-    };
-    let by_requests = measured.failed_share.is_some();
-    measured.expected = match &measured.forecast {
-        Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
-        None => scenario.ranges().is_empty().then(|| measured.judged()),
-    };
-    let kind = match measured.failed_share {
-        Some(_) => TargetKind::RequestAvailability,
-        None => TargetKind::Availability,
-    };
-    let allowed = 1.0 - targets.availability;
-    let verdicts = match judgement {
-        Some(judgement) => {
-            let is_latency = further.is_latency_only || measured.binding_latency(allowed).is_some();
-            let kind = if is_latency {
-                TargetKind::Latency
-            } else {
-                kind
-            };
-            [Some((kind, judgement.verdict.clone())), None]
-        }
-        None => [
-            (!further.is_latency_only)
-                .then(|| (kind, Verdict::of(&measured.judged(), targets.availability))),
-            (measured.latency).map(|missed| {
-                (
-                    TargetKind::Latency,
-                    Verdict::of(&missed.share, missed.target.share),
-                )
-            }),
-        ],
-    };
-    let outgrown =
-        (measured.failed_share).and_then(|_| YearLoad::outgrown((scenario, files), seed, stop));
-    for (kind, verdict) in verdicts.into_iter().flatten() {
-        let verdict = match (verdict, &outgrown) {
-            (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
-            (verdict, _) => verdict,
+
+    /// Judges a design by its run and, for a utilisation limit, by a capacity analysis. A judgement
+    /// over the ranges takes the place of the run's verdicts on availability and latency.
+    pub fn measure(
+        &self,
+        run: &RunOutcome,
+        judgement: Option<&Judgement>,
+    ) -> Result<Measured, String> {
+        let (targets, further, scenario) = (self.targets, self.further, self.scenario);
+        let Some(service) = run.service(&targets.service) else {
+            return Err(format!("it has no service `{}`", targets.service));
         };
-        measured.record(kind, kind.to_string(), verdict);
+        let failovers = service.failover_s.as_ref();
+        let mut diagnostics = run.remarks_on(&targets.service);
+        for warning in judgement
+            .iter()
+            .flat_map(|judgement| &judgement.diagnostics)
+        {
+            if !diagnostics.contains(warning) {
+                diagnostics.push(warning.clone());
+            }
+        }
+        let mut measured = Measured {
+            unavailability: service.unavailability,
+            failed_share: objective::failed_share(service),
+            failover_s: failovers.map(|times| (times.p99, times.intervals.p99[1])),
+            remarks: diagnostics.iter().map(ToString::to_string).collect(),
+            diagnostics,
+            brief_misses: Vec::new(),
+            missed: Vec::new(),
+            utilisation: None,
+            misses: Vec::new(),
+            unknown: Vec::new(),
+            forecast: judgement.and_then(|judged| judged.forecast.clone()),
+            latency: Missed::of(service),
+            latency_p99_s: (further.peak.is_shown)
+                .then(|| latency_target::p99_s(service))
+                .flatten(),
+            peak: Vec::new(),
+            central: None,
+            is_final: false,
+            recovery_cautions: None,
+            expected: None,
+        };
+        let by_requests = measured.failed_share.is_some();
+        measured.expected = match &measured.forecast {
+            Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
+            None => scenario.ranges().is_empty().then(|| measured.judged()),
+        };
+        let kind = match measured.failed_share {
+            Some(_) => TargetKind::RequestAvailability,
+            None => TargetKind::Availability,
+        };
+        let allowed = 1.0 - targets.availability;
+        let verdicts = match judgement {
+            Some(judgement) => {
+                let is_latency =
+                    further.is_latency_only || measured.binding_latency(allowed).is_some();
+                let kind = if is_latency {
+                    TargetKind::Latency
+                } else {
+                    kind
+                };
+                [Some((kind, judgement.verdict.clone())), None]
+            }
+            None => [
+                (!further.is_latency_only)
+                    .then(|| (kind, Verdict::of(&measured.judged(), targets.availability))),
+                (measured.latency).map(|missed| {
+                    (
+                        TargetKind::Latency,
+                        Verdict::of(&missed.share, missed.target.share),
+                    )
+                }),
+            ],
+        };
+        let outgrown = (measured.failed_share)
+            .and_then(|_| YearLoad::outgrown(self.design(), self.seed, self.stop));
+        for (kind, verdict) in verdicts.into_iter().flatten() {
+            let verdict = match (verdict, &outgrown) {
+                (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
+                (verdict, _) => verdict,
+            };
+            measured.record(kind, kind.to_string(), verdict);
+        }
+        if let Some(limit_s) = targets.failover_s {
+            self.add_failover(&mut measured, limit_s, run.confidence);
+        }
+        if let Some((limit, lost)) = targets.utilisation {
+            self.add_utilisation(&mut measured, limit, lost);
+        }
+        if let Some(risk) = further
+            .accepted_risks
+            .and_then(|accepted| safety::new_risk(scenario, accepted))
+        {
+            let kind = TargetKind::DataSafety;
+            measured.record(kind, format!("{kind} ({})", risk.code), Verdict::Missed);
+            measured.diagnostics.push(risk.warning());
+        }
+        if scenario.has_recovery_targets() {
+            self.add_recovery(&mut measured);
+        }
+        Ok(measured)
     }
-    if let Some(limit_s) = targets.failover_s {
-        let (crashes, failure) = match failover::of_services((scenario, files), seed, stop) {
-            Ok(mut all) => (all.remove(&targets.service), None),
+
+    fn add_failover(&self, measured: &mut Measured, limit_s: f64, confidence: f64) {
+        let (crashes, failure) = match failover::of_services(self.design(), self.seed, self.stop) {
+            Ok(mut all) => (all.remove(&self.targets.service), None),
             Err(error) => (None, failover::not_examined(error).pop()),
         };
         let times_s = crashes.map(|crashes| crashes.times_s);
         let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
-            .map(|times| sample_quantile(times, 0.99, run.confidence));
+            .map(|times| sample_quantile(times, 0.99, confidence));
         measured.failover_s = p99.map(|p99| (p99.estimate, p99.high));
         let verdict = match times_s {
-            Some(times_s) => p99_within(&times_s, limit_s, run.confidence),
+            Some(times_s) => p99_within(&times_s, limit_s, confidence),
             None => Verdict::Unknown(failure.unwrap_or(Diagnostic::warning("plan-no-failover"))),
         };
-        measured.record(
-            TargetKind::Failover,
-            TargetKind::Failover.to_string(),
-            verdict,
-        );
+        let kind = TargetKind::Failover;
+        measured.record(kind, kind.to_string(), verdict);
     }
-    if let Some(limit) = targets.utilisation {
-        measured.add_utilisation(
-            (&targets.service, limit, further.peak.area),
-            (scenario, files),
-            seed,
-            stop,
-        );
+
+    fn add_recovery(&self, measured: &mut Measured) {
+        let recoveries = disaster::of(self.design(), self.seed, self.stop);
+        measured.recovery_cautions = Some(disaster::cautions(self.scenario, &recoveries));
+        for recovery in recoveries {
+            for (objective, _, status) in recovery.targets() {
+                let kind = match objective {
+                    Objective::Rpo => TargetKind::Rpo,
+                    Objective::Rto => TargetKind::Rto,
+                };
+                let verdict = Verdict::of_status(status, "plan-recovery-unknown");
+                measured.record(kind, format!("{kind} of {}", recovery.data), verdict);
+            }
+        }
     }
-    if let Some(risk) = further
-        .accepted_risks
-        .and_then(|accepted| safety::new_risk(scenario, accepted))
-    {
-        let kind = TargetKind::DataSafety;
-        measured.record(kind, format!("{kind} ({})", risk.code), Verdict::Missed);
-        measured.diagnostics.push(risk.warning());
-    }
-    if scenario.has_recovery_targets() {
-        measured.add_recovery((scenario, files), seed, stop);
-    }
-    Ok(measured)
 }
 
 impl Verdict {
     /// Judges a bad share against the good share that `target` requires.
     pub(super) fn of(share: &Estimate, target: f64) -> Verdict {
-        match TargetStatus::of(share, target) {
+        let status = TargetStatus::of(share, target);
+        Verdict::of_status(status, "plan-interval-includes-target")
+    }
+
+    /// `undecided` is the code of the warning for that status.
+    fn of_status(status: TargetStatus, undecided: &str) -> Verdict {
+        match status {
             TargetStatus::Met => Verdict::Met,
-            TargetStatus::Undecided => {
-                Verdict::Unknown(Diagnostic::warning("plan-interval-includes-target"))
-            }
+            TargetStatus::Undecided => Verdict::Unknown(Diagnostic::warning(undecided)),
             TargetStatus::Missed => Verdict::Missed,
         }
     }

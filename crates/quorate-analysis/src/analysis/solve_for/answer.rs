@@ -36,6 +36,13 @@ const WRITING_ERROR: f64 = 0.01;
 /// The steps to the safe side where a full run does not confirm a number of the load, in ln(factor).
 const RETREATS: [f64; 8] = [0.0, 0.005, 0.015, 0.03, 0.06, 0.12, 0.25, 0.5];
 
+/// The search uses rough runs, and confirms its answer with a full one.
+#[derive(Clone, Copy, PartialEq)]
+enum Precision {
+    Rough,
+    Full,
+}
+
 /// The result of one set of values.
 #[derive(Clone)]
 pub struct Trial {
@@ -51,7 +58,7 @@ pub struct Trial {
     pub recovery: f64,
     /// Notes and warnings about these values.
     pub remarks: Vec<Diagnostic>,
-    is_full: bool,
+    precision: Precision,
 }
 
 impl Trial {
@@ -64,12 +71,7 @@ impl Trial {
     pub fn judged(&self, allowed: f64) -> Estimate {
         let joint = latency_target::joint(self.down(), allowed, self.missed);
         let floor = (self.recovery * allowed).min(1.0);
-        Estimate {
-            estimate: joint.estimate.max(floor),
-            low: joint.low.max(floor),
-            high: joint.high.max(floor),
-            ..joint
-        }
+        latency_target::larger(joint, Estimate::exact(floor, joint.confidence))
     }
 }
 
@@ -216,10 +218,7 @@ impl Question<'_> {
     }
 
     fn scale(&self, settings: &[Setting], answer: &mut Answer) -> Result<(), RunError> {
-        let now = settings
-            .iter()
-            .map(|setting| (setting.path.clone(), setting.value.clone()));
-        answer.settings = now.collect();
+        answer.settings = present_values(settings);
         let written = |at: f64| -> Overrides {
             let value = |setting: &Setting| Some((setting.path.clone(), setting.written(at)?));
             settings.iter().filter_map(value).collect()
@@ -253,10 +252,7 @@ impl Question<'_> {
         grows: Option<bool>,
         answer: &mut Answer,
     ) -> Result<(), RunError> {
-        let now = settings
-            .iter()
-            .map(|setting| (setting.path.clone(), setting.value.clone()));
-        answer.settings = now.collect();
+        answer.settings = present_values(settings);
         let whole = settings[0].count();
         let written = |factor: f64| -> (f64, Overrides) {
             let count = whole.map(|now| (now.max(1) as f64 * factor).round().max(1.0));
@@ -281,7 +277,7 @@ impl Question<'_> {
             Vec::from(RETREATS.map(|step| written(bracket.met * libm::exp(to_safety * step))));
         values.dedup();
         for (at, set) in values {
-            match self.run(at, set, true)? {
+            match self.run(at, set, Precision::Full)? {
                 Ok(trial) if meets(&trial.judged(self.allowed), self.allowed) => {
                     answer.chosen = Some(trial);
                     break;
@@ -322,7 +318,7 @@ impl Question<'_> {
     ) -> Result<Option<Trial>, RunError> {
         for _ in 0..CONFIRMATIONS {
             let set = written(at);
-            let trial = self.run(at, set.clone(), true)?;
+            let trial = self.run(at, set.clone(), Precision::Full)?;
             let Ok(trial) = trial else {
                 return Ok(None);
             };
@@ -364,7 +360,7 @@ impl Question<'_> {
             return Ok(None);
         }
         let words = in_words(&set);
-        let mut result = self.run(at, set.clone(), false)?;
+        let mut result = self.run(at, set.clone(), Precision::Rough)?;
         // Whole numbers are not confirmed later, so a rough forecast must not pass one over.
         let is_open = |trial: &Trial| {
             TargetStatus::at_most(&trial.judged(self.allowed), self.allowed)
@@ -372,7 +368,7 @@ impl Question<'_> {
         };
         let is_count = set.iter().all(|(_, value)| value.parse::<u64>().is_ok());
         if is_count && !self.scenario.ranges().is_empty() && result.as_ref().is_ok_and(is_open) {
-            result = self.run(at, set, true)?;
+            result = self.run(at, set, Precision::Full)?;
         }
         match result {
             Ok(trial) => {
@@ -398,7 +394,7 @@ impl Question<'_> {
         &self,
         at: f64,
         set: Overrides,
-        is_full: bool,
+        precision: Precision,
     ) -> Result<Result<Trial, Rejected>, RunError> {
         if self.progress.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
@@ -408,14 +404,11 @@ impl Question<'_> {
             Err(rejected) => return Ok(Err(rejected)),
         };
         self.progress.about(&in_words(&set));
-        let (service, run) = (self.service, self.evaluate(&scenario, is_full)?);
+        let (service, run) = (self.service, self.evaluate(&scenario, precision)?);
         self.allowance.charge(run.work());
         let Some(outcome) = run.service(service) else {
-            return Ok(Err(Rejected {
-                kind: Rejection::Invalid,
-                reason: format!("it has no service `{service}`"),
-                diagnostic: None,
-            }));
+            let reason = format!("it has no service `{service}`");
+            return Ok(Err(Rejected::new(Rejection::Invalid, reason)));
         };
         // Wrapped, because a result does not list the diagnostics of a design among its notes.
         let placed = |note| Diagnostic::note("solve-for-placement").value("placement", note);
@@ -446,12 +439,12 @@ impl Question<'_> {
             failed_share: outcome.load.as_ref().map(|_| outcome.judged_share(true)),
             missed: Missed::of(outcome),
             remarks: diagnostics,
-            is_full,
+            precision,
         }))
     }
 
     /// A full evaluation is the record, unless that leaves a target for requests open.
-    fn evaluate(&self, scenario: &Scenario, is_full: bool) -> Result<RunOutcome, RunError> {
+    fn evaluate(&self, scenario: &Scenario, precision: Precision) -> Result<RunOutcome, RunError> {
         let Question {
             service,
             files,
@@ -473,13 +466,13 @@ impl Question<'_> {
             config: self.config,
             stopping,
             allowed,
-            judged: objective::judged,
+            judged: objective::joint_unavailability,
             progress,
         };
-        if is_full {
+        if precision == Precision::Full {
             let record = evaluator.availability_of(&read, (scenario, files), progress)?;
             let is_open = record.service(service).is_some_and(|outcome| {
-                TargetStatus::at_most(&objective::judged(outcome, allowed), allowed)
+                TargetStatus::at_most(&objective::joint_unavailability(outcome, allowed), allowed)
                     == TargetStatus::Undecided
             });
             if is_open && by_requests && self.may_extend && !evaluator.has_ranges() {
@@ -520,15 +513,20 @@ impl Question<'_> {
             else {
                 return Ok(None);
             };
-            if trial.is_full {
+            if trial.precision == Precision::Full {
                 return Ok(Some(trial.clone()));
             }
-            let Ok(full) = self.run(trial.at, trial.set.clone(), true)? else {
+            let Ok(full) = self.run(trial.at, trial.set.clone(), Precision::Full)? else {
                 return Ok(None);
             };
             *trial = full;
         }
     }
+}
+
+fn present_values(settings: &[Setting]) -> Overrides {
+    let value = |setting: &Setting| (setting.path.clone(), setting.value.clone());
+    settings.iter().map(value).collect()
 }
 
 fn in_words(set: &Overrides) -> String {

@@ -1,10 +1,8 @@
 //! The answer of `solve-for demand` in requests per second, and in time.
 
-use crate::automaton::Nanos;
+use crate::analysis::capacity::trend::DAYS_PER_YEAR;
 use crate::scenario::Scenario;
 use serde::{Deserialize, Serialize};
-
-const DAYS_PER_YEAR: f64 = Nanos::SECONDS_PER_YEAR / 86_400.0;
 
 /// The highest demand that meets the targets.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
