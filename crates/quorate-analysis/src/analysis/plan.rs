@@ -43,6 +43,7 @@ use std::sync::atomic::Ordering;
 use verdict::{Examiner, Judgement};
 
 /// The maximum number of changes in one design.
+/// Each further one would add a simulation for every refined size.
 const MAX_CHANGES: usize = 4;
 /// The maximum number of designs that get more replications because their interval includes the
 /// target.

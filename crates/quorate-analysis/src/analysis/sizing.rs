@@ -12,6 +12,7 @@ pub(crate) const BUDGET: usize = 64;
 /// often no better than the odd number below it.
 const REACH: usize = 2;
 /// A step towards the target has to lower the unavailability by this fraction.
+/// With less, the search would spend its budget on noise.
 const PROGRESS: f64 = 0.01;
 
 /// How good a combination of sizes is.

@@ -24,6 +24,7 @@ const X_TOLERANCE: f64 = 0.005;
 /// A smaller change in ln(unavailability) counts as no effect.
 const MIN_EFFECT: f64 = 0.02;
 /// The largest factor of one step.
+/// A nearly flat secant would otherwise jump out of the valid values.
 const MAX_STEP: f64 = 8.0;
 /// The largest factor, up or down, from the present value.
 const MAX_FACTOR: f64 = 10_000.0;
@@ -38,6 +39,7 @@ const ROUNDING: f64 = 1e-9;
 /// Relative slack for the upper bound: an exact result's interval includes the initial transient.
 const EXACT: f64 = 1e-3;
 /// The scan of counts stops after this many without improvement.
+/// That includes two odd counts, at which a majority tolerates another loss.
 const MAX_STALLED: u64 = 4;
 
 /// Returns the unavailability for a factor or a count; `None` if the scenario rejects the value.

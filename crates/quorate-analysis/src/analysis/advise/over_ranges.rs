@@ -12,6 +12,7 @@ use crate::sort::{Sort, sort_numbers};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of changes that get a forecast.
+/// Each costs a paired forecast; with fewer, a change that helps only off centre may be missed.
 const MAX_CHANGES: usize = 12;
 /// "Every plausible case" allows for this share of exceptions: the tails of a range have no end.
 const EXCEPTIONS: f64 = 0.01;

@@ -7,6 +7,7 @@ use crate::experiment::intact;
 use crate::runner::RunError;
 
 /// Remedies are tried if overload lasts long enough to explain this share of the failed requests.
+/// Below that, a remedy could save too little to be worth its simulation.
 const SIGNIFICANT: f64 = 0.01;
 
 /// The remedies that apply to a design, by a short simulation. None unless overload matters to

@@ -14,8 +14,10 @@ use crate::scenario::advice::{Overrides, Tuning};
 const SHORTER_BY: [f64; 5] = [0.5, 2.0 / 3.0, 0.25, 0.125, 0.0625];
 const LONGER_BY: [f64; 4] = [2.0, 4.0, 8.0, 16.0];
 /// All factors are searched if gray failures cause this share of the downtime.
+/// A lower share would spend a run on each factor where little can be saved.
 const SIGNIFICANT: f64 = 0.2;
 /// A search ends at a value with this multiple of the least downtime so far.
+/// Nearer to 1, the noise of a short run could end it before the minimum.
 const HOPELESS: f64 = 2.0;
 
 /// Adds the changes. A shorter timeout replaces the one that the diagnosis has proposed.

@@ -7,6 +7,7 @@ use crate::engine::backtest::{Interval, NodeOutage};
 use crate::scenario::Scenario;
 use crate::sort::Sort;
 
+/// Limits on the lists of a result, so that a long record does not swell its JSON.
 const MAX_OUTAGES: usize = 1000;
 const MAX_CAUSES: usize = 20;
 /// A service that stays down for three days with all nodes up is not being restored.

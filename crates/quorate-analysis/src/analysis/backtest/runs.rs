@@ -24,8 +24,10 @@ const MAX_EVENTS: f64 = 2e9;
 const MIN_RUNS: usize = 100;
 const MAX_RUNS: usize = 4000;
 /// The number of runs that estimate the events per run.
+/// They are discarded, and only the order of magnitude matters.
 const PILOT_RUNS: usize = 8;
 /// Runs that share an event loop.
+/// More would save set-up, but spread less evenly over the threads.
 const CHUNK: usize = 8;
 /// The stream that chooses the groups. Each run has the stream of its number.
 const CHOICE: u64 = u64::MAX;

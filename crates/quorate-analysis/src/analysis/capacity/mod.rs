@@ -36,6 +36,7 @@ use std::sync::atomic::AtomicBool;
 const USUAL_YEARS: f64 = 3.0;
 /// The number of segments in the demand curve, apart from the corners of peaks.
 const SEGMENTS: u32 = 48;
+/// Each peak adds four points to the curve, and each point a pass over all plausible cases.
 const MAX_DRAWN_PEAKS: usize = 200;
 /// A moment before or after a peak begins, in days.
 const MOMENT: f64 = 1e-6;

@@ -17,6 +17,7 @@ use crate::scenario::range::{Range, UPPER_SCORE};
 use crate::scenario::{Scenario, read};
 use crate::sort::Sort;
 
+/// A power of two, as a Sobol sequence needs for balance. About 200 cases lie in each 5% tail.
 const CASES: u32 = 4096;
 /// The scores at which each range is evaluated, with the central value.
 const KNOTS: [f64; 5] = [

@@ -20,9 +20,12 @@ const MIN_STEP: f64 = 1e-3;
 const MIN_SAVING: f64 = 1e-6;
 /// Where no single group restores a latency objective, groups grow in turn by this factor.
 const NOTCH: f64 = 1.1;
+/// Enough for one group to grow 45-fold.
 const MAX_NOTCHES: usize = 40;
 /// The groups that are tried for one purchase.
+/// Each takes a search over its sizes; with fewer, a cheaper group may be missed.
 const MAX_CANDIDATES: usize = 4;
+/// Ends a schedule whose purchases each cover very little growth.
 const MAX_STEPS: usize = 200;
 /// Combinations of group sizes whose losses are simulated.
 const MAX_EFFORT: usize = 1000;

@@ -15,6 +15,7 @@ use crate::scenario::faults::{Action, FaultScript};
 use crate::sort::Sort;
 
 /// The maximum number of further nodes, and of further causes, that are tried.
+/// Each replays all scripts of the claim again.
 const MAX_CANDIDATES: usize = 6;
 
 /// A recurring fault.

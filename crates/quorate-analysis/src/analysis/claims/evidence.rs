@@ -15,6 +15,7 @@ use crate::scenario::snapshot::Snapshot;
 use std::collections::BTreeMap;
 
 /// The second stage has this many times the replications of the first.
+/// That narrows an interval to about a third.
 const EXTENSION: u64 = 8;
 
 /// Runs and surveys, one of each for each design.

@@ -29,6 +29,7 @@ const SETTLING_S: u64 = 3 * 3_600;
 /// The tolerance for rounding error in times in seconds.
 const ROUNDING_S: f64 = 1e-6;
 /// The maximum number of choices that are enumerated.
+/// Enough for any 2 of 32 nodes, or 3 of 15.
 const MAX_CHOICES: usize = 500;
 /// The sample size above `MAX_CHOICES`. A sample can only refute a claim.
 const SAMPLED_CHOICES: usize = 64;

@@ -12,6 +12,7 @@ use crate::sort::Sort;
 
 /// This many failure assumptions, other settings and ranges are tried.
 const LEADING: usize = 2;
+/// The factor on a setting. A smaller step drowns in sampling error; a larger one is not local.
 const STEP: f64 = 1.2;
 
 /// Forecasts a variant beside the unchanged design.

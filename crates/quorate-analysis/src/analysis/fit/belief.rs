@@ -18,6 +18,7 @@ pub(super) const USUAL_SPREAD_WEIGHT: f64 = 4.0;
 const UNSEEN_TAIL: f64 = 1.5;
 /// No larger squared coefficient of variation is inferred from the logarithms alone.
 const MAX_INFERRED_VARIATION: f64 = 20.0;
+/// Cells of the numerical posterior. With many failures, each is under 0.05 standard deviations wide.
 const GRID: usize = 400;
 
 /// A lognormal belief about a positive quantity.

@@ -10,6 +10,7 @@ const FEW: usize = 10;
 /// A distance between distributions below this does not matter, however significant it is.
 const HARMLESS_DISTANCE: f64 = 0.1;
 /// The critical value of the Kolmogorov-Smirnov statistic at 1%.
+/// It is sqrt(ln(2 / 0.01) / 2).
 const KOLMOGOROV: f64 = 1.63;
 
 /// `timed` is the number of repairs that the distribution was fitted to.

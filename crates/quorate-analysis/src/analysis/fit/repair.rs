@@ -14,6 +14,7 @@ const BIN: f64 = 0.2;
 const MAX_PARTS: usize = 3;
 /// Completed repairs that each further part of a mixture needs.
 const REPAIRS_PER_PART: f64 = 25.0;
+/// Ends an expectation maximisation that converges slowly, as it does where parts overlap.
 const MAX_ITERATIONS: usize = 150;
 /// With a wider part, the mean would rest on repairs too rare to be simulated.
 const MAX_SIGMA: f64 = 2.0;

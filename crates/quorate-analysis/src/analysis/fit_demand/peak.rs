@@ -10,6 +10,7 @@ use crate::diagnostic::Diagnostic;
 use crate::sort::Sort;
 
 /// The weeks whose peaks show how much peaks vary.
+/// A year, so that every season counts once.
 const COMPARED_WEEKS: usize = 52;
 /// How much they are assumed to vary before any are compared.
 const ASSUMED_SIGMA: f64 = 0.1;

@@ -38,6 +38,7 @@ use sample::{EVENTS_PER_CASE, RUNS_PER_CASE, Sample};
 /// The maximum number of runs of each design.
 pub const MAX_RUNS: u64 = 4_000_000;
 /// The limit on runs times checks, because all their values are kept in memory.
+/// That is 200 MB for each design.
 const MAX_VALUES: u64 = 25_000_000;
 /// The Sobol sequence of plausible cases has this many points.
 const MAX_CASES: u64 = 1 << 16;
@@ -49,6 +50,7 @@ const SOLVED_CASES: [usize; 5] = [64, 256, 1024, 4096, 16_384];
 /// If a larger share of the plausible cases is invalid, the others say too little.
 const MAX_INVALID: f64 = 0.1;
 /// Outages are rare if the sample has less downtime than this many repairs take.
+/// With 100 outages, plain simulation still has a standard error of about 10%.
 const RARE: f64 = 100.0;
 
 /// What a gate checks, and what it may spend.

@@ -14,6 +14,7 @@ use std::ops::Range;
 use std::sync::atomic::AtomicU64;
 
 /// Simulation runs of each plausible case.
+/// More would save model builds, but cover fewer cases with the same runs.
 pub(super) const RUNS_PER_CASE: u64 = 4;
 /// Reading a scenario and building its model cost about this many events.
 pub(super) const EVENTS_PER_CASE: u64 = 10_000;

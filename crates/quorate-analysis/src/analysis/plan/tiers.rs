@@ -25,8 +25,10 @@ use crate::scenario::advice::{Catalogue, Costs, Variant};
 use crate::sort::Sort;
 
 /// Up to this many combinations of sizes are all evaluated.
+/// That covers three groups with the three default sizes each, but not four.
 const EXHAUSTIVE: usize = 64;
 /// Changes are tried on at most this many combinations.
+/// Each costs a diagnosis, and a simulation for every change.
 const MAX_REFINED: usize = 6;
 /// Designs for each refined combination, for the progress bar.
 const USUAL_CHANGES: usize = 16;

@@ -9,6 +9,7 @@ use crate::runner::RunError;
 /// The factors, up or down, at which the other side of the target is sought.
 const PROBES: [f64; 5] = [2.0, 4.0, 16.0, 256.0, 4096.0];
 /// Bisection ends when the two sides are this close, in ln(factor).
+/// That is the largest rounding error of a value that is written with three digits.
 const TOLERANCE: f64 = 0.005;
 /// Steps back from a value that the scenario rejects.
 const RETREATS: usize = 4;

@@ -33,6 +33,7 @@ use std::sync::atomic::Ordering;
 /// The work budget for single faults. Pairs get the same again.
 const BUDGET: f64 = 50e6;
 /// Replays of each single fault, with different timer offsets.
+/// More would find rarer races, but leave the budget for fewer faults.
 const REPLICATIONS: u64 = 3;
 /// A reaction that never ends is interrupted only within its first changes.
 const REACTION_CHANGES: usize = 12;
