@@ -5,7 +5,8 @@
 
 use super::special::{exp, expm1, log};
 
-/// The logarithm of the smallest probability that a table holds.
+/// The logarithm of the smallest probability that a table holds. That is 4e-18, which rounds away beside
+/// 1.
 const FLOOR: f64 = -40.0;
 /// A tabulated function ends below this probability.
 const NEGLIGIBLE: f64 = 1e-12;

@@ -2,7 +2,8 @@
 
 use crate::automaton::{Flow, Nanos, NodeSet};
 
-/// Longest gap between two moves of the same series: 30 minutes.
+/// Longest gap between two moves of the same series: 30 minutes. A longer gap would join unrelated
+/// failovers; a shorter one would miss slow cycles.
 const MAX_PAUSE: Nanos = Nanos(30 * 60 * 1_000_000_000);
 /// Moves back to an earlier primary of the series that make it flapping. A rolling restart or a few
 /// faults in a row cause fewer.

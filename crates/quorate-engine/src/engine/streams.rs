@@ -18,7 +18,8 @@ use rand_xoshiro::Xoshiro256PlusPlus;
 /// The name of the generator, for result files.
 pub const GENERATOR: &str = "xoshiro256++ (SplitMix64 seeded)";
 
-/// Maximum number of variates that a stream draws at once.
+/// Maximum number of variates that a stream draws at once. Larger blocks would enlarge every stream, and
+/// leave more draws unused at the end of a replication.
 const BLOCK: usize = 16;
 /// Marks a stream without precomputed delays.
 const NO_DISTRIBUTION: DistributionId = DistributionId(u32::MAX);

@@ -5,7 +5,8 @@
 use super::Estimate;
 use super::distribution::{student_upper, tail_of};
 
-/// A regression needs this many observations for each control.
+/// A regression needs this many observations for each control. Estimating the coefficients then adds
+/// only about a tenth to the variance.
 const SAMPLES_PER_CONTROL: usize = 10;
 /// A control adds nothing if less than this share of its length is independent of the others.
 const COLLINEARITY_TOLERANCE: f64 = 1e-7;

@@ -23,7 +23,8 @@ const MIN_POINTS: usize = 10;
 const MIN_SHARE: f64 = 0.005;
 /// A pooled rest with a smaller mean share is not fitted; the other parts are scaled up instead.
 const SMALL_REST: f64 = 0.02;
-/// Where a response may bend, in standard deviations of an input.
+/// Where a response may bend, in standard deviations of an input. Only 2.3% of the input's probability
+/// lies beyond each outer knot, too little to place another.
 const KNOTS: [f64; 9] = [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0];
 /// A curved term in a noisy response needs this squared t statistic, and this robust one: a single
 /// outlier passes the first but not the second.

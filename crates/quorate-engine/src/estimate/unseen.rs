@@ -4,7 +4,8 @@
 //! long and comes once in three thousand replications is missing from both the mean and its
 //! interval, with no sign of it in the data.
 
-/// A possible event counts as unobserved if it exceeds the longest observed one by this factor.
+/// A possible event counts as unobserved if it exceeds the longest observed one by this factor. With a
+/// small factor, the tail of the observed events would pass for another kind.
 const MIN_LENGTH_RATIO: f64 = 10.0;
 /// Unobserved events are reported if they could add more than this share of the total.
 const MIN_SHARE: f64 = 0.1;

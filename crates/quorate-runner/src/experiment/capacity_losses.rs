@@ -17,7 +17,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Up to this many sets of lost nodes are all tried, whatever their symmetry.
 const MAX_EXHAUSTIVE: f64 = 12.0;
-/// With more distinct sets, a sample is tried.
+/// With more distinct sets, a sample is tried. Enough for any 2 of 20 nodes, or 3 of 11.
 const MAX_SETS: usize = 200;
 
 /// The quiescent cluster after one loss.

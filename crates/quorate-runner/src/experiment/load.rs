@@ -30,7 +30,8 @@ use crate::world::load::{Load, NodeUsage, Resource};
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Maximum number of sets of lost nodes that are simulated for one row.
+/// Maximum number of sets of lost nodes that are simulated for one row. Enough for any 2 of 45 nodes, or
+/// 3 of 19.
 pub const MAX_CHOICES: usize = 1000;
 
 /// The parameters of a capacity analysis.

@@ -16,7 +16,8 @@ use crate::runner::node_losses::Tolerance;
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
 
-/// The maximum number of losses tried for each size. The search ends at a size with more.
+/// The maximum number of losses tried for each size. The search ends at a size with more. Enough for any
+/// 2 of 28 nodes at once, or 3 of 14.
 const MAX_LOSSES: usize = 400;
 /// A round of maintenance costs as much as many losses, so this many of each size are tried after one.
 const MAX_LOSSES_AFTER_ROUND: usize = 24;

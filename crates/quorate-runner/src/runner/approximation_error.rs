@@ -12,7 +12,8 @@ use super::outcome::{RunOutcome, ServiceOutcome, TallyLevel};
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 
-/// Safety factor on the difference between the two results.
+/// Safety factor on the difference between the two results. It covers the finer one's error if that is
+/// at most two thirds of the coarser one's.
 const SAFETY_FACTOR: f64 = 2.0;
 /// Minimum relative error, because two approximations may agree by accident.
 const MIN_ERROR: f64 = 5e-4;

@@ -25,6 +25,7 @@ pub const UNKNOWN: &str = "unknown";
 const ANY_SERVER: f64 = 0.5;
 
 /// Overlapping crashes count as a cause if they cost this many times what coincidence explains.
+/// Coincidence then accounts for at most half.
 const BEYOND_COINCIDENCE: f64 = 2.0;
 
 /// Why a service is down.

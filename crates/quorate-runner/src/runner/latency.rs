@@ -15,7 +15,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 
-/// Runs are dealt into this many batches, whose spread gives the confidence intervals.
+/// Runs are dealt into this many batches, whose spread gives the confidence intervals. Student's 95%
+/// quantile is then within 9% of the normal one; more batches would enlarge every profile's sums.
 const BATCHES: usize = 16;
 /// Requests in further profiles, which are the rarest, only widen the intervals.
 const MAX_PROFILES: usize = 2048;

@@ -75,7 +75,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use trace_sampling::TraceSampling;
 
-/// Consecutive replications that one thread simulates.
+/// Consecutive replications that one thread simulates. Longer chunks need less scheduling, but hold more
+/// records in memory and balance the threads less well.
 pub const CHUNK: u64 = 16;
 /// Sample size at the first check of the stopping rule. It is fixed, so that results do not depend
 /// on the number of threads.

@@ -24,7 +24,8 @@ const MANY_OUTAGES: f64 = 1000.0;
 /// A pilot's effective sample size must be this fraction of its replications: their coefficient of
 /// variation is then at most 0.23.
 const MIN_EFFECTIVE_SHARE: f64 = 0.95;
-/// A saving is conclusive if its interval extends at most this fraction of it to each side.
+/// A saving is conclusive if its interval extends at most this fraction of it to each side. At 95%
+/// confidence it is then about four standard errors from zero.
 const CONCLUSIVE: f64 = 0.5;
 /// An effect below this fraction of the downtime is negligible.
 const NEGLIGIBLE: f64 = 0.1;

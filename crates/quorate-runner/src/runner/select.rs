@@ -43,19 +43,23 @@ use std::sync::atomic::Ordering;
 
 /// Default limit on the replications of a run that aims at a precision.
 pub const PRECISION_LIMIT: u64 = 10_000_000;
-/// Default minimum of replications of such a run with [`Engine::Rare`].
+/// Default minimum of replications of such a run with [`Engine::Rare`]. Splitting needs as many to
+/// estimate its variance.
 pub const RARE_REPLICATIONS: u64 = 32;
 
 /// Largest state space that [`auto`] solves; it takes about a second.
 const AUTO_STATES: usize = 20_000;
 /// Memory limit of that state space, in bytes.
 const AUTO_BYTES: usize = 256 << 20;
-/// Replications of the pilot run that measures how rare outages are.
+/// Replications of the pilot run that measures how rare outages are. It sees an outage that occurs in 1%
+/// of them with a probability of 92%.
 const PILOT_REPLICATIONS: u64 = 256;
-/// Splitting is chosen if simulation would need this many times the replications of the pilot run.
+/// Splitting is chosen if simulation would need this many times the replications of the pilot run. The
+/// pilot's error is then 14 times the requested one.
 const MAX_PILOT_MULTIPLE: f64 = 200.0;
 
-/// The fewest replications of a simulation beside incident sampling.
+/// The fewest replications of a simulation beside incident sampling. With fewer, Student's 95% quantile
+/// rises steeply: from 2.4 at eight to 3.2 at four.
 const FEW_REPLICATIONS: u64 = 8;
 /// Its replications double until it has this many events for each that was configured.
 const SHORT_EVENTS: u64 = 1_500;

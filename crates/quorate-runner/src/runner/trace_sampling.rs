@@ -15,7 +15,8 @@ const SAMPLE: (u64, u64) = (64, 2_000_000);
 /// Within the sample, the standard error of each service's downtime is at most this fraction of its
 /// mean.
 const PRECISION: f64 = 0.2;
-/// A replication is unusual beyond this many times the largest downtime in the sample.
+/// A replication is unusual beyond this many times the largest downtime in the sample. Nearer to 1, more
+/// ordinary replications would be traced.
 const UNUSUAL: f64 = 1.5;
 
 #[derive(Clone, Debug, PartialEq)]

@@ -12,7 +12,7 @@ use std::collections::BTreeMap;
 /// not grow with their number.
 const BIN: f64 = 0.2;
 const MAX_PARTS: usize = 3;
-/// Completed repairs that each further part of a mixture needs.
+/// Completed repairs that each further part of a mixture needs. That is about eight per parameter.
 const REPAIRS_PER_PART: f64 = 25.0;
 /// Ends an expectation maximisation that converges slowly, as it does where parts overlap.
 const MAX_ITERATIONS: usize = 150;

@@ -5,7 +5,8 @@ use super::{WEEK_S, mean_of, ranged};
 use crate::analysis::fit::Ranged;
 use crate::diagnostic::Diagnostic;
 
-/// The weight of a week falls by a factor of e in this time.
+/// The weight of a week falls by a factor of e in this time. A shorter time follows changes sooner, but
+/// averages out less noise.
 const MEMORY_S: f64 = 12.0 * WEEK_S;
 /// How much a slot is assumed to vary if none was measured twice.
 const ASSUMED_SIGMA: f64 = 0.15;

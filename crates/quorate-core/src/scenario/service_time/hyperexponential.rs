@@ -6,7 +6,8 @@
 use crate::automaton::special::exp;
 use crate::automaton::survival::Survival;
 
-/// The ratio of neighbouring candidate means, and of the times at which the fit is checked.
+/// The ratio of neighbouring candidate means, and of the times at which the fit is checked. That gives
+/// about six per decade; a smaller ratio adds nearly collinear columns.
 const SPACING: f64 = 1.5;
 /// The fit minimises the relative error down to this probability.
 const DEPTH: f64 = 1e-5;

@@ -19,12 +19,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// Maximum number of clock expiries to reach a quiescent state.
 const MAX_CLOCKS: usize = 2_000;
-/// Maximum number of random alternatives followed in parallel.
+/// Maximum number of random alternatives followed in parallel. Each is run to quiescence; with fewer, a
+/// cut set that needs an unlikely outcome is more easily missed.
 const MAX_ALTERNATIVES: usize = 8;
 
 /// An event with more outcomes than this is sampled instead of enumerated.
 const MAX_ENUMERATED: usize = 1024;
-/// Number of draws for a sampled event.
+/// Number of draws for a sampled event. They find an outcome of probability 1% nine times in ten.
 const SAMPLES: usize = 256;
 
 /// Points per distribution. Any value above 1 makes timer offsets random.

@@ -20,7 +20,8 @@ const MAX_ALTERNATIVES: usize = 100_000;
 const ESTIMATE_AFTER: usize = 1000;
 /// Number of random paths used for that estimate.
 const ESTIMATE_PATHS: u64 = 8;
-/// Enumeration is abandoned if every estimate exceeds the limit by this factor.
+/// Enumeration is abandoned if every estimate exceeds the limit by this factor. The margin is wide
+/// because an unlikely path overstates the total.
 const ESTIMATE_MARGIN: f64 = 100.0;
 
 /// A successor state with its probability.

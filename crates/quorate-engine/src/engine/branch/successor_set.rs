@@ -3,7 +3,8 @@
 use super::Successor;
 use super::hash::{Numbers, hash_of};
 
-/// Up to this many successors are searched linearly.
+/// Up to this many successors are searched linearly. That spares small sets the hashing of states, but
+/// its cost is quadratic.
 const LINEAR_SEARCH_MAX: usize = 16;
 
 /// Distinct successors in the order of discovery.

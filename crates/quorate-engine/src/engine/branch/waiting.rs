@@ -7,7 +7,8 @@ use crate::automaton::{Delay, Distribution, Nanos, TimerClass};
 use crate::estimate::phase_type::{self, Aim, Kept, PhaseType};
 use std::collections::BTreeMap;
 
-/// Tail probability whose quantile represents an end of a distribution.
+/// Tail probability whose quantile represents an end of a distribution. At zero, the upper end of an
+/// unbounded one would be infinite.
 const TAIL_PROBABILITY: f64 = 1e-6;
 
 /// Phase-type fit of a distribution.

@@ -38,7 +38,8 @@ const NO_TIMER: Timer = Timer(u32::MAX);
 /// Models with more timers than this use the short-delay list, and memoise calls instead of whole
 /// steps. Up to 16, the tree has only two levels.
 pub(super) const FEW_TIMERS: usize = 16;
-/// Delays below this go into the short-delay list while it has room.
+/// Delays below this go into the short-delay list while it has room. Ten minutes lies above the usual
+/// protocol timeouts, and below the usual repair times.
 const SHORT_DELAY: Nanos = Nanos(600 * Nanos::SECOND.0);
 
 /// Rate multiplier of a timer, with its remaining time.

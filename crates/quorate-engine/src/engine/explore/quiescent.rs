@@ -19,7 +19,8 @@ use std::sync::atomic::AtomicBool;
 
 /// With sampled offsets, an event with more outcomes than this is sampled too.
 const MAX_ENUMERATED: usize = 256;
-/// Draws of such an event for each sample of the offsets.
+/// Draws of such an event for each sample of the offsets. They find an outcome of probability 10% nine
+/// times in ten, and each needs its own path to quiescence.
 const SAMPLES: usize = 24;
 
 /// Limits of an exploration.

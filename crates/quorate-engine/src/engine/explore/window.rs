@@ -15,7 +15,7 @@ const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// Number of events after which a reaction counts as endless.
 const MAX_EVENTS: u64 = 10_000_000;
-/// Tolerance of the bisection: 10 ms.
+/// Tolerance of the bisection: 10 ms. A bracket of a minute then takes 13 steps.
 const PRECISION: Nanos = Nanos(10_000_000);
 
 /// Longest delay after the loss of `first` at which the loss of `second` still stops the service.

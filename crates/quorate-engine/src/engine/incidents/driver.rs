@@ -11,7 +11,8 @@ use crate::engine::delays::pick;
 use crate::engine::memo::Scheduler;
 use crate::engine::streams::Streams;
 
-/// A branch is unlikely up to this probability. A mishap counts as unlikely at any probability.
+/// A branch is unlikely up to this probability. A mishap counts as unlikely at any probability. Other
+/// branches occur often enough without being forced.
 const MAX_UNLIKELY: f64 = 0.01;
 
 /// How a trajectory samples.

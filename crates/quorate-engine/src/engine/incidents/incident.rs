@@ -15,7 +15,8 @@ use crate::engine::observation::{Observation, ServiceTotals, WeightedTotals};
 use crate::engine::readings::ReadingCache;
 use std::sync::Arc;
 
-/// After this many deviations an incident goes on as a plain simulation.
+/// After this many deviations an incident goes on as a plain simulation. A lower limit saves work, but
+/// samples outages that need many faults less often.
 pub(super) const MAX_DEVIATIONS: usize = 7;
 /// Most other faults are over in minutes, so crashes of nodes are forced this many times as often.
 const NODE_PREFERENCE: f64 = 4.0;

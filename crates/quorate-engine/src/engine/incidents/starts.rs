@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 
 /// Equidistant times at which the state is saved for random faults: every three days of a year.
 const GRID_POINTS: u64 = 128;
-/// States that are saved for the scheduled events of each source.
+/// States that are saved for the scheduled events of each source. Each is a full snapshot; fewer would
+/// represent the source's events less well.
 const RESERVOIR_SIZE: usize = 32;
 
 /// Where an incident can start, with the expected number of incidents that this stands for.

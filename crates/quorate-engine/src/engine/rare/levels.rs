@@ -9,14 +9,16 @@ use crate::engine::branch::Distance;
 
 /// Marks a timer that is in no cut set.
 pub(super) const NO_EVENT: u8 = u8::MAX;
-/// Maximum number of clones made at once.
+/// Maximum number of clones made at once. They share their history, so more would add work faster than
+/// precision.
 const MAX_CLONES: f64 = 64.0;
 /// Least mean number of clones in a window of a recovery. A failure while a repaired node rejoins
 /// can stop a cluster although it completes no cut set, and such windows last only seconds.
 const MIN_CLONES_IN_RECOVERY: f64 = 1.0 / 32.0;
 /// Maximum number of clones per arrival at a level, reached if most clones get no further.
 const MAX_CLONES_PER_ARRIVAL: f64 = 20.0;
-/// A level is not split if its mean probability of progress per window exceeds this.
+/// A level is not split if its mean probability of progress per window exceeds this. Progress is then
+/// common without clones.
 const UNSPLIT_PROBABILITY: f64 = 0.5;
 /// Length of a window, in mean sojourn times at its level. 86% of exponential sojourns end in it.
 const WINDOW_SOJOURNS: f64 = 2.0;

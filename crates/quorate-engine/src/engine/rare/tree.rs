@@ -23,7 +23,8 @@ use std::sync::atomic::AtomicBool;
 
 /// Maximum number of clones waiting to be simulated.
 const MAX_WAITING: usize = 100_000;
-/// Number of events after which the pilot run starts no further replication.
+/// Number of events after which the pilot run starts no further replication. A longer pilot tunes the
+/// levels better, but adds nothing to the estimate.
 const PILOT_EVENTS: u64 = 100_000;
 /// Maximum number of replications in the pilot run.
 const PILOT_REPLICATIONS: u64 = 200;

@@ -21,7 +21,8 @@ use std::sync::atomic::AtomicBool;
 
 /// Maximum number of timers examined. Without symmetry, 64 independent ones give 2^64 states.
 const MAX_TIMERS: usize = 64;
-/// Number of random orders in which timers must behave independently.
+/// Number of random orders in which timers must behave independently. With fewer, a dependence that
+/// shows only in some orders is more easily missed.
 const MIN_ORDERS: usize = 8;
 /// Number of clock expiries after which a walk counts as never quiescent.
 const MAX_CLOCK_STEPS: usize = 100;

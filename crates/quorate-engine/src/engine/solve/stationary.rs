@@ -13,19 +13,23 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::sync::atomic::AtomicBool;
 
-/// Maximum fill-in for which a state is eliminated from the sparse chain.
+/// Maximum fill-in for which a state is eliminated from the sparse chain. A higher limit leaves a
+/// smaller core, but a denser one.
 const MAX_FILL_IN: usize = 64;
 /// Maximum size of a core that is solved as a dense matrix; 1,500 states take about a second.
 const DENSE_STATES: usize = 1500;
-/// From this core size on, a short iteration is tried before dense elimination.
+/// From this core size on, a short iteration is tried before dense elimination. Below it, the cubic
+/// elimination costs under 1% of what it does at `DENSE_STATES`.
 const TRY_SWEEPS_FROM: usize = 300;
-/// Maximum number of sweeps in that short iteration.
+/// Maximum number of sweeps in that short iteration. They reach `PRECISION` if each cuts the error by
+/// 15%.
 const TRIAL_SWEEPS: usize = 200;
 /// Name of the iterative method in results.
 const SWEEPS: &str = "state reduction and Gauss-Seidel sweeps";
 /// Maximum number of sweeps for a core too large for dense elimination.
 const MAX_SWEEPS: usize = 20_000;
-/// Estimated relative error at which the iteration stops.
+/// Estimated relative error at which the iteration stops. At 45 times `f64::EPSILON`, it leaves room for
+/// rounding.
 const PRECISION: f64 = 1e-14;
 
 /// Steady-state solution of a chain.

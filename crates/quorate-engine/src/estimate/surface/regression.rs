@@ -9,7 +9,8 @@ use crate::sort::sort_numbers;
 /// Curved terms are constant beyond this score, for lack of observations: 99% of normal scores lie
 /// within it.
 const EDGE: f64 = 2.6;
-/// The prior scale of an elasticity.
+/// The prior scale of an elasticity. Downtime from two overlapping faults goes with the square of a
+/// rate.
 const ELASTICITY: f64 = 2.0;
 /// Bound on the logarithm of a mean. Even its square stays below the overflow of `exp`, at 709.
 const MAX_LOG: f64 = 200.0;

@@ -10,7 +10,8 @@ use crate::history::{Outage, Record, Unobserved, planned};
 use crate::sort::{Sort, sort_numbers};
 use std::collections::BTreeMap;
 
-/// In a log of probes, this many usual intervals without a row are a gap.
+/// In a log of probes, this many usual intervals without a row are a gap. With fewer, a few skipped
+/// probes would count as unobserved time.
 const GAP: f64 = 10.0;
 /// A shorter silence is not a gap, because schedulers delay and skip probes.
 const SHORTEST_GAP_S: f64 = 3600.0;

@@ -20,19 +20,21 @@ use crate::sort::Sort;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// A variant is screened on the worst 1/`WORST` of the replications.
+/// A variant is screened on the worst 1/`WORST` of the replications. A smaller screen is cheaper, but
+/// misses more settings that act only in the others.
 const WORST: usize = 5;
 /// The minimum number of replications in that screen.
 const MIN_WORST: usize = 5;
 /// Runs with at least this many events screen each variant on prefixes of their very worst
-/// replications first, and may extrapolate from a sample.
+/// replications first, and may extrapolate from a sample. Smaller runs are too cheap to trade accuracy
+/// for time.
 const MANY_EVENTS: u64 = 1_000_000;
 /// In such a run, a mean shift below this fraction of the mean downtime counts as no effect.
 const NEGLIGIBLE: f64 = 1e-3;
 /// The sample is 1/`SAMPLE` of the replications, and at least `SAMPLE` of them.
 const SAMPLE: usize = 10;
 /// If all shifts have one sign and a coefficient of variation of at most this, their mean is
-/// extrapolated and the interval widened.
+/// extrapolated and the interval widened. Ten such shifts give it a standard error of at most a sixth.
 const STEADY: f64 = 0.5;
 
 /// Downtime of each replication, in seconds.

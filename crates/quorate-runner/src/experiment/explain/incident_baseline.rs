@@ -5,9 +5,10 @@ use crate::engine::incidents::{Allocation, IncidentSampler};
 use crate::runner::incidents::{self, Sample};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 
-/// Replications per variant.
+/// Replications per variant. Together they cost an eighth of the central estimate.
 const REPLICATIONS: u64 = 8;
-/// A variant without effect is dropped after this many replications.
+/// A variant without effect is dropped after this many replications. That saves three quarters of its
+/// work.
 const SCREEN: usize = 2;
 /// The share of the central estimate's incidents that one of these replications has.
 const SHARE: f64 = 1.0 / 64.0;

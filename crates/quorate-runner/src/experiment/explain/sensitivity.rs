@@ -27,9 +27,10 @@ use std::sync::atomic::Ordering;
 /// Factors by which a continuous parameter is scaled up and down. The second is used if the first
 /// gives no valid value, as with whole seconds.
 const FACTORS: [f64; 2] = [1.25, 2.0];
-/// Maximum number of variants. Further settings are skipped.
+/// Maximum number of variants. Further settings are skipped. Enough for 300 continuous ones.
 const MAX_RUNS: usize = 600;
-/// Settings per thread whose models are in memory at the same time.
+/// Settings per thread whose models are in memory at the same time. With fewer, threads would wait more
+/// often for the slowest variant of a batch.
 const BATCH: usize = 16;
 
 /// The source of the scenario, which is read again for each variant.

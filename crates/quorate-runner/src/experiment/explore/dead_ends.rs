@@ -24,7 +24,7 @@ use serde::Serialize;
 
 /// The largest protocol whose members are all lost.
 const MAX_NODES: usize = 9;
-/// The largest cluster in which each node is lost alone.
+/// The largest cluster in which each node is lost alone. Every node adds three trials.
 const MAX_ALONE: usize = 16;
 /// One path with every timer offset at its midpoint, enough to tell whether anything restores the
 /// service.

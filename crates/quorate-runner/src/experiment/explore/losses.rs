@@ -10,9 +10,9 @@ use crate::sort::Sort;
 use std::cmp::Reverse;
 use std::collections::HashMap;
 
-/// Maximum number of sets of lost nodes for each kind of loss.
+/// Maximum number of sets of lost nodes for each kind of loss. Enough for up to 3 of 32 nodes.
 pub const MAX_SETS: usize = 6_000;
-/// Maximum number of ordered selections for each sequential kind of loss.
+/// Maximum number of ordered selections for each sequential kind of loss. Enough for 3 of 13 nodes.
 pub const MAX_ORDERS: usize = 2_000;
 
 /// An independent unit of work.

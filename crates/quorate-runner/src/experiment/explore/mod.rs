@@ -38,14 +38,16 @@ pub use outcome::{
 };
 use std::sync::atomic::Ordering;
 
-/// Default maximum number of lost nodes.
+/// Default maximum number of lost nodes. Three break the majority of a five-node cluster.
 const DEFAULT_LOST: usize = 3;
 
-/// Default maximum number of faults in a cut sequence.
+/// Default maximum number of faults in a cut sequence. Each further one multiplies the sequences by
+/// about the number of possible faults.
 pub const USUAL_ORDER: usize = 3;
 /// Maximum number of sequences tried for one group of services.
 const MAX_TRIES: usize = 2_000;
-/// Quiescent states kept after each fault of a sequence.
+/// Quiescent states kept after each fault of a sequence. More would find rarer outcomes, but the next
+/// fault is tried from each.
 const KEPT_STATES: usize = 4;
 
 /// The parameters of an exploration.

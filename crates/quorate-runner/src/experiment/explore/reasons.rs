@@ -12,7 +12,8 @@ use std::sync::atomic::Ordering;
 
 /// Cut sequences that get a reason, times the number of nodes. The first of each service always do.
 const MAX_WORK: usize = 1_024;
-/// Replications tried for a sequence whose outcome is random.
+/// Replications tried for a sequence whose outcome is random. An outcome with even odds is then missed
+/// once in 256.
 const MAX_TRIES: u64 = 8;
 /// Events of one replay.
 const MAX_EVENTS: u64 = 50_000;

@@ -12,9 +12,10 @@ use crate::runner::parallel;
 use crate::scenario::Scenario;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Maximum number of pairs examined per service.
+/// Maximum number of pairs examined per service. Each costs eight searches by bisection.
 const MAX_PAIRS: usize = 6;
-/// Replications with different timer offsets for each order of a pair.
+/// Replications with different timer offsets for each order of a pair. Each costs a search; fewer would
+/// understate how much the window varies.
 const REPLICATIONS: u64 = 4;
 
 /// The windows of the given services, for the pairs in `rows` that stop them only when lost at

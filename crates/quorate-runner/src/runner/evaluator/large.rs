@@ -7,7 +7,8 @@ use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 
 /// Designs with at most this many machines are fast enough to skip the probe.
 const FEW_MACHINES: usize = 16;
-/// The probe simulates the horizon divided by this.
+/// The probe simulates the horizon divided by this. A shorter probe is cheaper, but has fewer failures
+/// to extrapolate from.
 const PROBE_DIVISOR: u64 = 20;
 /// The budget in events times machines, as each machine slows an event down. About ten seconds.
 const WORK: u64 = 50_000_000;

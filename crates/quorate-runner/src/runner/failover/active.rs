@@ -1,6 +1,7 @@
 //! Finds the active node of a service from the effect of crashing each node.
 
-/// Each node crashes with this many offsets of the timers.
+/// Each node crashes with this many offsets of the timers. It takes several to see whether a role moves
+/// with them, and each costs a trial per node.
 pub(super) const PILOT: usize = 4;
 
 /// For each offset, the interruption in seconds; None if the service stays down.

@@ -8,7 +8,8 @@ use serde::{Deserialize, Serialize};
 
 /// Inputs with a smaller share of the variance are not listed.
 const MIN_SHARE: f64 = 0.005;
-/// The error of a share comes from this many bootstrap replicates, each in this many cases.
+/// The error of a share comes from this many bootstrap replicates, each in this many cases. That gives
+/// the error to about a fifth, for twice as many evaluations as there are cases.
 const BOOTSTRAP: (usize, usize) = (16, 512);
 /// A break-even value is sought up to this score, the 99th percentile of an input.
 const MAX_SCORE: f64 = 2.33;

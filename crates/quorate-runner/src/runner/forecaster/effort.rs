@@ -8,7 +8,8 @@ use crate::scenario::Scenario;
 const USUAL_REPLICATIONS: f64 = 300.0;
 /// The initial number of points: a power of two, at which Sobol sequences are balanced.
 const POINTS: f64 = 128.0;
-/// The relative standard error at which sampling stops.
+/// The relative standard error at which sampling stops. The 95% interval then extends about 8% to each
+/// side.
 const ERROR: f64 = 0.035;
 /// Until then the points may grow by this factor, or by half of it where they are costly. Four
 /// times the points halve the error.

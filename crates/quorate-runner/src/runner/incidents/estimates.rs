@@ -24,7 +24,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A plain run contradicts the incidents if its interval would lie above theirs even when it
-/// reached further down by this fraction.
+/// reached further down by this fraction. At 95% confidence that is about three standard errors.
 const CONTRADICTION: f64 = 0.5;
 
 /// The means of all services of a design.

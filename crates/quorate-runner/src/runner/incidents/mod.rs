@@ -28,7 +28,8 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Replications of the pilot, and incidents of each stratum in one of them.
+/// Replications of the pilot, and incidents of each stratum in one of them. A larger pilot allocates
+/// better, but its work adds nothing to the estimate.
 const PILOT: (u64, u32) = (6, 8);
 /// Fewer configured replications than this ask for a rough answer, whose pilot is smaller.
 const FEW_RUNS: u64 = 16;

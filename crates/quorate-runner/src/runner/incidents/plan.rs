@@ -17,7 +17,8 @@ const ERROR: f64 = 0.43;
 /// The minimum and maximum work of a second stage, relative to the first. The maximum quadruples
 /// the total, which halves the interval.
 const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
-/// The interim plan of a variant has the replications of the first stage divided by this.
+/// The interim plan of a variant has the replications of the first stage divided by this. Its standard
+/// error is then about 1.7 times as large.
 const INTERIM_DIVISOR: u64 = 3;
 
 /// How the work of an estimate is divided. Variants of a design share one, which pairs their

@@ -11,6 +11,7 @@ use std::sync::Arc;
 /// incident is the same in both designs.
 const UNPAIRED: f64 = 0.1;
 /// A difference is precise enough within this fraction of itself, or this fraction of the downtime.
+/// Without the second limit, a difference near zero would never be resolved.
 const PRECISE: (f64, f64) = (0.2, 0.005);
 
 /// The replications behind a service's means, as shares of the time.

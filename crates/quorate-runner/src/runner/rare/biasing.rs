@@ -19,13 +19,15 @@ use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario, ServiceSpec};
 
-/// Biased and unbiased cycles of a batch.
+/// Biased and unbiased cycles of a batch. Most are biased, because downtime is harder to estimate than
+/// the length of a cycle.
 const BATCH: (u64, u64) = (64, 16);
 /// Consecutive batches that one thread simulates.
 const CHUNK: u64 = 16;
 /// Chunks grow so that there are at most this many, because each builds its own state table.
 const MAX_CHUNKS: u64 = 8;
-/// Number of batches at the first check of the stopping rule.
+/// Number of batches at the first check of the stopping rule. An earlier check could stop on a variance
+/// that still lacks the rare cycles of large weight.
 const FIRST_CHECK: u64 = 256;
 /// Most batches with a requested precision, and without one.
 const MAX_BATCHES: (u64, u64) = (1_000_000, 20_000);

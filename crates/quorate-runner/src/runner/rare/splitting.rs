@@ -25,9 +25,10 @@ use crate::scenario::{Files, Scenario};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// Consecutive replications that one thread simulates.
+/// Consecutive replications that one thread simulates. Few, because clones make their cost uneven.
 const CHUNK: u64 = 4;
-/// Sample size at the first check of the stopping rule.
+/// Sample size at the first check of the stopping rule. Student's 95% quantile is then within 5% of the
+/// normal one.
 const FIRST_CHECK: u64 = 32;
 /// No concentration warning is given if the effective sample size is this fraction of the
 /// replications. Their coefficient of variation is then at most 1.

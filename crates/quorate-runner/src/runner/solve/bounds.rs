@@ -19,7 +19,8 @@ const ABSORPTION_MATTERS: f64 = 0.1;
 
 /// A result is refused if its bounds are further apart than this fraction of it.
 const MAX_BOUND_WIDTH: f64 = 0.5;
-/// The pre-check generates 1/64 and 1/16 of the allowed state space.
+/// The pre-check generates 1/64 and 1/16 of the allowed state space. Two sizes give a trend, for under
+/// 8% of the states.
 const PILOT_DIVISORS: [usize; 2] = [64, 16];
 
 /// The effect of the truncation on one measure.

@@ -9,7 +9,8 @@ use crate::world::workload::Stream;
 
 /// A smaller change of the probability takes effect at once.
 const NEGLIGIBLE: f64 = 0.01;
-/// After a change, the attempts are updated this many times until the last retry is made.
+/// After a change, the attempts are updated this many times until the last retry is made. More updates
+/// follow the backoff more closely, but each costs a step.
 const STEPS: f64 = 16.0;
 
 #[derive(Clone)]
