@@ -67,7 +67,7 @@ impl Lab {
 
     fn names(&self, set: NodeSet<1>) -> Vec<String> {
         set.iter()
-            .map(|n: Node| self.model.blueprint().node_name(n).to_owned())
+            .map(|n: Node| self.model.registry().node_name(n).to_owned())
             .collect()
     }
 
@@ -84,7 +84,7 @@ impl Lab {
             match change.what {
                 Happening::Fault(index) => timeline.faults.push((index, at)),
                 Happening::Signal(id, value) => {
-                    let name = model.blueprint().set_info(id).name.clone();
+                    let name = model.registry().set_info(id).name.clone();
                     timeline.signals.push((at, name, self.names(value)));
                 }
                 Happening::Service(index, reading) => {

@@ -101,7 +101,7 @@ fn read_signals(scenario: &Scenario) -> Vec<String> {
             }
         }
     }
-    let names = read.into_iter().map(|id| model.blueprint().set_info(id));
+    let names = read.into_iter().map(|id| model.registry().set_info(id));
     names.map(|info| info.name.clone()).collect()
 }
 

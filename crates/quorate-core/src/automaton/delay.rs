@@ -2,7 +2,7 @@
 
 use super::Nanos;
 
-/// A distribution registered in the [`Blueprint`](super::Blueprint).
+/// A distribution registered in the [`Registry`](super::Registry).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct DistributionId(pub u32);
 

@@ -7,7 +7,6 @@
 //! searched exhaustively.
 
 pub mod alike;
-pub mod blueprint;
 pub mod command;
 pub mod delay;
 pub mod distribution;
@@ -24,6 +23,7 @@ pub mod nanos;
 pub mod narration;
 pub mod node_set;
 pub mod reason;
+pub mod registry;
 pub mod replication;
 pub mod residual;
 pub mod special;
@@ -37,13 +37,16 @@ pub mod voting;
 pub mod waits;
 
 pub use alike::Alike;
-pub use blueprint::{Blueprint, Owner, StreamId, Timer, TimerClass, Timers};
+pub use registry::{Owner, Registry, StreamId, Timer, TimerClass, Timers};
+// The released names.
 pub use command::{Command, KillTarget, NodeCommand, ProcessCommand};
 pub use delay::{Delay, DistributionId, Life};
 pub use distribution::Distribution;
 pub use nanos::Nanos;
 pub use node_set::{MAX_NODES, Node, NodeSet};
 pub use reason::{Reason, Saying};
+#[doc(hidden)]
+pub use registry::{self as blueprint, Blueprint};
 #[doc(hidden)]
 pub use replication::Volatile;
 pub use replication::{Flow, Replication};
@@ -134,7 +137,7 @@ pub trait Automaton<const W: usize>: Send + Sync {
 
     /// Declares symmetry: which nodes it distinguishes, and all of its variables that change.
     /// Returns `false`, the default, if no two nodes are interchangeable.
-    fn treats_alike(&self, _alike: &mut Alike<W>, _blueprint: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, _alike: &mut Alike<W>, _registry: &Registry<W>) -> bool {
         false
     }
 

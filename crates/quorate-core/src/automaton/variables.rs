@@ -1,11 +1,11 @@
 //! Variables that register themselves, so that each is written once, where it is declared.
 
-use super::{Blueprint, Counter, Counters, SetId, Sets, Timer, TimerClass, Timers};
+use super::{Counter, Counters, Registry, SetId, Sets, Timer, TimerClass, Timers};
 
 /// A state variable or timer that registers itself according to its type.
 pub trait Variable {
     /// Registers `what` of an instance.
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self;
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self;
 }
 
 /// `instance.what`, or the instance alone where there is nothing to add.
@@ -19,40 +19,40 @@ pub fn full_name(instance: &str, what: &str) -> String {
 
 impl Variable for SetId {
     #[inline(never)]
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.private_set(&full_name(instance, what))
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
+        registry.private_set(&full_name(instance, what))
     }
 }
 
 impl Variable for Sets {
     #[inline(never)]
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.private_sets(&full_name(instance, what))
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
+        registry.private_sets(&full_name(instance, what))
     }
 }
 
 impl Variable for Counter {
-    fn register<const W: usize>(_: &str, _: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.counter()
+    fn register<const W: usize>(_: &str, _: &str, registry: &mut Registry<W>) -> Self {
+        registry.counter()
     }
 }
 
 impl Variable for Counters {
-    fn register<const W: usize>(_: &str, _: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.counters(blueprint.nodes())
+    fn register<const W: usize>(_: &str, _: &str, registry: &mut Registry<W>) -> Self {
+        registry.counters(registry.nodes())
     }
 }
 
 impl Variable for Timer {
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.timer(instance, what, TimerClass::Reaction)
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
+        registry.timer(instance, what, TimerClass::Reaction)
     }
 }
 
 impl Variable for Timers {
     #[inline(never)]
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
-        blueprint.timers_per_node(&full_name(instance, what), TimerClass::Reaction)
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
+        registry.timers_per_node(&full_name(instance, what), TimerClass::Reaction)
     }
 }
 
@@ -71,11 +71,11 @@ impl Variable for Timers {
 ///         beat: Timers = "heartbeat",
 ///     }
 /// }
-/// use quorate::automaton::{Blueprint, SetId, Sets, Timers};
+/// use quorate::automaton::{Registry, SetId, Sets, Timers};
 ///
-/// let mut blueprint = Blueprint::<1>::new(vec!["a".into(), "b".into()]);
-/// let own = Variables::register("raft", &mut blueprint);
-/// assert_eq!(blueprint.timer_info(own.beat.nth(1)).name, "b.raft.heartbeat");
+/// let mut registry = Registry::<1>::new(vec!["a".into(), "b".into()]);
+/// let own = Variables::register("raft", &mut registry);
+/// assert_eq!(registry.timer_info(own.beat.nth(1)).name, "b.raft.heartbeat");
 /// # let _ = (own.live, own.heard);
 /// ```
 ///
@@ -101,7 +101,7 @@ macro_rules! variables {
             fn register<const WIDTH: usize>(
                 instance: &str,
                 $($($given: $kind,)+)?
-                blueprint: &mut $crate::automaton::Blueprint<WIDTH>,
+                registry: &mut $crate::automaton::Registry<WIDTH>,
             ) -> Self {
                 use $crate::automaton::variables::Variable;
                 $name {
@@ -109,7 +109,7 @@ macro_rules! variables {
                     $($field: Variable::register(
                         instance,
                         $crate::variables!(@name $field $($what)?),
-                        blueprint,
+                        registry,
                     ),)*
                 }
             }
@@ -132,16 +132,16 @@ macro_rules! variables {
 ///         committing,
 ///     }
 /// }
-/// use quorate::automaton::Blueprint;
+/// use quorate::automaton::Registry;
 ///
-/// let mut blueprint = Blueprint::<1>::new(vec!["a".into(), "b".into()]);
-/// let members = blueprint.all_nodes();
-/// let signals = Signals::register("raft", members, &mut blueprint);
-/// assert_eq!(blueprint.signal_named("raft.committing"), Some(signals.committing));
+/// let mut registry = Registry::<1>::new(vec!["a".into(), "b".into()]);
+/// let members = registry.all_nodes();
+/// let signals = Signals::register("raft", members, &mut registry);
+/// assert_eq!(registry.signal_named("raft.committing"), Some(signals.committing));
 /// assert_eq!(Signals::MEANINGS[0], ("leader", " believe that they lead"));
 /// ```
 ///
-/// All members can be in each of them; [`Blueprint::set_domain`] narrows one to some nodes.
+/// All members can be in each of them; [`Registry::set_domain`] narrows one to some nodes.
 #[macro_export]
 macro_rules! signals {
     (
@@ -165,13 +165,13 @@ macro_rules! signals {
             fn register<const WIDTH: usize>(
                 instance: &str,
                 members: $crate::automaton::NodeSet<WIDTH>,
-                blueprint: &mut $crate::automaton::Blueprint<WIDTH>,
+                registry: &mut $crate::automaton::Registry<WIDTH>,
             ) -> Self {
                 use $crate::automaton::variables::full_name;
                 $name {
                     $($field: {
                         let what = $crate::variables!(@name $field $($what)?);
-                        blueprint.signal(&full_name(instance, what), members)
+                        registry.signal(&full_name(instance, what), members)
                     },)*
                 }
             }

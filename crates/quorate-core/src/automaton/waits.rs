@@ -1,7 +1,7 @@
 //! Timers that run while a condition holds.
 
 use super::variables::Variable;
-use super::{Blueprint, Delay, Node, NodeSet, SetId, Step, Timer, Timers};
+use super::{Delay, Node, NodeSet, Registry, SetId, Step, Timer, Timers};
 
 /// A timer for each node, and the set of nodes whose timer runs. After each change a protocol
 /// states which nodes wait; only the difference is armed or cancelled.
@@ -12,10 +12,10 @@ pub struct Waits {
 }
 
 impl Variable for Waits {
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
         Waits {
-            timers: Variable::register(instance, what, blueprint),
-            waiting: Variable::register(instance, &format!("awaiting_{what}"), blueprint),
+            timers: Variable::register(instance, what, registry),
+            waiting: Variable::register(instance, &format!("awaiting_{what}"), registry),
         }
     }
 }

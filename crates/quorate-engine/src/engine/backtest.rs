@@ -43,10 +43,10 @@ pub struct TraceReplay<'m, const W: usize> {
 
 /// The timers with this purpose: those of nodes, or those of other components.
 fn timers_for<const W: usize>(model: &Model<W>, purpose: &str, is_of_node: bool) -> Vec<Timer> {
-    let blueprint = model.blueprint();
-    let all = (0..).map(Timer).zip(blueprint.timer_streams());
+    let registry = model.registry();
+    let all = (0..).map(Timer).zip(registry.timer_streams());
     all.filter(|(_, stream)| stream.purpose == purpose)
-        .filter(|(_, stream)| blueprint.node_named(&stream.component).is_some() == is_of_node)
+        .filter(|(_, stream)| registry.node_named(&stream.component).is_some() == is_of_node)
         .map(|(timer, _)| timer)
         .collect()
 }

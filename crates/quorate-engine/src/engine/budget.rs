@@ -26,7 +26,7 @@ pub fn of_search(nodes: usize) -> u64 {
 
 /// Budget of one search in a model.
 pub fn of_model<const W: usize>(model: &Model<W>) -> u64 {
-    of_search(model.blueprint().all_nodes().len())
+    of_search(model.registry().all_nodes().len())
 }
 
 /// Whether a cluster gets the largest budget.

@@ -155,7 +155,7 @@ impl<const W: usize> Writer<W> {
         let model = event_loop.model();
         let at = event_loop.now();
         if self.signals.is_empty() {
-            let all = model.blueprint().signals();
+            let all = model.registry().signals();
             self.signals = all.map(|(_, id)| (id, None)).collect();
         }
         for position in 0..self.signals.len() {
@@ -245,7 +245,7 @@ impl<const W: usize> RuleTracker<W> {
     fn new(model: &Model<W>) -> Self {
         RuleTracker {
             why: RuleFinder::new(model),
-            state: model.blueprint().blank_state(),
+            state: model.registry().blank_state(),
             is_due: true,
             queried_at: Nanos::ZERO,
             reported: Vec::new(),

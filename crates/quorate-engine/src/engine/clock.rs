@@ -6,7 +6,7 @@ use super::event_queue::EventQueue;
 use super::memo::Scheduler;
 use super::streams::Streams;
 use crate::automaton::{
-    Blueprint, Delay, DistributionId, Driver, Nanos, StreamId, Timer, TimerClass,
+    Delay, DistributionId, Driver, Nanos, Registry, StreamId, Timer, TimerClass,
 };
 
 pub struct Clock {
@@ -20,12 +20,12 @@ pub struct Clock {
 impl Clock {
     /// Creates a scheduler. If `by_chance` is false, random timers are disabled and only commands
     /// cause faults.
-    pub fn new<const W: usize>(blueprint: &Blueprint<W>, by_chance: bool) -> Clock {
-        let timers = blueprint.timer_count();
-        let disabled = |i| blueprint.timer_info(Timer(i as u32)).class == TimerClass::Chance;
+    pub fn new<const W: usize>(registry: &Registry<W>, by_chance: bool) -> Clock {
+        let timers = registry.timer_count();
+        let disabled = |i| registry.timer_info(Timer(i as u32)).class == TimerClass::Chance;
         Clock {
             queue: EventQueue::new(timers),
-            streams: Streams::new(blueprint),
+            streams: Streams::new(registry),
             disabled: match by_chance {
                 true => Vec::new(),
                 false => (0..timers).map(disabled).collect(),

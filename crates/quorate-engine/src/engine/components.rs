@@ -62,12 +62,12 @@ pub struct Components {
 impl Components {
     /// Finds the components of a scenario in its model.
     pub fn new<const W: usize>(model: &Model<W>, scenario: &Scenario) -> Components {
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let up = model.node_up();
         let mut list = Vec::new();
         let mut add = |name: String, kind, test| list.push(Component { name, kind, test });
-        for node in blueprint.all_nodes().iter() {
-            let name = blueprint.node_name(node).to_owned();
+        for node in registry.all_nodes().iter() {
+            let name = registry.node_name(node).to_owned();
             add(name, Kind::Node, Test::In(up, node));
         }
         for component in &scenario.components {
@@ -81,11 +81,11 @@ impl Components {
             }
         }
         for process in &scenario.processes {
-            let Some(works) = blueprint.signal_named(&format!("proc.{}", process.name)) else {
+            let Some(works) = registry.signal_named(&format!("proc.{}", process.name)) else {
                 continue;
             };
             for node in process.nodes.iter().map(|&index| Node(index as u16)) {
-                let name = format!("{} on {}", process.name, blueprint.node_name(node));
+                let name = format!("{} on {}", process.name, registry.node_name(node));
                 add(name, Kind::Process, Test::InBoth(up, works, node));
             }
         }
@@ -96,7 +96,7 @@ impl Components {
             Some(Component {
                 name: spec.name.clone(),
                 kind: Kind::Shared,
-                test: Test::Filled(blueprint.signal_named(&spec.signal())?),
+                test: Test::Filled(registry.signal_named(&spec.signal())?),
             })
         }));
         Components { list, dependencies }
@@ -230,8 +230,8 @@ impl<'c, const W: usize> Watch<'c, W> {
 
 /// Finds a set by name, including private sets.
 fn set_named<const W: usize>(model: &Model<W>, name: &str) -> Option<SetId> {
-    let blueprint = model.blueprint();
-    let ids = (0..blueprint.set_count()).map(|index| SetId(index as u32));
+    let registry = model.registry();
+    let ids = (0..registry.set_count()).map(|index| SetId(index as u32));
     ids.into_iter()
-        .find(|id| blueprint.set_info(*id).name == name)
+        .find(|id| registry.set_info(*id).name == name)
 }

@@ -116,7 +116,7 @@ impl<const W: usize> CausalTrace<W> {
         let next = event_loop.next_arming();
         let first_arming = event_loop.armings() + 1;
         let restorations = event_loop.restorations();
-        let blank = || event_loop.model().blueprint().blank_state();
+        let blank = || event_loop.model().registry().blank_state();
         let before = self.before.get_or_insert_with(blank);
         before.copy_from(event_loop.state());
         if event_loop.advance(end).is_none() {
@@ -131,7 +131,7 @@ impl<const W: usize> CausalTrace<W> {
             any = true;
             readers |= model.readers(set);
         });
-        let is_random = model.blueprint().timer_info(timer).class == TimerClass::Chance;
+        let is_random = model.registry().timer_info(timer).class == TimerClass::Chance;
         let lost = before.set(model.node_up()) - event_loop.state().set(model.node_up());
         let accident = match is_random && !lost.is_empty() {
             true => in_vain(&mut self.why, model, self.service, before),
@@ -194,7 +194,7 @@ fn cause<const W: usize>(
     event: &LogEntry,
     model: &Model<W>,
 ) -> Option<usize> {
-    let info = model.blueprint().timer_info(event.timer);
+    let info = model.registry().timer_info(event.timer);
     if event.restores
         && info.name.starts_with("operator.")
         && let Some(enabled) = restored_since_last_try(earlier, event.timer)

@@ -123,17 +123,17 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     /// Creates an event loop. If `by_chance` is false, random timers are disabled and only commands
     /// cause faults.
     pub fn new(model: &'m Model<W>, by_chance: bool, max_events: u64) -> Self {
-        let blueprint = model.blueprint();
-        let timers = blueprint.timer_count();
+        let registry = model.registry();
+        let timers = registry.timer_count();
         let dynamics = Dynamics::of(model, by_chance);
         // A model with few timers probably has few states.
         let is_small = timers <= FEW_TIMERS;
         EventLoop {
             model,
-            state: blueprint.blank_state(),
+            state: registry.blank_state(),
             steps: (by_chance && is_small && dynamics.is_none()).then(|| {
                 let mut steps = Box::new(StepCache::new(timers));
-                steps.number(&blueprint.blank_state());
+                steps.number(&registry.blank_state());
                 steps
             }),
             number: 0,
@@ -142,7 +142,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
                 .flatten(),
             evaluated_at: 0,
             epoch: 0,
-            clock: Clock::new(blueprint, by_chance),
+            clock: Clock::new(registry, by_chance),
             watchdog: Watchdog::new(timers, max_events.min(MAX_ARMINGS)),
             events: 0,
             earlier_events: 0,
@@ -385,7 +385,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         muted: &[Timer],
     ) -> Result<(), SimulationError> {
         let mut disabled = self.clock.disabled.clone();
-        disabled.resize(self.model.blueprint().timer_count(), false);
+        disabled.resize(self.model.registry().timer_count(), false);
         for timer in muted {
             self.clock.queue.cancel(*timer);
             disabled[timer.0 as usize] = true;
@@ -532,7 +532,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         let Err(halt) = self.watchdog.check(self.events, at, timer) else {
             return true;
         };
-        let name = |timer| self.model.blueprint().timer_info(timer).name.clone();
+        let name = |timer| self.model.registry().timer_info(timer).name.clone();
         let now = self.clock.queue.now();
         let error = SimulationError::halted(halt, &mut self.watchdog, now, timer, name);
         self.fail(error);

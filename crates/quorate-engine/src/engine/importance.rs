@@ -160,7 +160,7 @@ mod tests {
             end: Nanos(100 * DAY_NS),
         };
         let result = times(&mut event_loop, &components, service, &replication).expect("played");
-        let streams = model.blueprint().timer_streams();
+        let streams = model.registry().timer_streams();
         let days = |of: &dyn Fn(Option<Timer>) -> bool| {
             let times = result.waited_ns.iter().filter(|(timer, _)| of(**timer));
             times.map(|(_, time)| time).sum::<u64>() / DAY_NS

@@ -229,7 +229,7 @@ impl<'m, const W: usize> Injector<'m, W> {
     fn count_work(&mut self) {
         // Starting a replication costs about one transition for each node.
         let transitions =
-            self.event_loop.events() + self.event_loop.model().blueprint().nodes() as u64;
+            self.event_loop.events() + self.event_loop.model().registry().nodes() as u64;
         self.work += transitions * budget::of_transition(self.event_loop.state(), 0);
     }
 

@@ -344,5 +344,5 @@ const UP: Current = Current {
 
 fn nodes_lost<const W: usize>(model: &Model<W>, state: &State<W>) -> usize {
     let up = state.set(model.node_up()).len();
-    (model.blueprint().nodes() - up).min(LOST_LEVELS - 1)
+    (model.registry().nodes() - up).min(LOST_LEVELS - 1)
 }

@@ -100,7 +100,7 @@ impl IncidentTracker {
         if self.since.is_some() && self.is_all_up && now.since(self.all_up_since) > INCIDENT_GAP {
             self.since = None;
         }
-        let all = event_loop.model().blueprint().all_nodes();
+        let all = event_loop.model().registry().all_nodes();
         let is_all_up = event_loop.state().set(event_loop.model().node_up()) == all;
         match (self.is_all_up, is_all_up) {
             (false, true) => self.all_up_since = now,

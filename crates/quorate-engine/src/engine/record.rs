@@ -383,7 +383,7 @@ fn rounds<const W: usize>(event_loop: &EventLoop<'_, W>) -> Vec<[u64; 4]> {
 fn nodes_lost<const W: usize>(event_loop: &EventLoop<'_, W>) -> usize {
     let model = event_loop.model();
     let up = event_loop.state().set(model.node_up()).len();
-    (model.blueprint().nodes() - up).min(LOST_LEVELS - 1)
+    (model.registry().nodes() - up).min(LOST_LEVELS - 1)
 }
 
 /// Month index of an offset into the measured period.

@@ -115,8 +115,8 @@ impl<const W: usize> Lookup<'_, W> {
 
     /// Resolves the name of a single node; a group is an error.
     fn node(&self, name: &str, origin: &Origin) -> ScenarioResult<Node> {
-        let blueprint = self.model.blueprint();
-        if let Some(node) = blueprint.node_named(name) {
+        let registry = self.model.registry();
+        if let Some(node) = registry.node_named(name) {
             return Ok(node);
         }
         if let Some(group) = self.group(name) {
@@ -147,7 +147,7 @@ impl<const W: usize> Lookup<'_, W> {
 
     /// A node, or all nodes of a group.
     fn one_or_more(&self, name: &str, origin: &Origin) -> ScenarioResult<NodeSet<W>> {
-        if let Some(node) = self.model.blueprint().node_named(name) {
+        if let Some(node) = self.model.registry().node_named(name) {
             return Ok(NodeSet::single(node));
         }
         let group = self.group(name).ok_or_else(|| self.unknown(name, origin))?;
@@ -183,9 +183,9 @@ impl<const W: usize> Lookup<'_, W> {
                 plus,
                 origin,
             } => {
-                let blueprint = self.model.blueprint();
-                let id = blueprint.signal_named(signal).ok_or_else(|| {
-                    let names = blueprint.signals().map(|(name, _)| name.to_owned());
+                let registry = self.model.registry();
+                let id = registry.signal_named(signal).ok_or_else(|| {
+                    let names = registry.signals().map(|(name, _)| name.to_owned());
                     ScenarioError::at(
                         origin,
                         format!("there is no signal `{signal}`"),
@@ -220,16 +220,14 @@ impl<const W: usize> Lookup<'_, W> {
 
     /// Resolves the name of a random timer.
     fn event(&self, (name, at): &(String, Origin)) -> ScenarioResult<Timer> {
-        let blueprint = self.model.blueprint();
-        let timers = (0..blueprint.timer_count()).map(|i| Timer(i as u32));
+        let registry = self.model.registry();
+        let timers = (0..registry.timer_count()).map(|i| Timer(i as u32));
         let random: Vec<Timer> = timers
-            .filter(|timer| blueprint.timer_info(*timer).class == TimerClass::Chance)
+            .filter(|timer| registry.timer_info(*timer).class == TimerClass::Chance)
             .collect();
-        let has_name = |timer: &&Timer| blueprint.timer_info(**timer).name == *name;
+        let has_name = |timer: &&Timer| registry.timer_info(**timer).name == *name;
         random.iter().find(has_name).copied().ok_or_else(|| {
-            let names = random
-                .iter()
-                .map(|timer| &blueprint.timer_info(*timer).name);
+            let names = random.iter().map(|timer| &registry.timer_info(*timer).name);
             let message = format!("the model has no random event `{name}`");
             ScenarioError::at(at, message, "unknown event").maybe_help(suggestion(name, names))
         })
@@ -300,7 +298,7 @@ impl<const W: usize> Lookup<'_, W> {
             return Ok(());
         }
         let message = format!("the process `{name}` runs on none of these nodes");
-        let node_name = |node: Node| self.model.blueprint().node_name(node);
+        let node_name = |node: Node| self.model.registry().node_name(node);
         let names: Vec<_> = configured.iter().map(node_name).collect();
         Err(
             ScenarioError::at(at, message, "the process is not on these nodes")
@@ -337,7 +335,7 @@ impl<const W: usize> Lookup<'_, W> {
             sets.push(set);
         }
         // Unless the script places the clients, they still reach every node.
-        let clients = clients.unwrap_or(self.model.blueprint().all_nodes());
+        let clients = clients.unwrap_or(self.model.registry().all_nodes());
         Ok(Command::Partition {
             groups: sets,
             clients,

@@ -8,10 +8,10 @@
 //! Vigna, "Scrambled linear pseudorandom number generators" (2021).
 
 use super::delays::pick;
-use crate::automaton::blueprint::StreamInfo;
 use crate::automaton::fnv::fnv1a;
+use crate::automaton::registry::StreamInfo;
 
-use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos, StreamId};
+use crate::automaton::{Delay, Distribution, DistributionId, Nanos, Registry, StreamId};
 use rand::{Rng, SeedableRng};
 use rand_xoshiro::Xoshiro256PlusPlus;
 
@@ -168,15 +168,15 @@ pub struct Streams {
 
 impl Streams {
     /// Streams for a model; call [`Streams::seed`] before drawing.
-    pub fn new<const W: usize>(blueprint: &Blueprint<W>) -> Streams {
-        let timer_keys: Vec<u64> = blueprint.timer_streams().iter().map(key).collect();
-        let extra_keys: Vec<u64> = blueprint.extra_streams().iter().map(key).collect();
+    pub fn new<const W: usize>(registry: &Registry<W>) -> Streams {
+        let timer_keys: Vec<u64> = registry.timer_streams().iter().map(key).collect();
+        let extra_keys: Vec<u64> = registry.extra_streams().iter().map(key).collect();
         Streams {
             timers: vec![Stream::new(); timer_keys.len()],
             extra: vec![Stream::new(); extra_keys.len()],
             timer_keys,
             extra_keys,
-            distributions: blueprint.distributions().to_vec(),
+            distributions: registry.distributions().to_vec(),
         }
     }
 
@@ -261,12 +261,12 @@ pub fn split_mix(x: u64) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::automaton::{Blueprint, StreamId, TimerClass};
+    use crate::automaton::{Registry, StreamId, TimerClass};
 
     fn streams(names: &[&str]) -> Streams {
-        let mut blueprint = Blueprint::<1>::new(names.iter().map(|n| (*n).to_owned()).collect());
-        blueprint.timers_per_node("failure", TimerClass::Chance);
-        Streams::new(&blueprint)
+        let mut registry = Registry::<1>::new(names.iter().map(|n| (*n).to_owned()).collect());
+        registry.timers_per_node("failure", TimerClass::Chance);
+        Streams::new(&registry)
     }
 
     fn first_draw(names: &[&str], node: u32, seed: u64, replication: u64) -> f64 {
@@ -306,10 +306,10 @@ mod tests {
                 mean: 4.0,
             },
         ];
-        let mut blueprint = Blueprint::<1>::new(vec!["server1".to_owned()]);
-        blueprint.timers_per_node("failure", TimerClass::Chance);
-        let ids = all.clone().map(|delay| blueprint.distribution(delay));
-        let mut streams = Streams::new(&blueprint);
+        let mut registry = Registry::<1>::new(vec!["server1".to_owned()]);
+        registry.timers_per_node("failure", TimerClass::Chance);
+        let ids = all.clone().map(|delay| registry.distribution(delay));
+        let mut streams = Streams::new(&registry);
         streams.seed(7, 3);
         let mut plain = Xoshiro256PlusPlus::seed_from_u64(streams.timers[0].seed);
         let stream = StreamId::of_timer(crate::automaton::Timer(0));

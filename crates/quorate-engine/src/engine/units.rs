@@ -39,31 +39,31 @@ pub struct Units<const W: usize> {
 impl<const W: usize> Units<W> {
     /// Finds the processes of a model.
     pub fn new(model: &Model<W>) -> Self {
-        let blueprint = model.blueprint();
-        let sets = (0..blueprint.set_count()).map(|set| SetId(set as u32));
+        let registry = model.registry();
+        let sets = (0..registry.set_count()).map(|set| SetId(set as u32));
         let process_sets: Vec<SetId> = sets
-            .filter(|set| blueprint.set_info(*set).name.starts_with(PREFIX))
+            .filter(|set| registry.set_info(*set).name.starts_with(PREFIX))
             .collect();
         let named = |name: &str| {
             process_sets
                 .iter()
                 .copied()
-                .find(|set| blueprint.set_info(*set).name == name)
+                .find(|set| registry.set_info(*set).name == name)
         };
         let names = process_sets.iter().filter_map(|set| {
-            let name = blueprint.set_info(*set).name.strip_prefix(PREFIX)?;
+            let name = registry.set_info(*set).name.strip_prefix(PREFIX)?;
             name.strip_suffix(".present")
         });
         let list = names
             .filter_map(|name| {
                 let part = |what: &str| named(&format!("{PREFIX}{name}{what}"));
                 let works = part("")?;
-                let nodes = blueprint.set_info(works).domain;
+                let nodes = registry.set_info(works).domain;
                 let limit = format!("{name}.start_limit");
-                let mut limits = vec![None; blueprint.nodes()];
-                for (index, stream) in blueprint.timer_streams().iter().enumerate() {
+                let mut limits = vec![None; registry.nodes()];
+                for (index, stream) in registry.timer_streams().iter().enumerate() {
                     if stream.purpose == limit
-                        && let Some(node) = blueprint.node_named(&stream.component)
+                        && let Some(node) = registry.node_named(&stream.component)
                     {
                         limits[node.index()] = Some(Timer(index as u32));
                     }

@@ -87,10 +87,10 @@ impl<const W: usize> RuleFinder<W> {
             }
         }
         let mut somebody = vec![None; upstream.len()];
-        for (index, stream) in model.blueprint().timer_streams().iter().enumerate() {
+        for (index, stream) in model.registry().timer_streams().iter().enumerate() {
             if stream.purpose == SOMEBODY {
                 let timer = Timer(index as u32);
-                somebody[model.blueprint().timer_info(timer).owner.0 as usize] = Some(timer);
+                somebody[model.registry().timer_info(timer).owner.0 as usize] = Some(timer);
             }
         }
         RuleFinder {
@@ -139,7 +139,7 @@ impl<const W: usize> RuleFinder<W> {
                 .is_some_and(|owner| owner.name() == VMS)
             {
                 let blame = &model.services()[service].blame;
-                let needed = blame.candidates(state, model.blueprint());
+                let needed = blame.candidates(state, model.registry());
                 held.retain(|rule| rule.nodes.intersects(needed));
             }
             let held = held.into_iter();
@@ -185,7 +185,7 @@ impl<const W: usize> RuleFinder<W> {
         state: &State<W>,
     ) -> Option<Reason<'static, W>> {
         let blame = &model.services()[service].blame;
-        let all = blame.candidates(state, model.blueprint());
+        let all = blame.candidates(state, model.registry());
         let down = all - state.set(self.up);
         (!down.is_empty())
             .then(|| Reason::keyed("common.machines_down", down).with([down.len(), all.len()]))

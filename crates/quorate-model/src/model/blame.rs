@@ -1,7 +1,7 @@
 //! The part of a service's expression that is false during an outage.
 
 use crate::automaton::evaluate::{Count, Set, Test};
-use crate::automaton::{Automaton, Blueprint, NodeSet, SetId, State};
+use crate::automaton::{Automaton, NodeSet, Registry, SetId, State};
 use crate::sort::Sort;
 use crate::world::sets::union_of;
 
@@ -44,10 +44,10 @@ pub const EVERY_NODE_DOWN: &str = "every node down";
 /// For each set, the number of automata that it depends on. A set that is upstream of another
 /// has the smaller number.
 pub(super) fn depths<const W: usize>(
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     automata: &[Box<dyn Automaton<W>>],
 ) -> Vec<u32> {
-    let mut writers = vec![0u128; blueprint.set_count()];
+    let mut writers = vec![0u128; registry.set_count()];
     for (index, automaton) in automata.iter().enumerate() {
         for set in automaton.writes() {
             writers[set.0 as usize] |= 1 << index;
@@ -55,7 +55,7 @@ pub(super) fn depths<const W: usize>(
     }
     for (set, writers) in writers.iter_mut().enumerate() {
         if *writers == 0 {
-            *writers = 1 << blueprint.set_info(SetId(set as u32)).owner.0;
+            *writers = 1 << registry.set_info(SetId(set as u32)).owner.0;
         }
     }
     let mut upstream: Vec<u128> = (automata.iter().enumerate())
@@ -78,14 +78,14 @@ pub(super) fn depths<const W: usize>(
 
 impl<const W: usize> Blame<W> {
     /// Prepares the blame of a condition. Signals that were declared first count as upstream.
-    pub fn new(test: &Test<W>, blueprint: &Blueprint<W>, alive: SetId) -> Blame<W> {
-        Blame::upstream_first(test, blueprint, alive, &[])
+    pub fn new(test: &Test<W>, registry: &Registry<W>, alive: SetId) -> Blame<W> {
+        Blame::upstream_first(test, registry, alive, &[])
     }
 
     /// Like [`Blame::new`], but orders the causes by the [`depths`] of all sets.
     pub(super) fn upstream_first(
         test: &Test<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         alive: SetId,
         depths: &[u32],
     ) -> Blame<W> {
@@ -100,13 +100,13 @@ impl<const W: usize> Blame<W> {
             let Some((operands, _)) = intersection(test) else {
                 let mut signals = Vec::new();
                 test.signals(&mut signals);
-                ranked.push((rank(&signals), describe_test(test, blueprint)));
+                ranked.push((rank(&signals), describe_test(test, registry)));
                 continue;
             };
             for set in operands {
                 let mut signals = Vec::new();
                 set.signals(&mut signals);
-                ranked.push((rank(&signals), describe(set, blueprint)));
+                ranked.push((rank(&signals), describe(set, registry)));
             }
         }
         ranked.order_by(|a, b| a.0.cmp(&b.0));
@@ -120,9 +120,9 @@ impl<const W: usize> Blame<W> {
         let part = |test: &Test<W>| Part {
             test: test.clone(),
             rule: match intersection(test) {
-                None => Rule::Whole(number(describe_test(test, blueprint))),
+                None => Rule::Whole(number(describe_test(test, registry))),
                 Some((operands, needed)) => {
-                    let numbered = |set: &Set<W>| (set.clone(), number(describe(set, blueprint)));
+                    let numbered = |set: &Set<W>| (set.clone(), number(describe(set, registry)));
                     let mut operands: Vec<_> = operands.into_iter().map(numbered).collect();
                     operands.order_by_key(|(_, cause)| *cause);
                     Rule::Meet(operands, needed)
@@ -133,7 +133,7 @@ impl<const W: usize> Blame<W> {
         Blame {
             causes,
             alive,
-            members: members_of(test, blueprint),
+            members: members_of(test, registry),
             parts,
         }
     }
@@ -187,8 +187,8 @@ impl<const W: usize> Blame<W> {
     /// The nodes that could count towards the part that is to blame, in a state in which the
     /// service is down; towards any part where every node is.
     #[doc(hidden)]
-    pub fn candidates(&self, state: &State<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
-        let counted = |part: &Part<W>| counted_by(&part.test, blueprint);
+    pub fn candidates(&self, state: &State<W>, registry: &Registry<W>) -> NodeSet<W> {
+        let counted = |part: &Part<W>| counted_by(&part.test, registry);
         match self.culprit(state) {
             Some((part, _)) => counted(part),
             None => union_of(&self.parts, counted),
@@ -231,22 +231,22 @@ fn narrow<const W: usize>(
 }
 
 /// The nodes that a test can count.
-fn counted_by<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+fn counted_by<const W: usize>(test: &Test<W>, registry: &Registry<W>) -> NodeSet<W> {
     match test {
-        Test::Any(set) | Test::Holds(set, _) if set.is_external(blueprint) => NodeSet::EMPTY,
-        Test::Any(set) | Test::AtLeast(set, _) => set.domain(blueprint),
+        Test::Any(set) | Test::Holds(set, _) if set.is_external(registry) => NodeSet::EMPTY,
+        Test::Any(set) | Test::AtLeast(set, _) => set.domain(registry),
         Test::Holds(_, nodes) => *nodes,
-        Test::And(parts) | Test::Or(parts) => union_of(parts, |part| counted_by(part, blueprint)),
-        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => members_of(test, blueprint),
+        Test::And(parts) | Test::Or(parts) => union_of(parts, |part| counted_by(part, registry)),
+        Test::Constant(_) | Test::Compare(..) | Test::Not(_) => members_of(test, registry),
     }
 }
 
 /// The nodes that can be in a signal of a test, apart from the signals of external services.
-fn members_of<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+fn members_of<const W: usize>(test: &Test<W>, registry: &Registry<W>) -> NodeSet<W> {
     let mut signals = Vec::new();
     test.signals(&mut signals);
-    signals.retain(|id| !blueprint.is_external(*id));
-    union_of(signals, |id| blueprint.set_info(id).domain)
+    signals.retain(|id| !registry.is_external(*id));
+    union_of(signals, |id| registry.set_info(id).domain)
 }
 
 fn conjuncts<const W: usize>(test: &Test<W>) -> Vec<&Test<W>> {
@@ -272,12 +272,12 @@ fn intersection<const W: usize>(test: &Test<W>) -> Option<(Vec<&Set<W>>, usize)>
 }
 
 /// The text of a compiled set.
-pub fn describe<const W: usize>(set: &Set<W>, blueprint: &Blueprint<W>) -> String {
-    let text = |part: &Set<W>| describe(part, blueprint);
+pub fn describe<const W: usize>(set: &Set<W>, registry: &Registry<W>) -> String {
+    let text = |part: &Set<W>| describe(part, registry);
     match set {
-        Set::Signal(id) => blueprint.set_info(*id).name.clone(),
+        Set::Signal(id) => registry.set_info(*id).name.clone(),
         Set::Fixed(nodes) => {
-            let names: Vec<_> = nodes.iter().map(|node| blueprint.node_name(node)).collect();
+            let names: Vec<_> = nodes.iter().map(|node| registry.node_name(node)).collect();
             format!("{{{}}}", names.join(", "))
         }
         Set::Meet(parts) => format!("({})", join(parts, text, " & ")),
@@ -290,12 +290,12 @@ fn join<T>(parts: &[T], text: impl Fn(&T) -> String, sign: &str) -> String {
     Vec::from_iter(parts.iter().map(text)).join(sign)
 }
 
-fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> String {
-    let text = |part: &Test<W>| describe_test(part, blueprint);
+fn describe_test<const W: usize>(test: &Test<W>, registry: &Registry<W>) -> String {
+    let text = |part: &Test<W>| describe_test(part, registry);
     match test {
-        Test::Holds(set, _) => format!("all({})", describe(set, blueprint)),
-        Test::Any(set) => format!("any({})", describe(set, blueprint)),
-        Test::AtLeast(set, needed) => format!("count({}) >= {needed}", describe(set, blueprint)),
+        Test::Holds(set, _) => format!("all({})", describe(set, registry)),
+        Test::Any(set) => format!("any({})", describe(set, registry)),
+        Test::AtLeast(set, needed) => format!("count({}) >= {needed}", describe(set, registry)),
         Test::Or(parts) => join(parts, text, " or "),
         Test::And(parts) => {
             format!("({})", join(parts, text, " and "))
@@ -306,22 +306,22 @@ fn describe_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> St
         Test::Not(part) => format!("not {}", text(part)),
         Test::Compare(left, comparison, right) => format!(
             "{} {} {}",
-            describe_count(left, blueprint),
+            describe_count(left, registry),
             comparison.sign(),
-            describe_count(right, blueprint)
+            describe_count(right, registry)
         ),
         Test::Constant(_) => "never up".to_owned(),
     }
 }
 
-fn describe_count<const W: usize>(count: &Count<W>, blueprint: &Blueprint<W>) -> String {
-    let text = |part: &Count<W>| describe_count(part, blueprint);
+fn describe_count<const W: usize>(count: &Count<W>, registry: &Registry<W>) -> String {
+    let text = |part: &Count<W>| describe_count(part, registry);
     match count {
-        Count::Of(set) => format!("count({})", describe(set, blueprint)),
+        Count::Of(set) => format!("count({})", describe(set, registry)),
         Count::Level(level, _) => {
-            format!("level({})", blueprint.set_info(level.changed).name)
+            format!("level({})", registry.set_info(level.changed).name)
         }
-        Count::If(test) => format!("if({})", describe_test(test, blueprint)),
+        Count::If(test) => format!("if({})", describe_test(test, registry)),
         Count::Sum(parts) => join(parts, text, " + "),
         Count::Product(a, b) => format!("{} * {}", text(a), text(b)),
         Count::Difference(a, b) => format!("{} - {}", text(a), text(b)),

@@ -17,7 +17,7 @@ use super::pools::Pools;
 use super::{MAX_AUTOMATA, MAX_MEASURES, MAX_TALLY, MAX_TIMERS, Model};
 use crate::automaton::evaluate::{Count, Groups, LookupError, Set, Share, Test};
 use crate::automaton::{
-    Automaton, Blueprint, Interest, Nanos, Node, NodeSet, Owner, Rights, SetId, Timer,
+    Automaton, Interest, Nanos, Node, NodeSet, Owner, Registry, Rights, SetId, Timer,
 };
 use crate::protocol::{self, Missing, Protocol, ProtocolContext};
 use crate::scenario::error::{Origin, Result, ScenarioError};
@@ -59,7 +59,7 @@ fn assemble<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Result<Mo
 
 struct Builder<'a, const W: usize> {
     scenario: &'a Scenario,
-    blueprint: Blueprint<W>,
+    registry: Registry<W>,
     groups: Groups<W>,
     automata: Vec<Box<dyn Automaton<W>>>,
     nodes: Option<Nodes<W>>,
@@ -104,26 +104,26 @@ impl<const W: usize> Automaton<W> for Placeholder {
 impl<'a, const W: usize> Builder<'a, W> {
     fn new(scenario: &'a Scenario) -> Self {
         let names = scenario.nodes.iter().map(|node| node.name.clone());
-        let mut blueprint = Blueprint::new(names.collect());
-        blueprint.set_ages(scenario.ages);
-        blueprint.vms = blueprint.all_nodes() - NodeSet::first_n(scenario.machines());
+        let mut registry = Registry::new(names.collect());
+        registry.set_ages(scenario.ages);
+        registry.vms = registry.all_nodes() - NodeSet::first_n(scenario.machines());
         let sites = scenario.zones().into_iter().chain(scenario.regions());
-        blueprint.set_sites(
+        registry.set_sites(
             sites
                 .map(|site| NodeSet::of_indices(&site.members))
                 .collect(),
         );
-        let all = blueprint.all_nodes();
+        let all = registry.all_nodes();
         let signals = WorldSignals {
-            up: blueprint.signal("node.up", all),
-            frozen: blueprint.signal("node.frozen", all),
-            running: blueprint.signal("node.running", all),
-            carrier: blueprint.signal("net.carrier", all),
-            clients: blueprint.signal("net.clients", all),
-            reach: blueprint.private_sets("net.reach"),
-            severed: blueprint.private_set("net.severed"),
-            powered: blueprint.private_set("node.powered"),
-            unplugged: blueprint.private_set("node.unplugged"),
+            up: registry.signal("node.up", all),
+            frozen: registry.signal("node.frozen", all),
+            running: registry.signal("node.running", all),
+            carrier: registry.signal("net.carrier", all),
+            clients: registry.signal("net.clients", all),
+            reach: registry.private_sets("net.reach"),
+            severed: registry.private_set("net.severed"),
+            powered: registry.private_set("node.powered"),
+            unplugged: registry.private_set("node.unplugged"),
         };
         let groups = scenario
             .node_sets()
@@ -131,7 +131,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .collect();
         Builder {
             scenario,
-            blueprint,
+            registry,
             groups: Groups {
                 groups,
                 votes: scenario.nodes.iter().map(|node| node.votes).collect(),
@@ -164,7 +164,7 @@ impl<'a, const W: usize> Builder<'a, W> {
 
     fn claim_owner(&mut self) -> usize {
         let owner = self.automata.len();
-        self.blueprint.set_owner(Owner(owner as u32));
+        self.registry.set_owner(Owner(owner as u32));
         owner
     }
 
@@ -175,12 +175,12 @@ impl<'a, const W: usize> Builder<'a, W> {
     fn world(&mut self) {
         let scenario = self.scenario;
         let powered = self.signals.powered;
-        let connected = self.blueprint.private_set("net.connected");
+        let connected = self.registry.private_set("net.connected");
         let calendars = upkeep::calendars(scenario);
-        let attended = (!calendars.is_empty()).then(|| self.blueprint.private_set("node.attended"));
+        let attended = (!calendars.is_empty()).then(|| self.registry.private_set("node.attended"));
         self.claim_owner();
         let nodes = Nodes::new(
-            &mut self.blueprint,
+            &mut self.registry,
             &self.signals,
             (powered, attended),
             &scenario.nodes,
@@ -191,47 +191,43 @@ impl<'a, const W: usize> Builder<'a, W> {
         // The power of a VM also depends on its host.
         let powered = match scenario.vms.is_empty() {
             true => powered,
-            false => self.blueprint.private_set("node.supplied"),
+            false => self.registry.private_set("node.supplied"),
         };
         self.powered = Some(powered);
         self.add(Placeholder);
         if let Some(attended) = attended {
             self.claim_owner();
-            let calendars = Calendars::new(&mut self.blueprint, attended, &calendars);
+            let calendars = Calendars::new(&mut self.registry, attended, &calendars);
             self.add(calendars);
         }
         self.claim_owner();
         let partition_sets = (
-            self.blueprint.private_sets("net.weather"),
-            self.blueprint.private_set("net.weather_clients"),
+            self.registry.private_sets("net.weather"),
+            self.registry.private_set("net.weather_clients"),
         );
         let wired = self.wired_network();
-        let mut network = Network::new(&mut self.blueprint, &wired, connected, partition_sets);
-        self.guests = (!scenario.vms.is_empty())
-            .then(|| Guests::register(&scenario.vms, &mut self.blueprint));
-        let listed = (self.guests).map(|guests| network.carry(guests, &mut self.blueprint));
+        let mut network = Network::new(&mut self.registry, &wired, connected, partition_sets);
+        self.guests =
+            (!scenario.vms.is_empty()).then(|| Guests::register(&scenario.vms, &mut self.registry));
+        let listed = (self.guests).map(|guests| network.carry(guests, &mut self.registry));
         self.add(network);
         if !scenario.components.is_empty() {
             self.claim_owner();
-            let components = Components::new(
-                &mut self.blueprint,
-                powered,
-                connected,
-                &scenario.components,
-            );
+            let components =
+                Components::new(&mut self.registry, powered, connected, &scenario.components);
             self.add(components);
         }
         self.virtual_machines(powered);
         if !scenario.shocks.is_empty() {
             self.claim_owner();
-            let shocks = Shocks::new(&mut self.blueprint, &scenario.shocks);
+            let shocks = Shocks::new(&mut self.registry, &scenario.shocks);
             self.add(shocks);
         }
         if !scenario.partitions.is_empty() {
             self.claim_owner();
             let (sides, clients) = partition_sets;
             let partitions =
-                Partitions::new(&mut self.blueprint, sides, clients, &scenario.partitions);
+                Partitions::new(&mut self.registry, sides, clients, &scenario.partitions);
             self.add(partitions.within(scenario, listed));
         }
         if !scenario.processes.is_empty() {
@@ -240,7 +236,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 .iter()
                 .map(|process| {
                     ProcessSignals::register(
-                        &mut self.blueprint,
+                        &mut self.registry,
                         &process.name,
                         NodeSet::of_indices(&process.nodes),
                     )
@@ -248,7 +244,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 .collect();
             self.process_owner = self.claim_owner();
             self.processes = Some(Processes::new(
-                &mut self.blueprint,
+                &mut self.registry,
                 &self.signals,
                 &scenario.processes,
                 &self.process_signals,
@@ -281,7 +277,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 files,
                 missing: &missing,
             };
-            let built = match protocol::build(&spec.kind, &ctx, &mut self.blueprint) {
+            let built = match protocol::build(&spec.kind, &ctx, &mut self.registry) {
                 // Missing processes are reported first, all together.
                 Err(_) if !missing.borrow().is_empty() => continue,
                 Err(error) => return Err(error),
@@ -295,8 +291,8 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn check_new_name(&self, name: &str, origin: &Origin) -> Result<()> {
-        let taken = self.blueprint.signal_named(name).is_some()
-            || self.blueprint.node_named(name).is_some()
+        let taken = self.registry.signal_named(name).is_some()
+            || self.registry.node_named(name).is_some()
             || self.groups.groups.iter().any(|(group, _)| group == name);
         if !taken {
             return Ok(());
@@ -307,10 +303,10 @@ impl<'a, const W: usize> Builder<'a, W> {
 
     /// Registers the scenario's derived signals, so that expressions can name them.
     fn name_derived(&mut self) -> Result<()> {
-        let all = self.blueprint.all_nodes();
+        let all = self.registry.all_nodes();
         for spec in &self.scenario.signals {
             self.check_new_name(&spec.name, &spec.origin)?;
-            let id = self.blueprint.signal(&spec.name, all);
+            let id = self.registry.signal(&spec.name, all);
             self.derived.push(id);
         }
         self.name_load();
@@ -318,12 +314,12 @@ impl<'a, const W: usize> Builder<'a, W> {
     }
 
     fn compile_set(&self, located: &LocatedSet) -> Result<Set<W>> {
-        Set::compile(&located.expression, &self.blueprint, &self.groups)
+        Set::compile(&located.expression, &self.registry, &self.groups)
             .map_err(|error| locate(error, &located.origin))
     }
 
     fn compile_test(&self, located: &LocatedCondition) -> Result<Test<W>> {
-        Test::compile(&located.expression, &self.blueprint, &self.groups)
+        Test::compile(&located.expression, &self.registry, &self.groups)
             .map_err(|error| locate(error, &located.origin))
     }
 
@@ -333,7 +329,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         self.narrow_coverages()?;
         for (index, id) in self.derived.clone().into_iter().enumerate() {
             let spec = &self.scenario.signals[index];
-            let set = Set::compile(&spec.expression, &self.blueprint, &self.for_clients())
+            let set = Set::compile(&spec.expression, &self.registry, &self.for_clients())
                 .map_err(|error| locate(error, &spec.origin))?;
             let mut reads = Vec::new();
             set.signals(&mut reads);
@@ -351,13 +347,13 @@ impl<'a, const W: usize> Builder<'a, W> {
                 )
                 .help("define each signal before the signals that use it"));
             }
-            self.blueprint.set_domain(id, set.domain(&self.blueprint));
-            if set.is_external(&self.blueprint) {
-                self.blueprint.mark_external(id);
+            self.registry.set_domain(id, set.domain(&self.registry));
+            if set.is_external(&self.registry) {
+                self.registry.mark_external(id);
             }
             self.pools.named.push((id, set.clone()));
             self.claim_owner();
-            self.blueprint.adopt(id);
+            self.registry.adopt(id);
             self.add(DerivedSignal::new(spec.name.clone(), id, set));
         }
         self.narrow_coverages()?;
@@ -372,7 +368,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     processes.set_failure_pace(index, self.pace(&spec.failure_pace)?);
                 }
                 if self.may_be_spoilt(&spec.name) {
-                    processes.may_be_spoilt(index, &mut self.blueprint);
+                    processes.may_be_spoilt(index, &mut self.registry);
                 }
                 if let Some(heeds) = &spec.heeds_stop {
                     let set = self.compile_set(heeds)?;
@@ -405,12 +401,12 @@ impl<'a, const W: usize> Builder<'a, W> {
         for spec in &self.scenario.operators {
             self.check_operator(spec)?;
             self.claim_owner();
-            let when = Test::compile(&spec.when, &self.blueprint, &self.groups)
+            let when = Test::compile(&spec.when, &self.registry, &self.groups)
                 .map_err(|error| locate(error, &spec.when_origin))?;
             let Some(task) = self.task(spec) else {
                 continue;
             };
-            let operator = Operator::new(&mut self.blueprint, spec, when, task);
+            let operator = Operator::new(&mut self.registry, spec, when, task);
             self.add(operator.killing(self.killed_by(spec)));
         }
         Ok(())
@@ -463,10 +459,10 @@ impl<'a, const W: usize> Builder<'a, W> {
 
     /// `with_overload`: whether a service is down while overload fails most of its requests.
     fn services(&self, with_overload: bool) -> Result<Vec<Service<W>>> {
-        let depths = blame::depths(&self.blueprint, &self.automata);
+        let depths = blame::depths(&self.registry, &self.automata);
         let groups = self.for_clients();
         let compile = |test: &crate::scenario::expression::Condition, origin: &Origin| {
-            Test::compile(test, &self.blueprint, &groups).map_err(|error| locate(error, origin))
+            Test::compile(test, &self.registry, &groups).map_err(|error| locate(error, origin))
         };
         self.scenario
             .services
@@ -486,17 +482,15 @@ impl<'a, const W: usize> Builder<'a, W> {
                     .success
                     .as_ref()
                     .map(|(share, origin)| {
-                        Share::compile(share, &self.blueprint, &groups)
+                        Share::compile(share, &self.registry, &groups)
                             .map_err(|error| locate(error, origin))
                     })
                     .transpose()?;
-                let success = success.or_else(|| {
-                    self.pools
-                        .success(self.scenario, spec, &up, &self.blueprint)
-                });
+                let success = success
+                    .or_else(|| self.pools.success(self.scenario, spec, &up, &self.registry));
                 Ok(Service {
                     name: spec.name.clone(),
-                    blame: Blame::upstream_first(&up, &self.blueprint, self.signals.up, &depths),
+                    blame: Blame::upstream_first(&up, &self.registry, self.signals.up, &depths),
                     up,
                     read_only,
                     success,
@@ -510,7 +504,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .tallies
             .iter()
             .map(|spec| {
-                let of = Count::compile(&spec.of, &self.blueprint, &self.groups)
+                let of = Count::compile(&spec.of, &self.registry, &self.groups)
                     .map_err(|error| locate(error, &spec.origin))?;
                 let mut signals = Vec::new();
                 of.signals(&mut signals);
@@ -522,7 +516,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                     )
                     .help("count the members of a signal, e.g. count(node.up), or name a level"));
                 }
-                let limit = of.limit(&self.blueprint);
+                let limit = of.limit(&self.registry);
                 if limit > MAX_TALLY {
                     return Err(ScenarioError::at(
                         &spec.origin,
@@ -548,7 +542,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         self.check_limits(measures)?;
         let services = self.services(true)?;
         let tallies = self.tallies()?;
-        let mut interest = vec![Interest::default(); self.blueprint.set_count()];
+        let mut interest = vec![Interest::default(); self.registry.set_count()];
         for (index, automaton) in self.automata.iter().enumerate() {
             for id in automaton.reads() {
                 interest[id.0 as usize].automata |= 1 << index;
@@ -601,7 +595,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             .automata
             .into_iter()
             .map(|automaton| {
-                let stream = self.blueprint.stream(automaton.name(), "choice");
+                let stream = self.registry.stream(automaton.name(), "choice");
                 (automaton, stream)
             })
             .collect();
@@ -623,12 +617,12 @@ impl<'a, const W: usize> Builder<'a, W> {
             )
             .filter(|mean| mean.is_finite())
             .fold(0.0, f64::max);
-        let owners = (0..self.blueprint.timer_count())
-            .map(|i| self.blueprint.timer_info(Timer(i as u32)).owner.0)
+        let owners = (0..self.registry.timer_count())
+            .map(|i| self.registry.timer_info(Timer(i as u32)).owner.0)
             .collect();
         let mut model = Model {
             owners,
-            blueprint: self.blueprint,
+            registry: self.registry,
             automata,
             interest,
             rights: Rights::default(),
@@ -674,7 +668,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 MAX_AUTOMATA,
                 "protocols, coverages, signals, maintenance plans, operators and human errors",
             ),
-            (self.blueprint.timer_count(), MAX_TIMERS, "timers"),
+            (self.registry.timer_count(), MAX_TIMERS, "timers"),
         ];
         for (count, limit, what) in limits {
             if count > limit

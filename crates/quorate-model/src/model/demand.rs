@@ -1,7 +1,7 @@
 //! Resolves the servers of each demand of a scenario.
 
 use crate::automaton::evaluate::{Groups, Set};
-use crate::automaton::{Blueprint, SetId};
+use crate::automaton::{Registry, SetId};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::expression::SetExpression;
 use crate::scenario::load::Work;
@@ -13,13 +13,13 @@ use crate::world::load::{Load, PlacedDemand, PlacedTier};
 /// The load of a scenario, or nothing where no service has a demand.
 pub fn load<const W: usize>(
     scenario: &Scenario,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
     running: SetId,
     levels: &[SetId],
 ) -> Result<Option<Load<W>>> {
     let compile = |expression: &SetExpression, origin: &Origin| {
-        Set::compile_servers(expression, blueprint, groups)
+        Set::compile_servers(expression, registry, groups)
             .map_err(|error| in_expression(origin, &error.span, error.message, error.help))
     };
     let located =
@@ -74,7 +74,7 @@ pub fn load<const W: usize>(
     let base = base.collect::<Result<_>>()?;
     let (settings, traffic) = (scenario.load.clone(), &scenario.traffic);
     Ok((!demands.is_empty())
-        .then(|| Load::with_tiers(demands, routes, base, settings, traffic, blueprint)))
+        .then(|| Load::with_tiers(demands, routes, base, settings, traffic, registry)))
 }
 
 /// Refuses a set of servers that reads one of the `levels` of load.

@@ -2,7 +2,7 @@
 //! `web = "proc.nginx & proc.auth_portal_4430"`.
 
 use crate::automaton::evaluate::Set;
-use crate::automaton::{Alike, Automaton, Blueprint, Command, SetId, Step, Timer};
+use crate::automaton::{Alike, Automaton, Command, Registry, SetId, Step, Timer};
 
 /// Keeps one defined signal equal to its expression.
 pub struct DerivedSignal<const W: usize> {
@@ -52,7 +52,7 @@ impl<const W: usize> Automaton<W> for DerivedSignal<W> {
 
     fn fire(&self, _timer: Timer, _step: &mut Step<'_, W>) {}
 
-    fn treats_alike(&self, alike: &mut Alike<W>, _: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, alike: &mut Alike<W>, _: &Registry<W>) -> bool {
         self.expression.tell_apart(alike);
         alike.sets.push(self.target);
         true

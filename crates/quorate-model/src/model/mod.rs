@@ -13,7 +13,7 @@ pub mod reasons;
 pub mod slice;
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Disturbance, Driver, Interest, Nanos, NodeCommand, NodeSet,
+    Automaton, Command, Disturbance, Driver, Interest, Nanos, NodeCommand, NodeSet, Registry,
     Rights, SetId, State, Step, StreamId, Timer,
 };
 use crate::world::feedback::Feedback;
@@ -91,7 +91,7 @@ pub struct Followed<const W: usize> {
 /// A scenario made ready to run. It never changes while it runs; all that
 /// changes is in the [`State`].
 pub struct Model<const W: usize> {
-    blueprint: Blueprint<W>,
+    registry: Registry<W>,
     /// The automata in the order in which they react, each with the stream of
     /// its choices.
     automata: Vec<(Box<dyn Automaton<W>>, StreamId)>,
@@ -260,8 +260,13 @@ impl<const W: usize> Model<W> {
     }
 
     /// The registry of variables, timers and streams.
-    pub fn blueprint(&self) -> &Blueprint<W> {
-        &self.blueprint
+    pub fn registry(&self) -> &Registry<W> {
+        &self.registry
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn blueprint(&self) -> &Registry<W> {
+        self.registry()
     }
 
     /// The services of the scenario, in its order.

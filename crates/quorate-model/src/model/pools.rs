@@ -2,7 +2,7 @@
 //! server that has failed receives its part of the requests until the load balancer removes it.
 
 use crate::automaton::evaluate::{Count, Set, Share, Test};
-use crate::automaton::{Blueprint, Nanos, NodeSet, SetId};
+use crate::automaton::{Nanos, NodeSet, Registry, SetId};
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
 use crate::scenario::{Scenario, ServiceSpec, path};
 use crate::sort::Sort;
@@ -89,11 +89,11 @@ impl<const W: usize> Pools<W> {
         scenario: &Scenario,
         service: &ServiceSpec,
         up: &Test<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Option<Share<W>> {
         let name = format!("{}.success", path::instance_name(&service.name));
-        let of_path = blueprint.level_named(&name).map(|level| {
-            let whole = blueprint.level_limit(level);
+        let of_path = registry.level_named(&name).map(|level| {
+            let whole = registry.level_limit(level);
             Share::Ratio(Count::Level(level, whole), Count::Number(whole))
         });
         let followed = followed_balancer(scenario, service);

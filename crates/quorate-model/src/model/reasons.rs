@@ -45,7 +45,7 @@ impl<const W: usize> Model<W> {
 
     /// The automata that write each set, one bit each.
     pub fn authors(&self) -> Vec<u128> {
-        let owner = |set: usize| self.blueprint.set_info(SetId(set as u32)).owner.0;
+        let owner = |set: usize| self.registry.set_info(SetId(set as u32)).owner.0;
         let mut authors: Vec<u128> = (0..self.interest.len())
             .map(|set| 1 << owner(set))
             .collect();
@@ -61,14 +61,14 @@ impl<const W: usize> Model<W> {
     pub(super) fn rights(&self) -> Rights {
         let authors = self.authors();
         let both = authors.iter().zip(&self.interest);
-        let counter = |id: usize| self.blueprint.counter_owner(Counter(id as u32)).0;
-        let info = |id: usize| self.blueprint.set_info(SetId(id as u32));
+        let counter = |id: usize| self.registry.counter_owner(Counter(id as u32)).0;
+        let info = |id: usize| self.registry.set_info(SetId(id as u32));
         Rights {
             readers: both
                 .map(|(authors, interest)| authors | interest.automata)
                 .collect(),
             authors,
-            counters: (0..self.blueprint.counter_count()).map(counter).collect(),
+            counters: (0..self.registry.counter_count()).map(counter).collect(),
             timers: self.owners.clone(),
             sets: (0..self.interest.len())
                 .map(|id| info(id).name.clone())

@@ -5,7 +5,7 @@
 //! automata that command them. The rest can be removed, because automata interact in no other way.
 
 use super::Model;
-use crate::automaton::{Alike, Automaton, Blueprint, Command, Interest, SetId, Step, Timer};
+use crate::automaton::{Alike, Automaton, Command, Interest, Registry, SetId, Step, Timer};
 
 /// Replaces an automaton that has been sliced away.
 struct Absent;
@@ -20,7 +20,7 @@ impl<const W: usize> Automaton<W> for Absent {
     fn begin(&self, _: &mut Step<'_, W>) {}
     fn react(&self, _: &mut Step<'_, W>) {}
     fn fire(&self, _: Timer, _: &mut Step<'_, W>) {}
-    fn treats_alike(&self, _: &mut Alike<W>, _: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, _: &mut Alike<W>, _: &Registry<W>) -> bool {
         true
     }
 
@@ -50,7 +50,7 @@ impl<const W: usize> Model<W> {
         // A defined signal reads only earlier ones.
         for id in self.derived.iter().rev() {
             if signals.contains(id) {
-                let (definition, _) = &self.automata[self.blueprint.set_info(*id).owner.0 as usize];
+                let (definition, _) = &self.automata[self.registry.set_info(*id).owner.0 as usize];
                 signals.extend(definition.reads());
             }
         }
@@ -83,7 +83,7 @@ impl<const W: usize> Model<W> {
 
     /// The symmetry classes of the nodes; `None` if an automaton does not support symmetry.
     pub fn alike(&self) -> Option<Alike<W>> {
-        let mut alike = Alike::all(self.blueprint.nodes());
+        let mut alike = Alike::all(self.registry.nodes());
         for service in &self.services {
             service.tell_apart(&mut alike);
         }
@@ -92,7 +92,7 @@ impl<const W: usize> Model<W> {
         }
         let mut automata = self.automata.iter();
         automata
-            .all(|(automaton, _)| automaton.treats_alike(&mut alike, &self.blueprint))
+            .all(|(automaton, _)| automaton.treats_alike(&mut alike, &self.registry))
             .then_some(alike)
     }
 

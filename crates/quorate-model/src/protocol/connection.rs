@@ -5,7 +5,7 @@
 //! the longer the silence has lasted.
 
 use crate::automaton::{
-    Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits,
+    Counters, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, Waits,
 };
 use quorate_core::variables;
 
@@ -27,8 +27,8 @@ variables! {
 }
 
 impl Retransmissions {
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
-        Retransmissions::register(name, blueprint)
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Self {
+        Retransmissions::register(name, registry)
     }
 
     /// Sets the nodes whose data are not acknowledged.

@@ -22,7 +22,7 @@
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Level, Node, NodeSet, Reason, SetId, Step, Timer,
+    Automaton, Command, Level, Node, NodeSet, Reason, Registry, SetId, Step, Timer,
 };
 use crate::scenario::error::Result;
 use std::collections::BTreeSet;
@@ -82,7 +82,7 @@ pub const ABOUT: About = About {
 
 impl<const W: usize> Copysets<W> {
     /// Reads the parameters and places the copies.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
         let copies = params.integer("copies", 1, 1024)? as usize;
@@ -120,8 +120,8 @@ impl<const W: usize> Copysets<W> {
             members,
             alive,
             needed,
-            intact: blueprint.signal(&format!("{name}.intact"), members),
-            lost: blueprint.level(&format!("{name}.lost"), sets.len() as u64),
+            intact: registry.signal(&format!("{name}.intact"), members),
+            lost: registry.level(&format!("{name}.lost"), sets.len() as u64),
             sets,
         })
     }

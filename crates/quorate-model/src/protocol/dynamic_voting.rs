@@ -32,7 +32,7 @@ use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::voting::{Ballot, Voting};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
+    Automaton, Command, Mark, Node, NodeSet, Reason, Registry, SetId, Sets, Step, Timer,
 };
 use crate::scenario::error::Result;
 use quorate_core::signals;
@@ -101,7 +101,7 @@ const ACTIONS: [&str; 1] = names(ABOUT.actions);
 
 impl<const W: usize> DynamicVoting<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
@@ -118,7 +118,7 @@ impl<const W: usize> DynamicVoting<W> {
             order: ctx.nodes.clone(),
             alive,
             reach: ctx.signals.reach,
-            signals: Signals::register(name, members, blueprint),
+            signals: Signals::register(name, members, registry),
         })
     }
 

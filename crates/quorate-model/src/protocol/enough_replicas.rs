@@ -2,7 +2,7 @@
 //! recently. This limits the writes that an isolated master can lose.
 
 use super::ProtocolContext;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::scenario::error::Result;
 
 /// How many replicas a master needs, and how long a silent one counts.
@@ -80,12 +80,12 @@ impl GoodReplicas {
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
         copies: usize,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let enough = EnoughReplicas::read(ctx)?;
         let name = format!("{}.good_replicas", ctx.name);
         let count = if enough.matter() { copies } else { 0 };
-        let last = (0..count).map(|_| blueprint.private_set(&name)).collect();
+        let last = (0..count).map(|_| registry.private_set(&name)).collect();
         Ok(GoodReplicas { enough, last })
     }
 

@@ -1,7 +1,7 @@
 //! The nodes whose disk is full, for protocols that react only to changes.
 
 use crate::automaton::gray::union;
-use crate::automaton::{Blueprint, NodeSet, SetId, State, Step};
+use crate::automaton::{NodeSet, Registry, SetId, State, Step};
 
 pub(super) struct FullDisks {
     pub reads: Vec<SetId>,
@@ -10,10 +10,9 @@ pub(super) struct FullDisks {
 }
 
 impl FullDisks {
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
-        let reads = blueprint.gray.full_disks.clone();
-        let seen =
-            (!reads.is_empty()).then(|| blueprint.private_set(&format!("{name}.full_disks")));
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Self {
+        let reads = registry.gray.full_disks.clone();
+        let seen = (!reads.is_empty()).then(|| registry.private_set(&format!("{name}.full_disks")));
         FullDisks { reads, seen }
     }
 

@@ -3,7 +3,7 @@
 //! the newest number cost no time.
 
 use crate::automaton::variables::Variable;
-use crate::automaton::{Blueprint, Counters, Node, NodeSet, SetId, Step};
+use crate::automaton::{Counters, Node, NodeSet, Registry, SetId, Step};
 
 /// One generation number for each member.
 #[derive(Clone, Copy)]
@@ -14,10 +14,10 @@ pub struct Generations {
 }
 
 impl Variable for Generations {
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
         Generations {
-            row: Variable::register(instance, what, blueprint),
-            old: Variable::register(instance, what, blueprint),
+            row: Variable::register(instance, what, registry),
+            old: Variable::register(instance, what, registry),
         }
     }
 }
@@ -179,13 +179,13 @@ pub(super) mod tests {
             acts in proptest::collection::vec((0..5u8, 0..MEMBERS, 0..MEMBERS), 0..60),
         ) {
             let names = (0..MEMBERS).map(|i| format!("n{i}")).collect();
-            let mut blueprint = Blueprint::<1>::new(names);
+            let mut registry = Registry::<1>::new(names);
             let numbers = Generations {
-                row: blueprint.counters(MEMBERS),
-                old: blueprint.private_set("old"),
+                row: registry.counters(MEMBERS),
+                old: registry.private_set("old"),
             };
-            let members = blueprint.all_nodes();
-            let mut state = blueprint.blank_state();
+            let members = registry.all_nodes();
+            let mut state = registry.blank_state();
             let interest = [Interest::default()];
             let mut driver = Idle;
             let mut step = Step::new(&mut state, &interest, &mut driver);

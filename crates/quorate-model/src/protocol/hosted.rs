@@ -5,7 +5,7 @@ use super::optional_set::OptionalSet;
 use super::software::Software;
 use crate::automaton::narration::Remark;
 use crate::automaton::{
-    Blueprint, Command, Delay, Distribution, Life, Mark, Nanos, Node, NodeSet, ProcessCommand,
+    Command, Delay, Distribution, Life, Mark, Nanos, Node, NodeSet, ProcessCommand, Registry,
     SetId, State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
@@ -80,25 +80,25 @@ impl<const W: usize> Hosted<W> {
         ctx: &ProtocolContext<'_>,
         family: &str,
         name: &str,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("{family}.{name}.{what}");
         let full = format!("{}.{name}", ctx.name);
         let failure = params.distribution(&path("failure"), ctx.files)?;
         let life = (failure != Distribution::Never).then(|| {
-            let timer = blueprint.timer(&full, "failure", TimerClass::Chance);
-            (timer, blueprint.life_of_part(&failure, true))
+            let timer = registry.timer(&full, "failure", TimerClass::Chance);
+            (timer, registry.life_of_part(&failure, true))
         });
         Ok(Hosted {
             name: name.to_owned(),
-            boot: ctx.delay(&path("start"), blueprint)?,
+            boot: ctx.delay(&path("start"), registry)?,
             start_failure: params.share(&path("start_failure"))?,
             needs: OptionalSet::read(ctx, &path("needs"), members)?,
             life,
             software: Software::of(ctx, name),
-            signals: Signals::register(&full, members, blueprint),
-            vars: Variables::register(&full, blueprint),
+            signals: Signals::register(&full, members, registry),
+            vars: Variables::register(&full, registry),
         })
     }
 

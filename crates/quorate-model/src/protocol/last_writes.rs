@@ -1,7 +1,7 @@
 //! The last writes of a primary that stops gracefully. A replica may catch up in the very event in
 //! which maintenance stops the primary; see [`Replication::flows`](crate::automaton::Replication::flows).
 
-use crate::automaton::{Blueprint, Flow, NodeSet, SetId, State, Step};
+use crate::automaton::{Flow, NodeSet, Registry, SetId, State, Step};
 use quorate_core::variables;
 
 variables! {
@@ -13,8 +13,8 @@ variables! {
 }
 
 impl LastWrites {
-    pub fn new<const W: usize>(instance: &str, blueprint: &mut Blueprint<W>) -> Self {
-        Self::register(instance, blueprint)
+    pub fn new<const W: usize>(instance: &str, registry: &mut Registry<W>) -> Self {
+        Self::register(instance, registry)
     }
 
     /// Call before the replicas of these primaries count as out of sync.

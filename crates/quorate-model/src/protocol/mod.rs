@@ -4,10 +4,10 @@
 //! A protocol is a type that implements [`Protocol`] and [`Automaton`], with a `mod` line and an entry
 //! in the table below. `docs/contributing/first-protocol.md` is the checklist for adding one.
 
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
-use crate::automaton::{Automaton, Blueprint, Delay, Node, NodeSet, SetId, TimerClass};
+use crate::automaton::registry::ManagedVms;
+use crate::automaton::{Automaton, Delay, Node, NodeSet, Registry, SetId, TimerClass};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
 use crate::scenario::{Files, Group, ProcessSpec, ProtocolSpec};
@@ -87,10 +87,10 @@ macro_rules! protocols {
         pub fn build<const W: usize>(
             kind: &str,
             ctx: &ProtocolContext<'_>,
-            blueprint: &mut Blueprint<W>,
+            registry: &mut Registry<W>,
         ) -> Result<Box<dyn Protocol<W>>> {
             match kind {
-                $($kind => Ok(Box::new($module::$type::<W>::new(ctx, blueprint)?)),)*
+                $($kind => Ok(Box::new($module::$type::<W>::new(ctx, registry)?)),)*
                 _ => Err(ScenarioError::at(
                     ctx.parameters.origin(),
                     format!("there is no protocol `{kind}`"),
@@ -302,11 +302,11 @@ impl ProtocolContext<'_> {
         what: &str,
         detector: Detector,
         peers: NodeSet<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Channel {
         let name = format!("{}.{what}", self.name);
         let WorldSignals { reach, severed, .. } = self.signals;
-        let channel = blueprint.channel(&name, detector, (self.members(), peers));
+        let channel = registry.channel(&name, detector, (self.members(), peers));
         channel.unwrap_or(Channel {
             reach,
             hears: reach,
@@ -322,16 +322,16 @@ impl ProtocolContext<'_> {
     }
 
     /// The sets that it shares with the VMs that name it as their `manager`, if there are any.
-    pub(crate) fn vms<const W: usize>(&self, blueprint: &Blueprint<W>) -> Option<ManagedVms> {
-        let mut managers = blueprint.vm_managers.iter();
+    pub(crate) fn vms<const W: usize>(&self, registry: &Registry<W>) -> Option<ManagedVms> {
+        let mut managers = registry.vm_managers.iter();
         managers
             .find(|entry| entry.0 == self.name)
             .map(|entry| entry.1)
     }
 
     /// Registers the [`SOMEBODY`] timer, for a protocol with rules that wait for an operator.
-    pub fn may_need_somebody<const W: usize>(&self, blueprint: &mut Blueprint<W>) {
-        blueprint.timer(self.name, SOMEBODY, TimerClass::Reaction);
+    pub fn may_need_somebody<const W: usize>(&self, registry: &mut Registry<W>) {
+        registry.timer(self.name, SOMEBODY, TimerClass::Reaction);
     }
 
     /// Like [`fixed_nodes`](Self::fixed_nodes), but an empty parameter means `default`.
@@ -339,10 +339,10 @@ impl ProtocolContext<'_> {
         &self,
         path: &str,
         default: NodeSet<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<NodeSet<W>> {
         match self.parameters.set(path)? {
-            Some(_) => self.fixed_nodes(path, blueprint),
+            Some(_) => self.fixed_nodes(path, registry),
             None => Ok(default),
         }
     }
@@ -352,7 +352,7 @@ impl ProtocolContext<'_> {
     pub fn fixed_nodes<const W: usize>(
         &self,
         path: &str,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<NodeSet<W>> {
         let Some(located) = self.parameters.set(path)? else {
             return Err(self
@@ -367,13 +367,13 @@ impl ProtocolContext<'_> {
                 .collect(),
             ..Groups::default()
         };
-        let set = Set::compile(&located.expression, blueprint, &groups).map_err(|error| {
+        let set = Set::compile(&located.expression, registry, &groups).map_err(|error| {
             in_expression(&located.origin, &error.span, error.message, error.help)
         })?;
         let mut signals = Vec::new();
         set.signals(&mut signals);
         // Without signals the value is the same in every state.
-        let nodes = set.value(&blueprint.blank_state());
+        let nodes = set.value(&registry.blank_state());
         if !signals.is_empty() || nodes.is_empty() {
             return Err(self
                 .parameters
@@ -384,19 +384,19 @@ impl ProtocolContext<'_> {
     }
 
     /// The distribution in a parameter, registered.
-    pub fn delay<const W: usize>(&self, path: &str, blueprint: &mut Blueprint<W>) -> Result<Delay> {
-        Ok(blueprint.delay(&self.parameters.distribution(path, self.files)?))
+    pub fn delay<const W: usize>(&self, path: &str, registry: &mut Registry<W>) -> Result<Delay> {
+        Ok(registry.delay(&self.parameters.distribution(path, self.files)?))
     }
 
     /// Like [`delay`](Self::delay), but `None` for an empty parameter.
     pub fn delay_if_any<const W: usize>(
         &self,
         path: &str,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Delay>> {
         match self.parameters.text_if_any(path) {
             Some("") => Ok(None),
-            _ => self.delay(path, blueprint).map(Some),
+            _ => self.delay(path, registry).map(Some),
         }
     }
 

@@ -1,6 +1,6 @@
 //! A timer for each pair of a client and a server.
 
-use crate::automaton::{Blueprint, Node, Timer, TimerClass};
+use crate::automaton::{Node, Registry, Timer, TimerClass};
 
 /// Pairs are numbered by client, then by server. The random stream of each timer belongs to its
 /// server, so that designs of different size can be compared.
@@ -17,14 +17,14 @@ impl PairTimers {
         purpose: &str,
         clients: &[Node],
         servers: &[Node],
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
-        let first = blueprint.timer_count() as u32;
+        let first = registry.timer_count() as u32;
         for client in clients {
-            let purpose = format!("{name}.{purpose}.{}", blueprint.node_name(*client));
+            let purpose = format!("{name}.{purpose}.{}", registry.node_name(*client));
             for server in servers {
-                let server = blueprint.node_name(*server).to_owned();
-                blueprint.timer(&server, &purpose, TimerClass::Reaction);
+                let server = registry.node_name(*server).to_owned();
+                registry.timer(&server, &purpose, TimerClass::Reaction);
             }
         }
         PairTimers {

@@ -3,7 +3,7 @@
 //! Failures alone would drive both to the same survivors, but restarts and load also move a real one. So it is
 //! placed at random, without an interruption, whenever a node has joined. Under a fault script it stays.
 
-use crate::automaton::{Blueprint, Node, NodeSet, SetId, Step, Timer, TimerClass};
+use crate::automaton::{Node, NodeSet, Registry, SetId, Step, Timer, TimerClass};
 use crate::world::step::StepExt;
 
 pub(super) struct RandomPlacement {
@@ -14,10 +14,10 @@ pub(super) struct RandomPlacement {
 }
 
 impl RandomPlacement {
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Self {
         RandomPlacement {
-            candidates: blueprint.private_set(&format!("{name}.candidates")),
-            luck: blueprint.timer(name, "luck", TimerClass::Chance),
+            candidates: registry.private_set(&format!("{name}.candidates")),
+            luck: registry.timer(name, "luck", TimerClass::Chance),
         }
     }
 

@@ -25,7 +25,7 @@
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Automaton, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, Registry, SetId, Step,
     Timer, Timers,
 };
 use crate::scenario::error::Result;
@@ -115,10 +115,10 @@ variables! {
 
 impl<const W: usize> Prometheus<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
-        let targets = ctx.nodes_or("targets", blueprint.all_nodes(), blueprint)?;
+        let targets = ctx.nodes_or("targets", registry.all_nodes(), registry)?;
         let watches = OptionalSet::read(ctx, "watches", targets)?;
         if !watches.is_given() {
             return Err(params
@@ -143,12 +143,12 @@ impl<const W: usize> Prometheus<W> {
             .nodes
             .iter()
             .map(|node| {
-                let view = format!("{name}.seen_by.{}", blueprint.node_name(*node));
-                View::register(&view, *node, blueprint)
+                let view = format!("{name}.seen_by.{}", registry.node_name(*node));
+                View::register(&view, *node, registry)
             })
             .collect();
-        let signals = Signals::register(name, ctx.members(), blueprint);
-        blueprint.set_domain(signals.alert, targets);
+        let signals = Signals::register(name, ctx.members(), registry);
+        registry.set_domain(signals.alert, targets);
         Ok(Prometheus {
             name: name.to_owned(),
             members: ctx.members(),
@@ -166,7 +166,7 @@ impl<const W: usize> Prometheus<W> {
             process: ctx.process("process")?,
             views,
             signals,
-            seen_live: blueprint.private_set(&format!("{name}.seen_live")),
+            seen_live: registry.private_set(&format!("{name}.seen_live")),
         })
     }
 

@@ -22,7 +22,7 @@
 
 use super::ProtocolContext;
 use crate::automaton::gray::DiskRule;
-use crate::automaton::{Blueprint, Nanos, Node, SetId, State};
+use crate::automaton::{Nanos, Node, Registry, SetId, State};
 use crate::scenario::error::Result;
 use crate::world::process::ProcessSignals;
 
@@ -70,9 +70,9 @@ impl Persistence {
     }
 
     /// Declares what a stalled disk does to the server with the signal `works`.
-    pub fn declare_disk_rule<const W: usize>(self, works: SetId, blueprint: &mut Blueprint<W>) {
+    pub fn declare_disk_rule<const W: usize>(self, works: SetId, registry: &mut Registry<W>) {
         if let Persistence::AppendOnly { .. } = self {
-            blueprint.disk_rule(works, DiskRule::HangsWhenStalled);
+            registry.disk_rule(works, DiskRule::HangsWhenStalled);
         }
     }
 

@@ -2,7 +2,7 @@
 
 use super::ProtocolContext;
 use super::daemons::Daemons;
-use crate::automaton::{Blueprint, NodeSet, SetId, Step};
+use crate::automaton::{NodeSet, Registry, SetId, Step};
 use crate::data::parameters::GrayKind;
 
 /// The set of nodes on which it refuses; none if it never does, or if the preset has no rule for it.
@@ -13,12 +13,12 @@ impl Refusals {
     pub fn of<const W: usize>(
         ctx: &ProtocolContext<'_>,
         daemons: &Daemons<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Self {
         let basis = ctx.parameters.basis();
         let has_rule = basis.is_some_and(|basis| basis.gray.contains(&GrayKind::Refusal));
         Refusals(
-            blueprint
+            registry
                 .gray
                 .refusing(daemons.process.works)
                 .filter(|_| has_rule),

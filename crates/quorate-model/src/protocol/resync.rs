@@ -24,7 +24,7 @@
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Node, NodeSet, Reason, SetId, Step, Timer, Timers,
+    Automaton, Command, Delay, Mark, Node, NodeSet, Reason, Registry, SetId, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::sets::first_listed;
@@ -93,7 +93,7 @@ variables! {
 
 impl<const W: usize> Resync<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
@@ -103,18 +103,18 @@ impl<const W: usize> Resync<W> {
                 .error("alive", "`alive` is not set, so no node can hold a replica")
                 .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         Ok(Resync {
             name: name.to_owned(),
             members,
             order: ctx.nodes.clone(),
             alive,
-            copy: ctx.delay("copy", blueprint)?,
+            copy: ctx.delay("copy", registry)?,
             at_a_time: params.integer("at_a_time", 1, 1024)? as usize,
             total: params.word("after_total_loss", &TOTAL_LOSS)?,
             damaged: params.share("damaged")?,
-            signals: Signals::register(name, members, blueprint),
-            vars: Variables::register(name, blueprint),
+            signals: Signals::register(name, members, registry),
+            vars: Variables::register(name, registry),
         })
     }
 

@@ -21,7 +21,7 @@
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeCommand, NodeSet, Reason, SetId, Step,
+    Automaton, Command, Delay, Nanos, Node, NodeCommand, NodeSet, Reason, Registry, SetId, Step,
     Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
@@ -72,7 +72,7 @@ pub const ABOUT: About = About {
 
 impl<const W: usize> Standby<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
@@ -93,13 +93,12 @@ impl<const W: usize> Standby<W> {
             order: ctx.nodes.clone(),
             wanted,
             alive,
-            takes_over: ctx.delay("takes_over", blueprint)?,
+            takes_over: ctx.delay("takes_over", registry)?,
             starts: params.share("starts")?,
             preempt: params.flag("preempt")?,
-            signals: Signals::register(name, members, blueprint),
-            take_over: blueprint
-                .timers_per_node(&format!("{name}.take_over"), TimerClass::Reaction),
-            luck: blueprint.timer(name, "luck", TimerClass::Chance),
+            signals: Signals::register(name, members, registry),
+            take_over: registry.timers_per_node(&format!("{name}.take_over"), TimerClass::Reaction),
+            luck: registry.timer(name, "luck", TimerClass::Chance),
         })
     }
 

@@ -6,7 +6,7 @@
 use super::ProtocolContext;
 use super::daemons::Daemons;
 use crate::automaton::{
-    Blueprint, Delay, Nanos, Node, NodeSet, ProcessCommand, SetId, Step, Timer, Waits,
+    Delay, Nanos, Node, NodeSet, ProcessCommand, Registry, SetId, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::scenario::{ProcessSpec, RestartRule};
@@ -39,14 +39,14 @@ impl<const W: usize> StartDeadline<W> {
         ctx: &ProtocolContext<'_>,
         daemons: Daemons<W>,
         limit: Nanos,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         Ok(StartDeadline {
             process: ctx.parameters.text("process")?.to_owned(),
             daemons,
             limit,
             absence: None,
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

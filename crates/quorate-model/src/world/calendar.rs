@@ -5,7 +5,7 @@
 //! working hours have none.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Delay, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Counter, Delay, Nanos, NodeSet, Registry, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::hours::{Hours, WEEK_S};
 
@@ -28,7 +28,7 @@ struct Calendar<const W: usize> {
 impl<const W: usize> Calendars<W> {
     /// The calendars of a scenario, each with its nodes.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         attended: SetId,
         calendars: &[(Hours, Vec<usize>)],
     ) -> Self {
@@ -38,12 +38,12 @@ impl<const W: usize> Calendars<W> {
             .map(|(index, (hours, nodes))| Calendar {
                 nodes: NodeSet::of_indices(nodes),
                 changes: hours.changes(),
-                next_change: blueprint.counter(),
-                timer: blueprint.timer("calendar", &format!("change.{index}"), TimerClass::Chance),
+                next_change: registry.counter(),
+                timer: registry.timer("calendar", &format!("change.{index}"), TimerClass::Chance),
             })
             .collect();
         Calendars {
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             attended,
             calendars,
         }

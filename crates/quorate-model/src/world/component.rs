@@ -7,7 +7,7 @@
 //! supply it are down.
 
 use crate::automaton::{
-    Alike, Automaton, Blueprint, Command, Delay, Life, Mark, NodeSet, SetId, Step, StreamId, Timer,
+    Alike, Automaton, Command, Delay, Life, Mark, NodeSet, Registry, SetId, Step, StreamId, Timer,
     TimerClass,
 };
 use crate::scenario::{Battery, Component, ComponentKind};
@@ -40,7 +40,7 @@ struct Part<const W: usize> {
 impl<const W: usize> Components<W> {
     /// The shared components of a scenario.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         powered: SetId,
         connected: SetId,
         components: &[Component],
@@ -61,23 +61,23 @@ impl<const W: usize> Components<W> {
                         .iter()
                         .position(|other| stands_in(other, component))
                         .unwrap_or(index),
-                    works: blueprint.signal(&format!("component.{name}"), nodes),
-                    gives: blueprint.private_set(&format!("{name}.gives")),
-                    next_event: blueprint.timer(name, "failure", TimerClass::Chance),
-                    failure: blueprint.life(&component.failure, component.ages),
-                    repair: blueprint.delay(&component.repair),
-                    repair_stream: blueprint.stream(name, "repair"),
+                    works: registry.signal(&format!("component.{name}"), nodes),
+                    gives: registry.private_set(&format!("{name}.gives")),
+                    next_event: registry.timer(name, "failure", TimerClass::Chance),
+                    failure: registry.life(&component.failure, component.ages),
+                    repair: registry.delay(&component.repair),
+                    repair_stream: registry.stream(name, "repair"),
                     battery: component.battery.map(|battery| {
                         (
                             battery,
-                            blueprint.timer(name, "battery", TimerClass::Reaction),
+                            registry.timer(name, "battery", TimerClass::Reaction),
                         )
                     }),
                 }
             })
             .collect();
         Components {
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             powered,
             connected,
             parts,
@@ -172,7 +172,7 @@ impl<const W: usize> Automaton<W> for Components<W> {
         self.update(step);
     }
 
-    fn treats_alike(&self, alike: &mut Alike<W>, _: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, alike: &mut Alike<W>, _: &Registry<W>) -> bool {
         for part in &self.parts {
             alike.tell_apart(part.nodes);
             alike.sets.extend([part.works, part.gives]);

@@ -15,7 +15,7 @@
 
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeSet, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, Mark, Nanos, NodeSet, Registry, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::coverage::{CoverageSpec, Ends};
 use crate::world::sets::union_of;
@@ -33,9 +33,9 @@ pub struct CoverageSignals {
 
 impl CoverageSignals {
     /// Registers the signals of the coverage `name`.
-    pub fn register<const W: usize>(blueprint: &mut Blueprint<W>, name: &str) -> Self {
-        let all = blueprint.all_nodes();
-        let mut signal = |suffix: &str| blueprint.signal(&format!("{name}{suffix}"), all);
+    pub fn register<const W: usize>(registry: &mut Registry<W>, name: &str) -> Self {
+        let all = registry.all_nodes();
+        let mut signal = |suffix: &str| registry.signal(&format!("{name}{suffix}"), all);
         CoverageSignals {
             serving: signal(""),
             switching: signal(".switching"),
@@ -70,7 +70,7 @@ pub struct Coverage<const W: usize> {
 impl<const W: usize> Coverage<W> {
     /// A coverage with its sets looked up.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &CoverageSpec,
         (of, healthy): (Set<W>, Set<W>),
         signals: CoverageSignals,
@@ -83,15 +83,15 @@ impl<const W: usize> Coverage<W> {
             planned,
             works: spec.works,
             ends: spec.ends,
-            switching: blueprint.delay(&spec.switching),
-            intervenes: blueprint.delay(&spec.intervenes),
+            switching: registry.delay(&spec.switching),
+            intervenes: registry.delay(&spec.intervenes),
             signals,
-            seen: blueprint.private_set(&format!("{name}.seen")),
-            must_fail: blueprint.private_set(&format!("{name}.rigged")),
-            switch: blueprint.timer(name, "switching", TimerClass::Reaction),
-            intervention: blueprint.timer(name, "intervention", TimerClass::Chance),
-            luck: blueprint.timer(name, "luck", TimerClass::Chance),
-            all: blueprint.all_nodes(),
+            seen: registry.private_set(&format!("{name}.seen")),
+            must_fail: registry.private_set(&format!("{name}.rigged")),
+            switch: registry.timer(name, "switching", TimerClass::Reaction),
+            intervention: registry.timer(name, "intervention", TimerClass::Chance),
+            luck: registry.timer(name, "luck", TimerClass::Chance),
+            all: registry.all_nodes(),
             name: name.clone(),
         }
     }

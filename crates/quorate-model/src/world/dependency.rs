@@ -3,7 +3,7 @@
 //! Its signal holds all nodes while it works, whatever their state, and none during an outage.
 
 use crate::automaton::{
-    Alike, Automaton, Blueprint, Command, Delay, Life, Mark, NodeSet, SetId, Step, StreamId, Timer,
+    Alike, Automaton, Command, Delay, Life, Mark, NodeSet, Registry, SetId, Step, StreamId, Timer,
     TimerClass,
 };
 use crate::scenario::dependency::Dependency;
@@ -24,19 +24,19 @@ pub(crate) struct ExternalService<const W: usize> {
 }
 
 impl<const W: usize> ExternalService<W> {
-    pub fn new(blueprint: &mut Blueprint<W>, spec: &Dependency) -> Self {
-        let (name, all) = (spec.signal(), blueprint.all_nodes());
-        let works = blueprint.signal(&name, all);
-        blueprint.mark_external(works);
+    pub fn new(registry: &mut Registry<W>, spec: &Dependency) -> Self {
+        let (name, all) = (spec.signal(), registry.all_nodes());
+        let works = registry.signal(&name, all);
+        registry.mark_external(works);
         let purpose = if spec.is_data { "restore" } else { "failure" };
         ExternalService {
             name,
             all,
             works,
-            next_event: blueprint.timer(&spec.name, purpose, TimerClass::Chance),
-            failure: blueprint.life(&spec.failure, spec.ages),
-            repair: blueprint.delay(&spec.repair),
-            repair_stream: blueprint.stream(&spec.name, "repair"),
+            next_event: registry.timer(&spec.name, purpose, TimerClass::Chance),
+            failure: registry.life(&spec.failure, spec.ages),
+            repair: registry.delay(&spec.repair),
+            repair_stream: registry.stream(&spec.name, "repair"),
         }
     }
 
@@ -89,7 +89,7 @@ impl<const W: usize> Automaton<W> for ExternalService<W> {
         }
     }
 
-    fn treats_alike(&self, alike: &mut Alike<W>, _: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, alike: &mut Alike<W>, _: &Registry<W>) -> bool {
         alike.sets.push(self.works);
         true
     }

@@ -12,7 +12,7 @@
 
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, NodeSet, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, Mark, NodeSet, Registry, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::environment::Failover;
 use crate::sort::Sort;
@@ -52,7 +52,7 @@ pub(crate) struct Failovers<const W: usize> {
 
 impl<const W: usize> Failovers<W> {
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &Failover,
         healthy: Set<W>,
         planned: Vec<SetId>,
@@ -61,32 +61,32 @@ impl<const W: usize> Failovers<W> {
             pools: Vec::new(),
             services: Vec::new(),
             healthy,
-            was_healthy: blueprint.private_set(&format!("{NAME}.was_healthy")),
+            was_healthy: registry.private_set(&format!("{NAME}.was_healthy")),
             planned,
             fails: 1.0 - spec.works,
-            intervenes: blueprint.delay(&spec.intervenes),
-            intervention: blueprint.timer(NAME, "intervention", TimerClass::Chance),
-            luck: blueprint.timer(NAME, "luck", TimerClass::Chance),
-            must_fail: blueprint.private_set(&format!("{NAME}.must_fail")),
+            intervenes: registry.delay(&spec.intervenes),
+            intervention: registry.timer(NAME, "intervention", TimerClass::Chance),
+            luck: registry.timer(NAME, "luck", TimerClass::Chance),
+            must_fail: registry.private_set(&format!("{NAME}.must_fail")),
         }
     }
 
     /// Watches the sets of one service. The signal `name` keeps the service down.
-    pub fn watch(&mut self, blueprint: &mut Blueprint<W>, name: &str, sets: Vec<Set<W>>) {
+    pub fn watch(&mut self, registry: &mut Registry<W>, name: &str, sets: Vec<Set<W>>) {
         let mut nodes = NodeSet::EMPTY;
         let first = self.pools.len();
         for of in sets {
             let index = self.pools.len();
-            let domain = of.domain(blueprint);
+            let domain = of.domain(registry);
             nodes |= domain;
             self.pools.push(Pool {
                 of,
                 domain,
-                seen: blueprint.private_set(&format!("{NAME}.seen{index}")),
-                failed: blueprint.private_set(&format!("{NAME}.failed{index}")),
+                seen: registry.private_set(&format!("{NAME}.seen{index}")),
+                failed: registry.private_set(&format!("{NAME}.failed{index}")),
             });
         }
-        let signal = blueprint.signal(name, nodes);
+        let signal = registry.signal(name, nodes);
         (self.services).push((signal, (first..self.pools.len()).collect()));
     }
 

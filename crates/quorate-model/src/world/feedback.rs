@@ -5,7 +5,7 @@
 //! timer of this automaton, which passes the values on to their readers.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, NodeSet, Reason, SetId, Step, Timer, TimerClass,
+    Automaton, Command, NodeSet, Reason, Registry, SetId, Step, Timer, TimerClass,
 };
 
 /// What a signal says about its members.
@@ -44,19 +44,19 @@ pub struct Feedback {
 
 impl Feedback {
     pub fn new<const W: usize>(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         signals: Vec<(Meaning, SetId)>,
         inputs: Vec<SetId>,
     ) -> Self {
         let output = |(index, (meaning, signal))| Output {
             meaning,
             signal,
-            pending: blueprint.private_set(&format!("load.pending{index}")),
+            pending: registry.private_set(&format!("load.pending{index}")),
         };
         Feedback {
             outputs: signals.into_iter().enumerate().map(output).collect(),
-            demand: blueprint.timer("load", "hour", TimerClass::Reaction),
-            queues: blueprint.timer("load", "queues", TimerClass::Reaction),
+            demand: registry.timer("load", "hour", TimerClass::Reaction),
+            queues: registry.timer("load", "queues", TimerClass::Reaction),
             inputs,
         }
     }

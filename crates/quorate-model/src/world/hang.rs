@@ -2,7 +2,7 @@
 //! reboot ends it.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, NodeSet, ProcessCommand, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, NodeSet, ProcessCommand, Registry, SetId, Step, Timer, TimerClass,
     Timers,
 };
 use crate::world::step::StepExt;
@@ -19,12 +19,12 @@ pub(crate) struct Hangs<const W: usize> {
 
 impl<const W: usize> Hangs<W> {
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         every: Delay,
         processes: Vec<(String, NodeSet<W>)>,
     ) -> Self {
         let with_timers = |(name, nodes): (String, NodeSet<W>)| {
-            let timers = blueprint.timers_per_node(&format!("{name}.hang"), TimerClass::Chance);
+            let timers = registry.timers_per_node(&format!("{name}.hang"), TimerClass::Chance);
             (name, nodes, timers)
         };
         Hangs {

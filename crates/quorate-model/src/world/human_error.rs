@@ -7,7 +7,7 @@
 //! then the repair was for nothing.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Node, NodeCommand, NodeSet, SetId, Step, Timer,
+    Automaton, Command, Delay, Node, NodeCommand, NodeSet, Registry, SetId, Step, Timer,
     TimerClass, Timers,
 };
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
@@ -37,24 +37,24 @@ pub struct HumanError<const W: usize> {
 impl<const W: usize> HumanError<W> {
     /// A kind of error; `healthy` and `up` are the sets of the nodes.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &HumanErrorSpec,
         (healthy, up): (SetId, SetId),
     ) -> Self {
         let name = format!("human_error.{}", spec.name);
         let mut timers =
-            |what: &str| blueprint.timers_per_node(&format!("{name}.{what}"), TimerClass::Chance);
+            |what: &str| registry.timers_per_node(&format!("{name}.{what}"), TimerClass::Chance);
         let (slip, back) = (timers("slip"), timers("back"));
         HumanError {
             nodes: NodeSet::of_indices(&spec.nodes),
             probability: spec.probability,
             hits: spec.hits,
-            after: blueprint.delay(&spec.after),
-            lasts: spec.lasts.as_ref().map(|lasts| blueprint.delay(lasts)),
+            after: registry.delay(&spec.after),
+            lasts: spec.lasts.as_ref().map(|lasts| registry.delay(lasts)),
             healthy,
             up,
-            seen: blueprint.private_set(&format!("{name}.seen")),
-            botched: blueprint.private_set(&format!("{name}.botched")),
+            seen: registry.private_set(&format!("{name}.seen")),
+            botched: registry.private_set(&format!("{name}.botched")),
             slip,
             back,
             name,

@@ -11,7 +11,7 @@
 
 use super::workload::{Members, Stage, Stream, Workload};
 use crate::automaton::evaluate::Set;
-use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, State};
+use crate::automaton::{Nanos, Node, NodeSet, Registry, SetId, State};
 pub use crate::scenario::load::Resource;
 use crate::scenario::load::{LoadSettings, Work};
 use crate::scenario::traffic::{Clients, Serving, Traffic};
@@ -90,7 +90,7 @@ impl<const W: usize> Load<W> {
         demands: Vec<PlacedDemand<W>>,
         base: Vec<(Set<W>, Work)>,
         settings: LoadSettings,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Self {
         let route = |demand: &PlacedDemand<W>| (Clients::default(), vec![demand.first_tier()]);
         let routes = demands.iter().map(route).collect();
@@ -100,7 +100,7 @@ impl<const W: usize> Load<W> {
             base,
             settings,
             &Traffic::default(),
-            blueprint,
+            registry,
         )
     }
 
@@ -111,18 +111,18 @@ impl<const W: usize> Load<W> {
         base: Vec<(Set<W>, Work)>,
         settings: LoadSettings,
         traffic: &Traffic,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Self {
         let (mut sets, mut bearers) = (Vec::new(), NodeSet::EMPTY);
         let mut number = |set: Set<W>, bears_work: bool| {
-            bearers |= set.domain(blueprint).when(bears_work);
+            bearers |= set.domain(registry).when(bears_work);
             sets.push(set);
             sets.len() - 1
         };
         let mut streams = Vec::new();
         for (demand, (clients, tiers)) in demands.iter().zip(routes) {
             let stage = |tier: PlacedTier<W>| Stage {
-                pool: tier.on.domain(blueprint).len(),
+                pool: tier.on.domain(registry).len(),
                 on: number(tier.on, true),
                 work: tier.work,
                 each: tier.each.map(|(set, work)| (number(set, true), work)),
@@ -146,7 +146,7 @@ impl<const W: usize> Load<W> {
                 .iter()
                 .map(|(set, work)| (number(set.clone(), true), *work)))
             .collect(),
-            sizes: (0..blueprint.nodes()).map(size).collect(),
+            sizes: (0..registry.nodes()).map(size).collect(),
             settings: settings.clone(),
             peaks: traffic.simulated_peaks(),
             unresponsive_s: traffic.unresponsive_s,
@@ -202,9 +202,9 @@ impl<const W: usize> Load<W> {
     }
 
     /// The nodes that can ever serve a demand, in any tier.
-    pub(crate) fn servers(&self, demand: usize, blueprint: &Blueprint<W>) -> NodeSet<W> {
+    pub(crate) fn servers(&self, demand: usize, registry: &Registry<W>) -> NodeSet<W> {
         let stages = self.workload.streams[demand].stages.iter();
-        union_of(stages, |stage| self.sets[stage.on].domain(blueprint))
+        union_of(stages, |stage| self.sets[stage.on].domain(registry))
     }
 
     /// The number of all nodes.
@@ -328,7 +328,7 @@ mod tests {
 
     fn load(nodes: usize, on: &[u16], each: &[u16]) -> (Load<1>, NodeUsage) {
         let names = (0..nodes).map(|n| format!("n{n}")).collect();
-        let blueprint = Blueprint::new(names);
+        let registry = Registry::new(names);
         let demand = PlacedDemand {
             service: 0,
             rate_per_s: 10.0,
@@ -339,9 +339,9 @@ mod tests {
             places: None,
         };
         let base = vec![(fixed(each), work(0.0, 0.05))];
-        let load = Load::new(vec![demand], base, settings(), &blueprint);
+        let load = Load::new(vec![demand], base, settings(), &registry);
         let mut places = Vec::new();
-        load.places(&blueprint.blank_state(), &mut places);
+        load.places(&registry.blank_state(), &mut places);
         let burden = load.burden(&places);
         (load, burden)
     }

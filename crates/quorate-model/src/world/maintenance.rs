@@ -23,8 +23,8 @@ use super::vms::Guests;
 use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet,
-    ProcessCommand, SetId, State, Step, StreamId, Timer, TimerClass,
+    Automaton, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet, ProcessCommand,
+    Registry, SetId, State, Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
 use crate::world::step::StepExt;
@@ -44,12 +44,12 @@ pub struct RoundCounters {
 
 impl RoundCounters {
     /// Four counters for one maintenance.
-    pub fn register<const W: usize>(blueprint: &mut Blueprint<W>) -> Self {
+    pub fn register<const W: usize>(registry: &mut Registry<W>) -> Self {
         RoundCounters {
-            begun: blueprint.counter(),
-            completed: blueprint.counter(),
-            abandoned: blueprint.counter(),
-            postponed: blueprint.counter(),
+            begun: registry.counter(),
+            completed: registry.counter(),
+            abandoned: registry.counter(),
+            postponed: registry.counter(),
         }
     }
     /// Begun, completed, abandoned, postponed.
@@ -156,13 +156,13 @@ pub struct MaintenanceContext<const W: usize> {
 impl<const W: usize> Maintenance<W> {
     /// A maintenance with its conditions (`check` and `begins_if`) looked up.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &MaintenanceSpec,
         (check, begins_if): (Option<Test<W>>, Option<Test<W>>),
         context: MaintenanceContext<W>,
     ) -> Self {
         let name = format!("maintenance.{}", spec.name);
-        let mut timer = |what: &str, class| blueprint.timer(&name, what, class);
+        let mut timer = |what: &str, class| registry.timer(&name, what, class);
         let (due, again) = (
             timer("due", TimerClass::Chance),
             timer("again", TimerClass::Chance),
@@ -175,8 +175,8 @@ impl<const W: usize> Maintenance<W> {
             probability: bad.probability,
             shows: bad.shows,
             processes: bad.processes.clone(),
-            rollback: blueprint.delay(&bad.rollback),
-            timer: blueprint.timer(&name, "rollback", TimerClass::Reaction),
+            rollback: registry.delay(&bad.rollback),
+            timer: registry.timer(&name, "rollback", TimerClass::Reaction),
         });
         Maintenance {
             order: spec.nodes.iter().map(|&i| Node(i as u16)).collect(),
@@ -193,22 +193,22 @@ impl<const W: usize> Maintenance<W> {
             guests: None,
             bad,
             wrong_node: spec.wrong_node,
-            every: blueprint.delay(&spec.every),
-            first: blueprint.delay(&spec.first),
-            first_stream: blueprint.stream(&name, "first"),
-            takes: blueprint.delay(&spec.takes),
-            pause: blueprint.delay(&spec.pause),
-            pause_stream: blueprint.stream(&name, "pause"),
-            gives_up: blueprint.delay(&spec.gives_up),
-            postponed_for: blueprint.delay(&spec.postponed_for),
+            every: registry.delay(&spec.every),
+            first: registry.delay(&spec.first),
+            first_stream: registry.stream(&name, "first"),
+            takes: registry.delay(&spec.takes),
+            pause: registry.delay(&spec.pause),
+            pause_stream: registry.stream(&name, "pause"),
+            gives_up: registry.delay(&spec.gives_up),
+            postponed_for: registry.delay(&spec.postponed_for),
             due,
             again,
             job,
             limit,
-            phase: blueprint.counter(),
-            position: blueprint.counter(),
-            flags: blueprint.counter(),
-            stopped: blueprint.private_set(&format!("{name}.stopped")),
+            phase: registry.counter(),
+            position: registry.counter(),
+            flags: registry.counter(),
+            stopped: registry.private_set(&format!("{name}.stopped")),
             rounds: context.rounds,
             own: context.own,
             planned: context.planned,
@@ -218,12 +218,12 @@ impl<const W: usize> Maintenance<W> {
     }
 
     /// Nodes are not touched before they are in the signal `drained` of this protocol.
-    pub fn drain_by(&mut self, protocol: &str, drained: SetId, blueprint: &mut Blueprint<W>) {
+    pub fn drain_by(&mut self, protocol: &str, drained: SetId, registry: &mut Registry<W>) {
         self.drain = Some(Drain {
             protocol: protocol.to_owned(),
-            drained: vec![(blueprint.set_info(drained).domain, drained)],
-            next: blueprint.private_set(&format!("{}.next", self.name)),
-            cordoned: blueprint.private_set(&format!("{}.cordoned", self.name)),
+            drained: vec![(registry.set_info(drained).domain, drained)],
+            next: registry.private_set(&format!("{}.next", self.name)),
+            cordoned: registry.private_set(&format!("{}.cordoned", self.name)),
         });
     }
 

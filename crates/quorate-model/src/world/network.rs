@@ -10,7 +10,7 @@
 use super::WorldSignals;
 use super::vms::Guests;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Mark, Node, NodeSet, SetId, Sets, Step, Timer,
+    Automaton, Command, Mark, Node, NodeSet, Registry, SetId, Sets, Step, Timer,
 };
 use crate::world::sets::union_of;
 
@@ -52,35 +52,35 @@ impl<const W: usize> Network<W> {
     /// The network of a scenario. `connected` is kept by the shared components,
     /// `random_sides` by the random partitions.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         signals: &WorldSignals,
         connected: SetId,
         random_sides: (Sets, SetId),
     ) -> Self {
         Network {
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             reach: signals.reach,
             severed: signals.severed,
             carrier: signals.carrier,
             clients: signals.clients,
             connected,
             random_sides,
-            unplugged: blueprint.private_set("net.unplugged"),
-            filtered: blueprint.private_set("net.filtered"),
-            side: blueprint.private_sets("net.side"),
-            blocked: blueprint.private_sets("net.blocked"),
-            client_side: blueprint.private_set("net.client_side"),
-            client_blocked: blueprint.private_set("net.client_blocked"),
+            unplugged: registry.private_set("net.unplugged"),
+            filtered: registry.private_set("net.filtered"),
+            side: registry.private_sets("net.side"),
+            blocked: registry.private_sets("net.blocked"),
+            client_side: registry.private_set("net.client_side"),
+            client_blocked: registry.private_set("net.client_blocked"),
             hosting: None,
         }
     }
 
     /// Lets VMs follow their hosts. Returns the set in which spontaneous partitions list their nodes.
-    pub(crate) fn carry(&mut self, guests: Guests<W>, blueprint: &mut Blueprint<W>) -> SetId {
+    pub(crate) fn carry(&mut self, guests: Guests<W>, registry: &mut Registry<W>) -> SetId {
         let hosting = self.hosting.insert(Hosting {
             guests,
-            listed: blueprint.private_set("net.listed"),
-            listed_at_random: blueprint.private_set("net.listed_by_weather"),
+            listed: registry.private_set("net.listed"),
+            listed_at_random: registry.private_set("net.listed_by_weather"),
         });
         hosting.listed_at_random
     }

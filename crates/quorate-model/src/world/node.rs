@@ -12,7 +12,7 @@
 use super::WorldSignals;
 use super::pace::Pace;
 use crate::automaton::{
-    Alike, Automaton, Blueprint, Command, Counters, Delay, Life, Mark, Node, NodeCommand, NodeSet,
+    Alike, Automaton, Command, Counters, Delay, Life, Mark, Node, NodeCommand, NodeSet, Registry,
     SetId, Step, StreamId, Timer, TimerClass, Timers,
 };
 use crate::scenario::{Crew, CrewOrder, NodeSpec};
@@ -74,33 +74,33 @@ const QUEUE: usize = 2;
 impl<const W: usize> Nodes<W> {
     /// The nodes of a scenario. `powered` is kept by the shared components.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         signals: &WorldSignals,
         (powered, attended): (SetId, Option<SetId>),
         nodes: &[NodeSpec],
         crews: &[Crew],
     ) -> Self {
-        let next_event = blueprint.timers_per_node("fate", TimerClass::Chance);
+        let next_event = registry.timers_per_node("fate", TimerClass::Chance);
         let instant_boot = nodes.iter().all(|spec| spec.boot.mean() == 0.0);
-        let boot = (!instant_boot).then(|| blueprint.timers_per_node("boot", TimerClass::Reaction));
-        let streams = ["failure", "repair"].map(|purpose| blueprint.streams_per_node(purpose));
+        let boot = (!instant_boot).then(|| registry.timers_per_node("boot", TimerClass::Reaction));
+        let streams = ["failure", "repair"].map(|purpose| registry.streams_per_node(purpose));
         let [life_streams, repair_streams] = streams;
         let lives: Vec<Life> = (nodes.iter())
-            .map(|spec| blueprint.life(&spec.failure, spec.ages))
+            .map(|spec| registry.life(&spec.failure, spec.ages))
             .collect();
         let failure = lives.iter().map(|life| life.next);
         let failure = failure.zip(life_streams).collect();
-        let repair = nodes.iter().map(|spec| blueprint.delay(&spec.repair));
+        let repair = nodes.iter().map(|spec| registry.delay(&spec.repair));
         let repair = repair.zip(repair_streams).collect();
         Nodes {
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             up: signals.up,
             frozen: signals.frozen,
             running: signals.running,
-            healthy: blueprint.private_set("node.healthy"),
-            held: blueprint.private_set("node.held"),
-            attended: attended.map(|id| (id, blueprint.private_set("node.seen_attended"))),
-            booting: blueprint.private_set("node.booting"),
+            healthy: registry.private_set("node.healthy"),
+            held: registry.private_set("node.held"),
+            attended: attended.map(|id| (id, registry.private_set("node.seen_attended"))),
+            booting: registry.private_set("node.booting"),
             powered,
             unplugged: signals.unplugged,
             next_event,
@@ -110,7 +110,7 @@ impl<const W: usize> Nodes<W> {
             repair,
             boot_delay: nodes
                 .iter()
-                .map(|spec| blueprint.delay(&spec.boot))
+                .map(|spec| registry.delay(&spec.boot))
                 .collect(),
             crew_of: nodes.iter().map(|spec| spec.crew).collect(),
             crews: crews
@@ -118,7 +118,7 @@ impl<const W: usize> Nodes<W> {
                 .map(|crew| CrewQueue {
                     size: crew.size as u64,
                     order: crew.order,
-                    row: blueprint.counters(QUEUE + nodes.len()),
+                    row: registry.counters(QUEUE + nodes.len()),
                 })
                 .collect(),
             paces: None,
@@ -452,7 +452,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
         }
     }
 
-    fn treats_alike(&self, alike: &mut Alike<W>, blueprint: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, alike: &mut Alike<W>, registry: &Registry<W>) -> bool {
         // A rate multiplier may name particular nodes.
         if self.paces.is_some() {
             return false;
@@ -466,7 +466,7 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
         ] {
             distinct.clear();
             let marks: Vec<usize> = (delays.iter())
-                .map(|delay| blueprint.number_of_equal(*delay, &mut distinct))
+                .map(|delay| registry.number_of_equal(*delay, &mut distinct))
                 .collect();
             alike.tell_apart_by(|node| marks[node.index()]);
         }

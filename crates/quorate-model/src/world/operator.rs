@@ -4,7 +4,7 @@
 
 use crate::automaton::evaluate::Test;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, KillTarget, Mark, NodeSet, ProcessCommand, SetId, Step,
+    Automaton, Command, Delay, KillTarget, Mark, NodeSet, ProcessCommand, Registry, SetId, Step,
     StreamId, Timer, TimerClass,
 };
 use crate::scenario::{Notice, OperatorSpec};
@@ -73,7 +73,7 @@ impl<const W: usize> Task<W> {
 impl<const W: usize> Operator<W> {
     /// An operator; `when` is the compiled condition of the specification.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &OperatorSpec,
         when: Test<W>,
         task: Task<W>,
@@ -81,20 +81,20 @@ impl<const W: usize> Operator<W> {
         let name = format!("operator.{}", spec.name);
         Operator {
             when,
-            timer: blueprint.timer(&name, "notice", TimerClass::Chance),
+            timer: registry.timer(&name, "notice", TimerClass::Chance),
             notices: match &spec.notices {
-                Notice::After(time) | Notice::Looking(time) => blueprint.delay(time),
+                Notice::After(time) | Notice::Looking(time) => registry.delay(time),
             },
             inspection: match spec.notices {
                 Notice::After(_) => None,
-                Notice::Looking(_) => Some(blueprint.timer(&name, "look", TimerClass::Chance)),
+                Notice::Looking(_) => Some(registry.timer(&name, "look", TimerClass::Chance)),
             },
-            acts: blueprint.delay(&spec.acts),
-            acts_stream: blueprint.stream(&name, "act"),
-            noticed: blueprint.private_set(&format!("{name}.knows")),
+            acts: registry.delay(&spec.acts),
+            acts_stream: registry.stream(&name, "act"),
+            noticed: registry.private_set(&format!("{name}.knows")),
             task,
             hung: None,
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             name,
         }
     }

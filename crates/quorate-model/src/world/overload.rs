@@ -9,7 +9,7 @@
 
 use super::load::Load;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Delay, Nanos, Node, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Counter, Delay, Nanos, Node, Registry, SetId, Step, Timer, TimerClass,
 };
 
 /// The automaton of all `load.NAME` signals.
@@ -23,10 +23,10 @@ pub struct Overload<const W: usize> {
 
 impl<const W: usize> Overload<W> {
     /// Keeps these signals, each of which has the nodes above a level.
-    pub fn new(blueprint: &mut Blueprint<W>, load: Load<W>, levels: Vec<(SetId, f64)>) -> Self {
+    pub fn new(registry: &mut Registry<W>, load: Load<W>, levels: Vec<(SetId, f64)>) -> Self {
         let hours = (load.settings.day.len() > 1).then(|| {
-            let timer = blueprint.timer("load", "hour", TimerClass::Reaction);
-            (blueprint.counter(), timer)
+            let timer = registry.timer("load", "hour", TimerClass::Reaction);
+            (registry.counter(), timer)
         });
         Overload {
             load,

@@ -12,7 +12,7 @@
 //! is installed, while an operator works on the wrong node, while a dependency is down, and
 //! while a gray failure lasts. An overload is unplanned outside a round of maintenance.
 
-use crate::automaton::Blueprint;
+use crate::automaton::Registry;
 use crate::automaton::{Automaton, Command, NodeSet, SetId, Step, Timer};
 use crate::scenario::maintenance::MaintenanceSpec;
 use crate::world::sets::union_of;
@@ -32,14 +32,14 @@ pub struct MaintenanceSignals {
 
 impl MaintenanceSignals {
     /// Registers the signals of a maintenance.
-    pub fn register<const W: usize>(blueprint: &mut Blueprint<W>, spec: &MaintenanceSpec) -> Self {
-        let all = blueprint.all_nodes();
+    pub fn register<const W: usize>(registry: &mut Registry<W>, spec: &MaintenanceSpec) -> Self {
+        let all = registry.all_nodes();
         let name = format!("maintenance.{}", spec.name);
         MaintenanceSignals {
-            at_work: blueprint.signal(&name, all),
-            bad: blueprint.signal(&format!("{name}.bad"), all),
-            wrong: blueprint.private_set(&format!("{name}.wrong")),
-            under_way: blueprint.private_set(&format!("{name}.under_way")),
+            at_work: registry.signal(&name, all),
+            bad: registry.signal(&format!("{name}.bad"), all),
+            wrong: registry.private_set(&format!("{name}.wrong")),
+            under_way: registry.private_set(&format!("{name}.under_way")),
         }
     }
 }

@@ -33,8 +33,8 @@ use super::start_limit::{BootWindow, StartLimit};
 use super::versions::{Defects, install};
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet,
-    ProcessCommand, SetId, Step, Timer, TimerClass, Timers,
+    Automaton, Command, Delay, Life, Mark, Nanos, Node, NodeCommand, NodeSet, ProcessCommand,
+    Registry, SetId, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::{ProcessSpec, RestartRule};
 pub use signals::ProcessSignals;
@@ -108,34 +108,34 @@ pub struct Processes<const W: usize> {
 impl<const W: usize> Processes<W> {
     /// The processes of a scenario; `signals` are theirs, in the same order.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         world: &WorldSignals,
         specs: &[ProcessSpec],
         signals: &[ProcessSignals],
     ) -> Self {
         let find = |name: &String| specs.iter().position(|spec| spec.name == *name);
-        let boot = BootWindow::new(blueprint, specs);
-        let vms = blueprint.vms;
+        let boot = BootWindow::new(registry, specs);
+        let vms = registry.vms;
         let is_on_vms = |spec: &ProcessSpec| vms.intersects(NodeSet::of_indices(&spec.nodes));
         let processes = specs
             .iter()
             .zip(signals)
             .map(|(spec, signals)| {
                 let name = &spec.name;
-                let mut set = |what: &str| blueprint.private_set(&format!("proc.{name}.{what}"));
+                let mut set = |what: &str| registry.private_set(&format!("proc.{name}.{what}"));
                 let (starting, launched) = (set("starting"), set("launched"));
                 let (stopping, backoff) = (set("stopping"), set("resting"));
                 let (queued, again) = (set("queued"), set("again"));
                 let booted = is_on_vms(spec).then(|| set("booted"));
                 let purpose = |what: &str| format!("{name}.{what}");
-                let limit = |what: &str, limit: Option<Nanos>, blueprint: &mut Blueprint<W>| {
+                let limit = |what: &str, limit: Option<Nanos>, registry: &mut Registry<W>| {
                     let timers = limit
-                        .map(|_| blueprint.timers_per_node(&purpose(what), TimerClass::Reaction));
+                        .map(|_| registry.timers_per_node(&purpose(what), TimerClass::Reaction));
                     timers.zip(limit)
                 };
                 let crash = spec.failure.mean().is_finite().then(|| {
-                    let timers = blueprint.timers_per_node(&purpose("crash"), TimerClass::Chance);
-                    (timers, blueprint.life(&spec.failure, spec.ages))
+                    let timers = registry.timers_per_node(&purpose("crash"), TimerClass::Chance);
+                    (timers, registry.life(&spec.failure, spec.ages))
                 });
                 Process {
                     name: name.clone(),
@@ -158,14 +158,14 @@ impl<const W: usize> Processes<W> {
                     bound: (0..specs.len())
                         .filter(|&other| specs[other].binds_to.contains(name))
                         .collect(),
-                    job: blueprint.timers_per_node(&purpose("job"), TimerClass::Reaction),
-                    timeout: limit("start_timeout", spec.start_timeout, blueprint),
-                    stop_timeout: limit("stop_timeout", spec.stop_timeout, blueprint),
-                    watchdog: limit("watchdog", spec.watchdog, blueprint),
+                    job: registry.timers_per_node(&purpose("job"), TimerClass::Reaction),
+                    timeout: limit("start_timeout", spec.start_timeout, registry),
+                    stop_timeout: limit("stop_timeout", spec.stop_timeout, registry),
+                    watchdog: limit("watchdog", spec.watchdog, registry),
                     crash,
-                    start_limit: StartLimit::new(blueprint, spec, boot),
-                    start: blueprint.delay(&spec.start),
-                    stop: blueprint.delay(&spec.stop),
+                    start_limit: StartLimit::new(registry, spec, boot),
+                    start: registry.delay(&spec.start),
+                    stop: registry.delay(&spec.stop),
                     restart: spec.restart,
                     restart_delay: spec.restart_delay,
                     enabled: spec.enabled,
@@ -178,7 +178,7 @@ impl<const W: usize> Processes<W> {
         Processes {
             up: world.up,
             running: world.running,
-            seen_up: blueprint.private_set("proc.seen_up"),
+            seen_up: registry.private_set("proc.seen_up"),
             vms,
             processes,
             dead: Vec::new(),
@@ -214,9 +214,9 @@ impl<const W: usize> Processes<W> {
     }
 
     /// Registers the sets that a process needs for bad releases.
-    pub fn may_be_spoilt(&mut self, index: usize, blueprint: &mut Blueprint<W>) {
+    pub fn may_be_spoilt(&mut self, index: usize, registry: &mut Registry<W>) {
         let unit = &mut self.processes[index];
-        let mut set = |what: &str| blueprint.private_set(&format!("proc.{}.{what}", unit.name));
+        let mut set = |what: &str| registry.private_set(&format!("proc.{}.{what}", unit.name));
         unit.spoilt.get_or_insert(Defects {
             useless: set("useless"),
             crashes: set("crashes"),

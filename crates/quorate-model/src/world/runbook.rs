@@ -1,7 +1,7 @@
 //! What an operator does around the maintenance of a node: standbys come first, an active node hands its
 //! roles over, and load balancers stop using it.
 
-use crate::automaton::{Blueprint, Command, Delay, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Command, Delay, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::world::sets::union_of;
 use quorate_core::variables;
 
@@ -64,13 +64,13 @@ impl<const W: usize> Runbook<W> {
         roles: Vec<Role<W>>,
         balancers: Vec<Balancer<W>>,
         timeout: Delay,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
         Runbook {
             roles,
             balancers,
             timeout,
-            progress: Progress::register(name, blueprint),
+            progress: Progress::register(name, registry),
         }
     }
 

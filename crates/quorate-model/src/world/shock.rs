@@ -5,7 +5,7 @@
 
 use super::network::apart;
 use crate::automaton::{
-    Alike, Automaton, Blueprint, Command, Delay, Mark, Node, NodeCommand, NodeSet, SetId, Sets,
+    Alike, Automaton, Command, Delay, Mark, Node, NodeCommand, NodeSet, Registry, SetId, Sets,
     Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::{Hits, PartitionSpec, Scenario, Shock, Split};
@@ -18,13 +18,13 @@ pub struct Shocks<const W: usize> {
 
 impl<const W: usize> Shocks<W> {
     /// The shocks of a scenario.
-    pub fn new(blueprint: &mut Blueprint<W>, shocks: &[Shock]) -> Self {
+    pub fn new(registry: &mut Registry<W>, shocks: &[Shock]) -> Self {
         let shocks = shocks
             .iter()
             .map(|shock| {
                 (
-                    blueprint.timer(&shock.name, "shock", TimerClass::Chance),
-                    blueprint.delay(&shock.every),
+                    registry.timer(&shock.name, "shock", TimerClass::Chance),
+                    registry.delay(&shock.every),
                     shock.nodes.iter().map(|&i| Node(i as u16)).collect(),
                     shock.hits.clone(),
                 )
@@ -81,7 +81,7 @@ impl<const W: usize> Automaton<W> for Shocks<W> {
         }
     }
 
-    fn treats_alike(&self, alike: &mut Alike<W>, _: &Blueprint<W>) -> bool {
+    fn treats_alike(&self, alike: &mut Alike<W>, _: &Registry<W>) -> bool {
         for (_, _, nodes, _) in &self.shocks {
             alike.tell_apart(nodes.iter().copied().collect());
         }
@@ -130,20 +130,20 @@ impl<const W: usize> Partitions<W> {
     /// The spontaneous partitions of a scenario; what they do to the network goes
     /// to `sides` and `clients`.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         sides: Sets,
         clients: SetId,
         partitions: &[PartitionSpec],
     ) -> Self {
-        let all = blueprint.all_nodes();
+        let all = registry.all_nodes();
         let partitions = partitions
             .iter()
             .map(|spec| RandomPartition {
-                timer: blueprint.timer(&spec.name, "partition", TimerClass::Chance),
-                every: blueprint.delay(&spec.every),
-                lasts: blueprint.delay(&spec.lasts),
-                lasts_stream: blueprint.stream(&spec.name, "lasts"),
-                split_now: blueprint.private_set(&format!("{}.split", spec.name)),
+                timer: registry.timer(&spec.name, "partition", TimerClass::Chance),
+                every: registry.delay(&spec.every),
+                lasts: registry.delay(&spec.lasts),
+                lasts_stream: registry.stream(&spec.name, "lasts"),
+                split_now: registry.private_set(&format!("{}.split", spec.name)),
                 split: spec.split.clone(),
                 is_link: false,
                 groups: match &spec.split {

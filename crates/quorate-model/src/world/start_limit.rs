@@ -4,7 +4,7 @@
 //! The windows that a boot opens end together. They share a timer: one event, and not one for each unit.
 
 use crate::automaton::{
-    Blueprint, Counters, Delay, Nanos, Node, SetId, Step, Timer, TimerClass, Timers,
+    Counters, Delay, Nanos, Node, Registry, SetId, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::ProcessSpec;
 use crate::world::step::StepExt;
@@ -20,10 +20,7 @@ pub struct BootWindow {
 }
 
 impl BootWindow {
-    pub fn new<const W: usize>(
-        blueprint: &mut Blueprint<W>,
-        specs: &[ProcessSpec],
-    ) -> Option<Self> {
+    pub fn new<const W: usize>(registry: &mut Registry<W>, specs: &[ProcessSpec]) -> Option<Self> {
         let intervals = || {
             specs
                 .iter()
@@ -33,7 +30,7 @@ impl BootWindow {
         let units = |interval: &Nanos| intervals().filter(|other| other == interval).count();
         let interval = intervals().max_by_key(units)?;
         (units(&interval) >= MIN_SHARING_UNITS).then(|| BootWindow {
-            timers: blueprint.timers_per_node("every unit.start_limit", TimerClass::Reaction),
+            timers: registry.timers_per_node("every unit.start_limit", TimerClass::Reaction),
             interval,
         })
     }
@@ -57,7 +54,7 @@ pub struct StartLimit {
 
 impl StartLimit {
     pub fn new<const W: usize>(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         spec: &ProcessSpec,
         boot: Option<BootWindow>,
     ) -> Self {
@@ -66,12 +63,12 @@ impl StartLimit {
         StartLimit {
             burst: u64::from(spec.start_limit_burst),
             interval,
-            starts: blueprint.counters(blueprint.nodes()),
-            window: blueprint.timers_per_node(&format!("{name}.start_limit"), TimerClass::Reaction),
+            starts: registry.counters(registry.nodes()),
+            window: registry.timers_per_node(&format!("{name}.start_limit"), TimerClass::Reaction),
             boot: boot.map(|boot| {
                 (
                     boot.timers,
-                    blueprint.private_set(&format!("proc.{name}.booted")),
+                    registry.private_set(&format!("proc.{name}.booted")),
                 )
             }),
         }

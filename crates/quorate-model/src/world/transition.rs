@@ -11,7 +11,7 @@
 use super::pace::Factor;
 use crate::automaton::evaluate::Test;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Distribution, Level, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, Distribution, Level, Registry, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::transition::{CounterSpec, TransitionSpec};
 
@@ -42,9 +42,9 @@ struct Transition<const W: usize> {
 
 impl Place {
     /// Registers a counter; expressions can name it from then on.
-    pub fn register<const W: usize>(blueprint: &mut Blueprint<W>, spec: &CounterSpec) -> Place {
+    pub fn register<const W: usize>(registry: &mut Registry<W>, spec: &CounterSpec) -> Place {
         Place {
-            level: blueprint.level(&spec.name, spec.limit),
+            level: registry.level(&spec.name, spec.limit),
             start: spec.start,
             limit: spec.limit,
         }
@@ -54,7 +54,7 @@ impl Place {
 impl<const W: usize> Transitions<W> {
     /// The net of a scenario; `rules` has the condition and the pace of each transition.
     pub fn new(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         counters: Vec<Place>,
         specs: &[TransitionSpec],
         rules: Vec<(Option<Test<W>>, Option<Factor<W>>)>,
@@ -63,8 +63,8 @@ impl<const W: usize> Transitions<W> {
             .iter()
             .zip(rules)
             .map(|(spec, (when, pace))| Transition {
-                timer: blueprint.timer(&spec.name, "happens", class(&spec.after)),
-                after: blueprint.delay(&spec.after),
+                timer: registry.timer(&spec.name, "happens", class(&spec.after)),
+                after: registry.delay(&spec.after),
                 when,
                 pace,
                 keeps_age: spec.keeps_age,

@@ -257,7 +257,7 @@ fn the_end_of_a_spontaneous_partition_undoes_nothing_else() {
          [service.s]\nup = \"any(net.clients)\"\n",
     );
     let clients = model
-        .blueprint()
+        .registry()
         .signal_named("net.clients")
         .expect("a signal");
     let mut player = EventLoop::new(&model, true, 1000);

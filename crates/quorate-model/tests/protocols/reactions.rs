@@ -98,8 +98,8 @@ fn forgotten(
     found: &mut BTreeSet<String>,
     after: &str,
 ) {
-    let blueprint = model.blueprint();
-    let interest = vec![Interest::default(); blueprint.set_count()];
+    let registry = model.registry();
+    let interest = vec![Interest::default(); registry.set_count()];
     for automaton in model.automata() {
         let mut copy = state.clone();
         let mut probe = Probe {
@@ -113,15 +113,14 @@ fn forgotten(
             .filter(|(_, (now, before))| now != before)
             .map(|(set, _)| {
                 let set = quorate_core::automaton::SetId(set as u32);
-                blueprint.set_info(set).name.clone()
+                registry.set_info(set).name.clone()
             });
         let timers = probe
             .now
             .iter()
             .enumerate()
             .filter(|(_, now)| now.is_some());
-        let timers =
-            timers.map(|(timer, _)| blueprint.timer_info(Timer(timer as u32)).name.clone());
+        let timers = timers.map(|(timer, _)| registry.timer_info(Timer(timer as u32)).name.clone());
         let what: Vec<String> = changed.chain(timers).collect();
         if !what.is_empty() || probe.asked || copy != *state {
             found.insert(format!("{} after {after}: {what:?}", automaton.name()));
@@ -173,16 +172,16 @@ fn trouble(scenario: &Scenario, dice: &mut Dice) -> Command<1> {
 }
 
 fn play(scenario: &Scenario, model: &Model<1>, seed: u64) -> BTreeSet<String> {
-    let timers = model.blueprint().timer_count();
+    let timers = model.registry().timer_count();
     let mut clock = Clock {
         now: 0,
-        never: (model.blueprint().distributions().iter())
+        never: (model.registry().distributions().iter())
             .map(|law| law.mean().is_infinite())
             .collect(),
         due: vec![None; timers],
         dice: Dice(seed),
     };
-    let mut state = model.blueprint().blank_state();
+    let mut state = model.registry().blank_state();
     let mut found = BTreeSet::new();
     model.step(&mut state, Cause::Begin, &mut clock);
     for _ in 0..TROUBLES {
@@ -198,7 +197,7 @@ fn play(scenario: &Scenario, model: &Model<1>, seed: u64) -> BTreeSet<String> {
             (clock.now, clock.due[timer]) = (at, None);
             let timer = Timer(timer as u32);
             model.step(&mut state, Cause::Fire(timer), &mut clock);
-            let name = &model.blueprint().timer_info(timer).name;
+            let name = &model.registry().timer_info(timer).name;
             forgotten(model, &state, &clock, &mut found, name);
         }
     }

@@ -141,7 +141,7 @@ impl<const W: usize> LossSimulator<'_, W> {
             Lost::Nodes(count) if only_serving => {
                 self.sets(loss_scope::machines_with_load(self.scenario, load), count)?
             }
-            Lost::Nodes(count) => self.sets(self.model.blueprint().machines(), count)?,
+            Lost::Nodes(count) => self.sets(self.model.registry().machines(), count)?,
             Lost::Zone => whole(self.scenario.zones()),
             Lost::Region => whole(self.scenario.regions()),
         };
@@ -201,7 +201,7 @@ impl<const W: usize> LossSimulator<'_, W> {
         symmetry.tell_apart_by(|node| self.scenario.nodes[node.index()].group);
         let mut sets = Vec::new();
         load(&self.model)?.places(&state, &mut sets);
-        let signals = self.model.blueprint().signals();
+        let signals = self.model.registry().signals();
         sets.extend(signals.map(|(_, id)| state.set(id)));
         sets.extend(
             self.scenario

@@ -76,7 +76,7 @@ pub fn replayer(
 ) -> Result<Box<dyn Replayer>> {
     with_width!(&scenario, W => {
         let model = build::model::<W>(&scenario, files)?;
-        let event_work = budget::of_transition(&model.blueprint().blank_state(), 0);
+        let event_work = budget::of_transition(&model.registry().blank_state(), 0);
         meter.charge(BUILD_EVENTS * event_work);
         Ok(Box::new(Built { scenario, model, seed, event_work }))
     })
@@ -146,7 +146,7 @@ impl<const W: usize> Replayer for Built<W> {
         }
         let mut first = BTreeMap::new();
         let role = |node: usize| {
-            let signals = self.model.blueprint().signals();
+            let signals = self.model.registry().signals();
             let is_in =
                 signals.map(|(_, id)| event_loop.state().set(id).contains(Node(node as u16)));
             let signature = (self.scenario.nodes[node].group, Vec::from_iter(is_in));

@@ -43,16 +43,16 @@ pub struct ModelNames {
 pub fn names(scenario: &Scenario, files: &dyn Files) -> Result<ModelNames> {
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let blueprint = model.blueprint();
-        let signals = blueprint.signals().map(|(name, id)| {
-            let members = blueprint.set_info(id).domain.iter();
-            let members = members.map(|node| blueprint.node_name(node).to_owned());
+        let registry = model.registry();
+        let signals = registry.signals().map(|(name, id)| {
+            let members = registry.set_info(id).domain.iter();
+            let members = members.map(|node| registry.node_name(node).to_owned());
             (name.to_owned(), members.collect())
         });
-        let timer = |index: usize| blueprint.timer_info(Timer(index as u32)).name.to_string();
+        let timer = |index: usize| registry.timer_info(Timer(index as u32)).name.to_string();
         Ok(ModelNames {
             signals: signals.collect(),
-            timers: (0..blueprint.timer_count()).map(timer).collect(),
+            timers: (0..registry.timer_count()).map(timer).collect(),
         })
     })
 }
@@ -76,7 +76,7 @@ pub fn run_cost(
             PILOT_EVENTS => PILOT_EVENTS as f64 * end.seconds() / pilot.now().seconds().max(1.0),
             all => all as f64 + 1.0,
         };
-        let per_event = EVENT_OVERHEAD + model.blueprint().timer_count() as f64;
+        let per_event = EVENT_OVERHEAD + model.registry().timer_count() as f64;
         Ok((events * per_event * config.replications as f64) as u64)
     })
 }

@@ -122,8 +122,8 @@ fn overloaded<const W: usize>(
     load.places(&intact, &mut places);
     let node_load = load.burden(&places);
     let was_overloaded = |stage: &Stage| {
-        let names = load.on(stage).domain(model.blueprint()).iter();
-        let mut names = names.map(|node| model.blueprint().node_name(node));
+        let names = load.on(stage).domain(model.registry()).iter();
+        let mut names = names.map(|node| model.registry().node_name(node));
         names.any(|name| {
             (nodes.nodes.iter()).any(|(other, node)| other == name && node.cpu.peak >= 1.0)
         })

@@ -486,8 +486,8 @@ impl<const W: usize> Context<'_, W> {
                 _ => f64::INFINITY,
             },
             node: tightest.map(|(_, node, _)| {
-                let blueprint = self.model.blueprint();
-                blueprint.node_name(Node(node as u16)).to_owned()
+                let registry = self.model.registry();
+                registry.node_name(Node(node as u16)).to_owned()
             }),
             resource: tightest.map(|(_, _, resource)| match resource {
                 Resource::Cpu => "cpu",

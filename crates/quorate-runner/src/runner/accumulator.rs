@@ -147,7 +147,7 @@ impl Accumulator {
                 .map(|(name, _)| (name.clone(), std::array::from_fn(|_| Moments::new())))
                 .collect(),
             load: model.load().map(|load| {
-                let name = |node| model.blueprint().node_name(node).to_owned();
+                let name = |node| model.registry().node_name(node).to_owned();
                 LoadSum::new(load, load.bearers().iter().map(name).collect(), config)
             }),
             losses: LossSum::new(model),

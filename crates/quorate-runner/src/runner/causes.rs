@@ -107,12 +107,12 @@ impl Names {
         static WORDS: OnceLock<WaitWords> = OnceLock::new();
         let words =
             WORDS.get_or_init(|| WaitWords::built_in().expect("they are part of the program"));
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let mut rules = BTreeMap::new();
         for &timer in sources.rows() {
             let rule = Rule::of(model, scenario, words, timer);
             let is_repair =
-                blueprint.timer_info(timer).class == TimerClass::Chance || rule.timer == SOMEBODY;
+                registry.timer_info(timer).class == TimerClass::Chance || rule.timer == SOMEBODY;
             rules.insert(timer, (rule, is_repair));
         }
         Names {

@@ -68,10 +68,10 @@ struct Watch<const W: usize> {
 
 impl<const W: usize> Watch<W> {
     fn new(model: &Model<W>, name: &str, change: Change) -> Option<Self> {
-        let blueprint = model.blueprint();
-        let set = (0..blueprint.set_count() as u32)
+        let registry = model.registry();
+        let set = (0..registry.set_count() as u32)
             .map(SetId)
-            .find(|set| blueprint.set_info(*set).name == name)?;
+            .find(|set| registry.set_info(*set).name == name)?;
         Some(Watch {
             set,
             change,

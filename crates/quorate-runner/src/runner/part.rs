@@ -5,7 +5,7 @@
 //! Reference: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999, chapter 13.
 
 use crate::automaton::evaluate::{Count, Share, Test};
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::model::measure::Service;
 use crate::model::{Model, build, with_width};
 use crate::scenario::claims::language::{Measure, Quantity};
@@ -214,65 +214,63 @@ fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
 
 /// The nodes on whose state services and tallies depend.
 fn relevant_nodes<const W: usize>(model: &Model<W>) -> NodeSet<W> {
-    let blueprint = model.blueprint();
+    let registry = model.registry();
     let of_service = |service: &Service<W>| {
         let read_only = service.read_only.as_ref();
         let success = service.success.as_ref();
-        of_test(&service.up, blueprint)
-            | read_only.map_or(NodeSet::EMPTY, |test| of_test(test, blueprint))
-            | success.map_or(NodeSet::EMPTY, |share| of_share(share, blueprint))
+        of_test(&service.up, registry)
+            | read_only.map_or(NodeSet::EMPTY, |test| of_test(test, registry))
+            | success.map_or(NodeSet::EMPTY, |share| of_share(share, registry))
     };
     let services = model.services().iter().map(of_service);
     let tallies = model.tallies().iter();
-    let tallies = tallies.map(|tally| of_count(&tally.of, blueprint));
+    let tallies = tallies.map(|tally| of_count(&tally.of, registry));
     services
         .chain(tallies)
         .fold(NodeSet::EMPTY, |all, nodes| all | nodes)
 }
 
-fn of_test<const W: usize>(test: &Test<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+fn of_test<const W: usize>(test: &Test<W>, registry: &Registry<W>) -> NodeSet<W> {
     match test {
         Test::Constant(_) => NodeSet::EMPTY,
-        Test::Any(set) | Test::AtLeast(set, _) => set.domain(blueprint),
-        Test::Holds(set, nodes) => set.domain(blueprint) | *nodes,
-        Test::Compare(a, _, b) => of_count(a, blueprint) | of_count(b, blueprint),
+        Test::Any(set) | Test::AtLeast(set, _) => set.domain(registry),
+        Test::Holds(set, nodes) => set.domain(registry) | *nodes,
+        Test::Compare(a, _, b) => of_count(a, registry) | of_count(b, registry),
         Test::And(parts) | Test::Or(parts) => {
-            let parts = parts.iter().map(|part| of_test(part, blueprint));
+            let parts = parts.iter().map(|part| of_test(part, registry));
             parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
         }
-        Test::Not(inner) => of_test(inner, blueprint),
+        Test::Not(inner) => of_test(inner, registry),
     }
 }
 
-fn of_count<const W: usize>(count: &Count<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+fn of_count<const W: usize>(count: &Count<W>, registry: &Registry<W>) -> NodeSet<W> {
     match count {
-        Count::Of(set) => set.domain(blueprint),
+        Count::Of(set) => set.domain(registry),
         Count::Level(..) | Count::Number(_) => NodeSet::EMPTY,
-        Count::If(test) => of_test(test, blueprint),
+        Count::If(test) => of_test(test, registry),
         Count::Sum(parts) => {
-            let parts = parts.iter().map(|part| of_count(part, blueprint));
+            let parts = parts.iter().map(|part| of_count(part, registry));
             parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
         }
         Count::Product(a, b)
         | Count::Difference(a, b)
         | Count::Greatest(a, b)
-        | Count::Least(a, b) => of_count(a, blueprint) | of_count(b, blueprint),
+        | Count::Least(a, b) => of_count(a, registry) | of_count(b, registry),
     }
 }
 
-fn of_share<const W: usize>(share: &Share<W>, blueprint: &Blueprint<W>) -> NodeSet<W> {
+fn of_share<const W: usize>(share: &Share<W>, registry: &Registry<W>) -> NodeSet<W> {
     match share {
-        Share::Of(a, b) => a.domain(blueprint) | b.domain(blueprint),
-        Share::Ratio(a, b) => of_count(a, blueprint) | of_count(b, blueprint),
+        Share::Of(a, b) => a.domain(registry) | b.domain(registry),
+        Share::Ratio(a, b) => of_count(a, registry) | of_count(b, registry),
         Share::Constant(_) => NodeSet::EMPTY,
         Share::Sum(parts) => {
-            let parts = parts.iter().map(|part| of_share(part, blueprint));
+            let parts = parts.iter().map(|part| of_share(part, registry));
             parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
         }
-        Share::Product(a, b) | Share::Least(a, b) => {
-            of_share(a, blueprint) | of_share(b, blueprint)
-        }
-        Share::If(test) => of_test(test, blueprint),
+        Share::Product(a, b) | Share::Least(a, b) => of_share(a, registry) | of_share(b, registry),
+        Share::If(test) => of_test(test, registry),
     }
 }
 

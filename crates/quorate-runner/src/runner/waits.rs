@@ -32,10 +32,10 @@ impl Rule {
         words: &WaitWords,
         timer: Timer,
     ) -> Rule {
-        let blueprint = model.blueprint();
-        let owner = blueprint.timer_info(timer).owner.0 as usize;
+        let registry = model.registry();
+        let owner = registry.timer_info(timer).owner.0 as usize;
         let part = model.automata().nth(owner).map_or("", |part| part.name());
-        let stream = &blueprint.timer_streams()[timer.0 as usize];
+        let stream = &registry.timer_streams()[timer.0 as usize];
         let suffix = stream.purpose.strip_prefix(part);
         let suffix = suffix.and_then(|rest| rest.strip_prefix('.'));
         let purpose = suffix.unwrap_or(&stream.purpose);
@@ -44,7 +44,7 @@ impl Rule {
             None => purpose.rsplit_once('.').unwrap_or(("", purpose)),
         };
         let component = &stream.component;
-        let is_node = blueprint.node_named(component).is_some();
+        let is_node = registry.node_named(component).is_some();
         let (kind, part_about) = kind(scenario, part);
         let about = match component != part && !is_node {
             true => component,
@@ -57,7 +57,7 @@ impl Rule {
             kind: kind.to_owned(),
             about: about.to_owned(),
             timer: purpose.to_owned(),
-            words: description.unwrap_or_else(|| blueprint.timer_info(timer).name.clone()),
+            words: description.unwrap_or_else(|| registry.timer_info(timer).name.clone()),
         }
     }
 }

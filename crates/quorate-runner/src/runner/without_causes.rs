@@ -20,10 +20,10 @@ pub fn spontaneous_transitions(
         let mut event_loop = EventLoop::new(&model, true, scenario.run.max_events);
         let begun = event_loop.begin(scenario.run.seed, 0);
         begun.map_err(|error| RunError::of_replication(0, error))?;
-        let blueprint = model.blueprint();
-        let timers = (0..).map(Timer).zip(blueprint.timer_streams());
+        let registry = model.registry();
+        let timers = (0..).map(Timer).zip(registry.timer_streams());
         Ok(timers
-            .filter(|(timer, _)| blueprint.timer_info(*timer).class == TimerClass::Chance)
+            .filter(|(timer, _)| registry.timer_info(*timer).class == TimerClass::Chance)
             .filter(|(timer, stream)| {
                 stream.purpose == "happens" && event_loop.time_of(*timer).is_some()
             })

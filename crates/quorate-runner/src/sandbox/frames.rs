@@ -109,11 +109,11 @@ struct Step {
 
 impl<'a, const W: usize> FrameRecorder<'a, W> {
     fn new(model: &'a Model<W>, scenario: &'a Scenario, language: Language) -> Self {
-        let blueprint = model.blueprint();
-        let sets = (0..blueprint.set_count()).map(|set| SetId(set as u32));
-        let gray = gray::entries(blueprint, scenario);
+        let registry = model.registry();
+        let sets = (0..registry.set_count()).map(|set| SetId(set as u32));
+        let gray = gray::entries(registry, scenario);
         let shown = sets.filter(|set| {
-            let info = blueprint.set_info(*set);
+            let info = registry.set_info(*set);
             info.public || info.name == REACH || gray.contains_key(set)
         });
         FrameRecorder {
@@ -123,7 +123,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             rules: RuleFinder::new(model),
             chronicle: Chronicle::new(model),
             scene: Scene::new(model, scenario, language),
-            state: blueprint.blank_state(),
+            state: registry.blank_state(),
             signals: shown.map(|id| (id, None)).collect(),
             gray,
             services: vec![None; model.services().len()],
@@ -220,7 +220,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             let Service { name, blame, .. } = &model.services()[service];
             let cause = &blame.causes()[blame.cause(&self.state)];
             let nodes = |signal: &str| {
-                let signal_id = model.blueprint().signal_named(signal);
+                let signal_id = model.registry().signal_named(signal);
                 signal_id.map_or(NodeSet::EMPTY, |id| self.state.set(id))
             };
             // The system works, but on the other side of a partition.
@@ -269,7 +269,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
 
     /// The timers on the critical paths, in order of expiry.
     fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Value> {
-        let blueprint = self.model.blueprint();
+        let registry = self.model.registry();
         let waits = self
             .critical_timers
             .iter()
@@ -282,11 +282,11 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 let ran = |frame: &&Frame<W>| frame.running.contains(&(ends, timer));
                 let seen = || Some(self.frames.iter().find(ran)?.at);
                 let from = from.or_else(seen)?;
-                let component = &blueprint.timer_streams()[timer.0 as usize].component;
+                let component = &registry.timer_streams()[timer.0 as usize].component;
                 Some(json!({
                     "from_s": from.seconds(),
                     "until_s": ends.seconds(),
-                    "node": blueprint.node_named(component).map(|node| node.0),
+                    "node": registry.node_named(component).map(|node| node.0),
                     "part": rule.part,
                     "says": rule.words,
                 }))
@@ -296,9 +296,9 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
 
     /// All frames, with names.
     fn to_json(&self) -> Vec<Value> {
-        let blueprint = self.model.blueprint();
+        let registry = self.model.registry();
         let first_reach = self.signals.iter().find(|(id, _)| {
-            let info = blueprint.set_info(*id);
+            let info = registry.set_info(*id);
             info.name == REACH
         });
         let first_reach = first_reach.map_or(0, |(id, _)| id.0);
@@ -308,7 +308,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 if self.gray.contains_key(id) {
                     continue;
                 }
-                let info = blueprint.set_info(*id);
+                let info = registry.set_info(*id);
                 match info.public {
                     true => signals.insert(info.name.clone(), numbers(*value)),
                     false => reach.insert((id.0 - first_reach).to_string(), numbers(*value)),
@@ -378,9 +378,9 @@ impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
 
 /// The reactions of the software that are under way, the nearest first.
 fn running<const W: usize>(model: &Model<W>, event_loop: &EventLoop<'_, W>) -> Vec<(Nanos, Timer)> {
-    let timers = (0..model.blueprint().timer_count()).map(|index| Timer(index as u32));
+    let timers = (0..model.registry().timer_count()).map(|index| Timer(index as u32));
     let is_reaction =
-        |timer: &Timer| model.blueprint().timer_info(*timer).class == TimerClass::Reaction;
+        |timer: &Timer| model.registry().timer_info(*timer).class == TimerClass::Reaction;
     let mut pending: Vec<(Nanos, Timer)> = timers
         .filter(is_reaction)
         .filter_map(|timer| Some((event_loop.time_of(timer)?, timer)))

@@ -1,6 +1,6 @@
 //! Gray failures in the form that the board draws.
 
-use crate::automaton::{Blueprint, SetId};
+use crate::automaton::{Registry, SetId};
 use crate::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
 use crate::scenario::{CLIENTS, Scenario};
 use serde_json::{Value, json};
@@ -11,9 +11,9 @@ pub(super) type Entries = BTreeMap<SetId, (&'static str, String)>;
 
 /// `gray` has the nodes of each fault, and `wired` the network without its gray failures, so that
 /// the board can tell a cut cable from one that is too lossy to use.
-pub(super) fn entries<const W: usize>(blueprint: &Blueprint<W>, scenario: &Scenario) -> Entries {
-    let sets = || (0..blueprint.set_count() as u32).map(SetId);
-    let name = |id: &SetId| blueprint.set_info(*id).name.as_str();
+pub(super) fn entries<const W: usize>(registry: &Registry<W>, scenario: &Scenario) -> Entries {
+    let sets = || (0..registry.set_count() as u32).map(SetId);
+    let name = |id: &SetId| registry.set_info(*id).name.as_str();
     let mut entries = Entries::new();
     let begun = sets().filter(|id| name(id).starts_with("gray.") && name(id).ends_with(".begun"));
     for (index, (fault, begun)) in scenario.gray.faults.iter().zip(begun).enumerate() {

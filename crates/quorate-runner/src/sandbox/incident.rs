@@ -148,26 +148,26 @@ impl<const W: usize> Search<'_, W> {
 
     /// The random events of a cause.
     fn events(&self, kind: Kind, subject: &str) -> Vec<String> {
-        let (blueprint, sources) = (
-            self.model.blueprint(),
+        let (registry, sources) = (
+            self.model.registry(),
             Sources::new(self.model, self.scenario),
         );
         let mut healthy = EventLoop::new(self.model, true, self.scenario.run.max_events);
         let has_begun = healthy.begin(self.scenario.run.seed, 0).is_ok();
         let is_match = |timer: &Timer| {
             let source = &sources.list()[sources.source_of(*timer) as usize];
-            let can_happen = blueprint.timer_info(*timer).class == TimerClass::Chance
+            let can_happen = registry.timer_info(*timer).class == TimerClass::Chance
                 && healthy.time_of(*timer).is_some();
             has_begun && can_happen && source.kind == kind && source.subject == subject
         };
-        let timers = (0..blueprint.timer_count() as u32)
+        let timers = (0..registry.timer_count() as u32)
             .map(Timer)
             .filter(is_match);
         timers
             .map(|timer| {
                 fault(
                     FIRST_S,
-                    json!({ "do": "happen", "event": blueprint.timer_info(timer).name }),
+                    json!({ "do": "happen", "event": registry.timer_info(timer).name }),
                 )
             })
             .collect()

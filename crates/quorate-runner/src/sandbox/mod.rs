@@ -49,14 +49,14 @@ pub fn parts(
 ) -> Result<Parts, SandboxError> {
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let actions = scenario.protocols.iter().map(|spec| {
             let automaton = model.automata().find(|automaton| automaton.name() == spec.name);
             let actions = automaton.map_or(&[][..], |automaton| automaton.actions());
             actions.iter().map(ToString::to_string).collect()
         });
-        let signals = blueprint.signals().map(|(name, id)| {
-            let owner = model.automata().nth(blueprint.set_info(id).owner.0 as usize);
+        let signals = registry.signals().map(|(name, id)| {
+            let owner = model.automata().nth(registry.set_info(id).owner.0 as usize);
             (name.to_owned(), owner.map_or("", |owner| owner.name()).to_owned())
         });
         let processes = model.automata().flat_map(|automaton| automaton.processes());

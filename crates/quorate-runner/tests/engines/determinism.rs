@@ -11,7 +11,7 @@ use quorate_model::model::{Model, build};
 fn life_of_server2(path: &str, replication: u64) -> Vec<(u64, bool)> {
     let (scenario, files) = load(path, &[]);
     let model: Model<1> = build::model(&scenario, &files).unwrap_or_else(|e| panic!("{path}: {e}"));
-    let server2 = model.blueprint().node_named("server2").expect("server2");
+    let server2 = model.registry().node_named("server2").expect("server2");
     let mut player = EventLoop::new(&model, true, scenario.run.max_events);
     player.begin(1, replication).expect("begins");
     let end = Nanos::from_seconds(10.0 * Nanos::SECONDS_PER_YEAR);

@@ -20,7 +20,7 @@ const CONFIDENCE: f64 = 0.9995;
 fn cuts_of(path: &str) -> Cuts {
     let (scenario, files) = scenarios::load(path, &[]);
     let model: Model<1> = build::model(&scenario, &files).expect("a sound model");
-    let waiting = Waiting::untimed(model.blueprint().distributions(), 1);
+    let waiting = Waiting::untimed(model.registry().distributions(), 1);
     let mut brancher = SuccessorGenerator::new(&model, waiting, 0);
     let service = &model.services()[0];
     let down = |state: &_| service.read(state).condition >= Condition::ReadOnly;

@@ -186,9 +186,9 @@ fn a_memory_changes_nothing_in_the_copies_of_splitting() {
         &false.into(),
     )
     .expect("they are few");
-    let distance = Distance::new(&found.cuts, model.blueprint().timer_count());
+    let distance = Distance::new(&found.cuts, model.registry().timer_count());
     let new = |levels| Splitter::new(&model, levels, 5, (Nanos::ZERO, long), u64::MAX);
-    let levels = new(Levels::new(model.blueprint(), distance, 1 << 2))
+    let levels = new(Levels::new(model.registry(), distance, 1 << 2))
         .tune()
         .expect("it plays");
     let (mut with, mut without) = (new(levels.clone()), new(levels).without_memory());

@@ -12,7 +12,7 @@ use quorate_runner::runner::waits::Rule;
 use std::collections::BTreeSet;
 
 fn rules<const W: usize>(model: &Model<W>, scenario: &Scenario, words: &WaitWords) -> Vec<Rule> {
-    let timers = 0..model.blueprint().timer_count() as u32;
+    let timers = 0..model.registry().timer_count() as u32;
     timers
         .map(|timer| Rule::of(model, scenario, words, Timer(timer)))
         .collect()

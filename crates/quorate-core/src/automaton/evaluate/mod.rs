@@ -6,7 +6,7 @@ mod quorum;
 
 pub use number::{Count, Share};
 
-use super::{Alike, Blueprint, Node, NodeSet, SetId, State};
+use super::{Alike, Node, NodeSet, Registry, SetId, State};
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::expression::{Comparison, Condition, CountExpression, Name, SetExpression};
 
@@ -28,7 +28,7 @@ pub struct Groups<const W: usize> {
     pub groups: Vec<(String, NodeSet<W>)>,
     /// The votes of each node; one vote each where there are none.
     pub votes: Vec<u32>,
-    /// Whether signals resolve to the clients' view, see [`Blueprint::for_clients`].
+    /// Whether signals resolve to the clients' view, see [`Registry::for_clients`].
     pub for_clients: bool,
 }
 
@@ -72,16 +72,16 @@ impl<const W: usize> Set<W> {
     /// Looks the names up.
     pub fn compile(
         expression: &SetExpression,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         groups: &Groups<W>,
     ) -> Result<Self, LookupError> {
-        let compile = |part: &SetExpression| Self::compile(part, blueprint, groups).map(Box::new);
+        let compile = |part: &SetExpression| Self::compile(part, registry, groups).map(Box::new);
         Ok(match expression {
-            SetExpression::Name(name) => look_up(name, blueprint, groups)?,
+            SetExpression::Name(name) => look_up(name, registry, groups)?,
             SetExpression::Literal(names) => {
                 let mut set = NodeSet::EMPTY;
                 for name in names {
-                    match look_up(name, blueprint, groups)? {
+                    match look_up(name, registry, groups)? {
                         Set::Fixed(nodes) => set |= nodes,
                         _ => {
                             return Err(LookupError {
@@ -112,11 +112,11 @@ impl<const W: usize> Set<W> {
     #[doc(hidden)]
     pub fn compile_servers(
         expression: &SetExpression,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         groups: &Groups<W>,
     ) -> Result<Self, LookupError> {
-        let set = Self::compile(expression, blueprint, groups)?;
-        if !set.is_external(blueprint) {
+        let set = Self::compile(expression, registry, groups)?;
+        if !set.is_external(registry) {
             return Ok(set);
         }
         Err(LookupError {
@@ -132,13 +132,13 @@ impl<const W: usize> Set<W> {
 
     /// Whether a dependency alone can fill it, so that its members need not be working servers.
     #[doc(hidden)]
-    pub fn is_external(&self, blueprint: &Blueprint<W>) -> bool {
+    pub fn is_external(&self, registry: &Registry<W>) -> bool {
         match self {
-            Set::Signal(id) => blueprint.is_external(*id),
+            Set::Signal(id) => registry.is_external(*id),
             Set::Fixed(_) => false,
-            Set::Meet(parts) => parts.iter().all(|part| part.is_external(blueprint)),
-            Set::Join(parts) => parts.iter().any(|part| part.is_external(blueprint)),
-            Set::Without(a, _) => a.is_external(blueprint),
+            Set::Meet(parts) => parts.iter().all(|part| part.is_external(registry)),
+            Set::Join(parts) => parts.iter().any(|part| part.is_external(registry)),
+            Set::Without(a, _) => a.is_external(registry),
         }
     }
 
@@ -178,19 +178,19 @@ impl<const W: usize> Set<W> {
     }
 
     /// The nodes that can ever be members.
-    pub fn domain(&self, blueprint: &Blueprint<W>) -> NodeSet<W> {
+    pub fn domain(&self, registry: &Registry<W>) -> NodeSet<W> {
         match self {
-            Set::Signal(id) => blueprint.set_info(*id).domain,
+            Set::Signal(id) => registry.set_info(*id).domain,
             Set::Fixed(nodes) => *nodes,
             Set::Meet(parts) => {
-                let domains = parts.iter().map(|part| part.domain(blueprint));
+                let domains = parts.iter().map(|part| part.domain(registry));
                 domains.reduce(|a, b| a & b).unwrap_or_default()
             }
             Set::Join(parts) => {
-                let domains = parts.iter().map(|part| part.domain(blueprint));
+                let domains = parts.iter().map(|part| part.domain(registry));
                 domains.fold(NodeSet::EMPTY, |a, b| a | b)
             }
-            Set::Without(a, _) => a.domain(blueprint),
+            Set::Without(a, _) => a.domain(registry),
         }
     }
 
@@ -229,50 +229,50 @@ impl<const W: usize> Test<W> {
     /// Looks the names up, and refuses counts that can never be reached.
     pub fn compile(
         condition: &Condition,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         groups: &Groups<W>,
     ) -> Result<Self, LookupError> {
-        let set = |part: &SetExpression| Set::compile(part, blueprint, groups);
-        let servers = |part: &SetExpression| Set::compile_servers(part, blueprint, groups);
+        let set = |part: &SetExpression| Set::compile(part, registry, groups);
+        let servers = |part: &SetExpression| Set::compile_servers(part, registry, groups);
         let all = |parts: &[Condition]| {
             parts
                 .iter()
-                .map(|part| Self::compile(part, blueprint, groups))
+                .map(|part| Self::compile(part, registry, groups))
                 .collect::<Result<Vec<_>, _>>()
         };
         Ok(match condition {
             Condition::Constant(value) => Test::Constant(*value),
             Condition::Any(a) => {
-                possible_members(a, &set(a)?, blueprint)?;
+                possible_members(a, &set(a)?, registry)?;
                 Test::Any(set(a)?)
             }
             Condition::All(a) => {
-                let domain = possible_members(a, &set(a)?, blueprint)?;
+                let domain = possible_members(a, &set(a)?, registry)?;
                 Test::Holds(set(a)?, domain)
             }
             Condition::Majority(a) => {
-                let needed = possible_members(a, &servers(a)?, blueprint)?.len() / 2 + 1;
+                let needed = possible_members(a, &servers(a)?, registry)?.len() / 2 + 1;
                 Test::AtLeast(set(a)?, needed)
             }
             Condition::MostVotes(a) => {
-                possible_members(a, &set(a)?, blueprint)?;
-                quorum::most_votes(servers(a)?, blueprint, groups)
+                possible_members(a, &set(a)?, registry)?;
+                quorum::most_votes(servers(a)?, registry, groups)
             }
             Condition::Covers(a, parts) => {
-                quorum::covers(&servers(a)?, &quorum::fixed(parts, blueprint, groups)?)
+                quorum::covers(&servers(a)?, &quorum::fixed(parts, registry, groups)?)
             }
             Condition::Grid(a, parts) => {
-                quorum::grid(&servers(a)?, &quorum::fixed(parts, blueprint, groups)?)
+                quorum::grid(&servers(a)?, &quorum::fixed(parts, registry, groups)?)
             }
             Condition::Hierarchical(a, parts) => {
-                quorum::hierarchical(&servers(a)?, &quorum::fixed(parts, blueprint, groups)?)
+                quorum::hierarchical(&servers(a)?, &quorum::fixed(parts, registry, groups)?)
             }
             Condition::Tree(a) => {
-                let domain = possible_members(a, &set(a)?, blueprint)?;
+                let domain = possible_members(a, &set(a)?, registry)?;
                 quorum::tree(&servers(a)?, domain)
             }
             Condition::Compare(left, comparison, right) => {
-                compile_comparison(left, *comparison, right, blueprint, groups)?
+                compile_comparison(left, *comparison, right, registry, groups)?
             }
             Condition::And(parts) => Test::And(order::flattened(all(parts)?, |part| match part {
                 Test::And(inner) => inner,
@@ -282,7 +282,7 @@ impl<const W: usize> Test<W> {
                 Test::Or(inner) => inner,
                 other => vec![other],
             })),
-            Condition::Not(part) => Test::Not(Box::new(Self::compile(part, blueprint, groups)?)),
+            Condition::Not(part) => Test::Not(Box::new(Self::compile(part, registry, groups)?)),
         })
     }
 
@@ -354,9 +354,9 @@ impl<const W: usize> Test<W> {
 fn possible_members<const W: usize>(
     expression: &SetExpression,
     set: &Set<W>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<NodeSet<W>, LookupError> {
-    let domain = set.domain(blueprint);
+    let domain = set.domain(registry);
     if !domain.is_empty() {
         return Ok(domain);
     }
@@ -381,13 +381,13 @@ fn compile_comparison<const W: usize>(
     left: &CountExpression,
     comparison: Comparison,
     right: &CountExpression,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
 ) -> Result<Test<W>, LookupError> {
-    let a = Count::compile(left, blueprint, groups)?;
-    let b = Count::compile(right, blueprint, groups)?;
+    let a = Count::compile(left, registry, groups)?;
+    let b = Count::compile(right, registry, groups)?;
     if let CountExpression::Number(wanted, span) = right {
-        check_reach(&a, comparison, *wanted, span, blueprint)?;
+        check_reach(&a, comparison, *wanted, span, registry)?;
         if let (Comparison::AtLeast, Count::Of(set)) = (comparison, &a) {
             return Ok(Test::AtLeast(set.clone(), *wanted as usize));
         }
@@ -401,9 +401,9 @@ fn check_reach<const W: usize>(
     comparison: Comparison,
     wanted: u64,
     span: &std::ops::Range<usize>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<(), LookupError> {
-    let possible = count.limit(blueprint);
+    let possible = count.limit(registry);
     let never = match comparison {
         Comparison::AtLeast | Comparison::Equal => wanted > possible,
         Comparison::MoreThan => wanted >= possible,
@@ -425,33 +425,33 @@ fn check_reach<const W: usize>(
 
 fn look_up<const W: usize>(
     name: &Name,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
 ) -> Result<Set<W>, LookupError> {
-    if let Some(id) = blueprint.signal_named(&name.text) {
-        let client_view = blueprint.seen_by_clients(id).filter(|_| groups.for_clients);
+    if let Some(id) = registry.signal_named(&name.text) {
+        let client_view = registry.seen_by_clients(id).filter(|_| groups.for_clients);
         return Ok(Set::Signal(client_view.unwrap_or(id)));
     }
     if let Some((_, nodes)) = groups.groups.iter().find(|(group, _)| *group == name.text) {
         return Ok(Set::Fixed(*nodes));
     }
-    if let Some(node) = blueprint.node_named(&name.text) {
+    if let Some(node) = registry.node_named(&name.text) {
         return Ok(Set::Fixed(NodeSet::single(node)));
     }
-    let candidates = blueprint
+    let candidates = registry
         .signals()
         .map(|(signal, _)| signal.to_owned())
         .chain(groups.groups.iter().map(|(group, _)| group.clone()))
-        .chain((0..blueprint.nodes()).map(|i| blueprint.node_name(Node(i as u16)).to_owned()));
+        .chain((0..registry.nodes()).map(|i| registry.node_name(Node(i as u16)).to_owned()));
     let dependency = format!("{DEPENDENCY}.{}", name.text);
-    if blueprint.signal_named(&dependency).is_some() {
+    if registry.signal_named(&dependency).is_some() {
         return Err(LookupError {
             message: format!("`{}` is a dependency, not a set of nodes", name.text),
             span: name.span.clone(),
             help: Some(format!("to ask whether it works, write any({dependency})")),
         });
     }
-    if blueprint.level_named(&name.text).is_some() {
+    if registry.level_named(&name.text).is_some() {
         return Err(LookupError {
             message: format!("`{}` is a number, not a set of nodes", name.text),
             span: name.span.clone(),

@@ -1,7 +1,7 @@
 //! Counts and shares with their names looked up.
 
 use super::{Groups, LookupError, Set, Test, order, quorum};
-use crate::automaton::{Alike, Blueprint, Level, SetId, State};
+use crate::automaton::{Alike, Level, Registry, SetId, State};
 use crate::scenario::expression::{CountExpression, Name, ShareExpression};
 
 /// A compiled count.
@@ -50,23 +50,23 @@ impl<const W: usize> Count<W> {
     /// Looks the names up.
     pub fn compile(
         expression: &CountExpression,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         groups: &Groups<W>,
     ) -> Result<Self, LookupError> {
-        let count = |part: &CountExpression| Self::compile(part, blueprint, groups);
+        let count = |part: &CountExpression| Self::compile(part, registry, groups);
         Ok(match expression {
-            CountExpression::Count(set) => Count::Of(Set::compile_servers(set, blueprint, groups)?),
+            CountExpression::Count(set) => Count::Of(Set::compile_servers(set, registry, groups)?),
             CountExpression::Votes(set) => quorum::votes(
-                Set::compile_servers(set, blueprint, groups)?,
-                blueprint,
+                Set::compile_servers(set, registry, groups)?,
+                registry,
                 groups,
             ),
             CountExpression::Level(name) => {
-                let level = look_up(name, blueprint)?;
-                Count::Level(level, blueprint.level_limit(level))
+                let level = look_up(name, registry)?;
+                Count::Level(level, registry.level_limit(level))
             }
             CountExpression::If(test) => {
-                Count::If(Box::new(Test::compile(test, blueprint, groups)?))
+                Count::If(Box::new(Test::compile(test, registry, groups)?))
             }
             CountExpression::Sum(parts) => {
                 let parts = parts.iter().map(count).collect::<Result<_, _>>()?;
@@ -153,18 +153,18 @@ impl<const W: usize> Count<W> {
     }
 
     /// The largest value it can have.
-    pub fn limit(&self, blueprint: &Blueprint<W>) -> u64 {
+    pub fn limit(&self, registry: &Registry<W>) -> u64 {
         match self {
-            Count::Of(set) => set.domain(blueprint).len() as u64,
+            Count::Of(set) => set.domain(registry).len() as u64,
             Count::Level(_, limit) => *limit,
             Count::If(_) => 1,
-            Count::Sum(parts) => parts.iter().fold(0, |sum: u64, part| {
-                sum.saturating_add(part.limit(blueprint))
-            }),
-            Count::Product(a, b) => a.limit(blueprint).saturating_mul(b.limit(blueprint)),
-            Count::Difference(a, _) => a.limit(blueprint),
-            Count::Greatest(a, b) => a.limit(blueprint).max(b.limit(blueprint)),
-            Count::Least(a, b) => a.limit(blueprint).min(b.limit(blueprint)),
+            Count::Sum(parts) => parts
+                .iter()
+                .fold(0, |sum: u64, part| sum.saturating_add(part.limit(registry))),
+            Count::Product(a, b) => a.limit(registry).saturating_mul(b.limit(registry)),
+            Count::Difference(a, _) => a.limit(registry),
+            Count::Greatest(a, b) => a.limit(registry).max(b.limit(registry)),
+            Count::Least(a, b) => a.limit(registry).min(b.limit(registry)),
             Count::Number(value) => *value,
         }
     }
@@ -174,15 +174,15 @@ impl<const W: usize> Share<W> {
     /// Looks the names up.
     pub fn compile(
         expression: &ShareExpression,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         groups: &Groups<W>,
     ) -> Result<Self, LookupError> {
-        let share = |part: &ShareExpression| Self::compile(part, blueprint, groups);
-        let count = |part: &CountExpression| Count::compile(part, blueprint, groups);
+        let share = |part: &ShareExpression| Self::compile(part, registry, groups);
+        let count = |part: &CountExpression| Count::compile(part, registry, groups);
         Ok(match expression {
             ShareExpression::Share(a, b) => Share::Of(
-                Set::compile(a, blueprint, groups)?,
-                Set::compile_servers(b, blueprint, groups)?,
+                Set::compile(a, registry, groups)?,
+                Set::compile_servers(b, registry, groups)?,
             ),
             ShareExpression::Ratio(a, b) => Share::Ratio(count(a)?, count(b)?),
             ShareExpression::Constant(value) => Share::Constant(*value),
@@ -194,7 +194,7 @@ impl<const W: usize> Share<W> {
             }
             ShareExpression::Least(a, b) => Share::Least(Box::new(share(a)?), Box::new(share(b)?)),
             ShareExpression::If(test) => {
-                Share::If(Box::new(Test::compile(test, blueprint, groups)?))
+                Share::If(Box::new(Test::compile(test, registry, groups)?))
             }
         })
     }
@@ -270,11 +270,11 @@ fn ratio(part: u64, whole: u64) -> f64 {
     (part as f64 / whole as f64).min(1.0)
 }
 
-fn look_up<const W: usize>(name: &Name, blueprint: &Blueprint<W>) -> Result<Level, LookupError> {
-    if let Some(level) = blueprint.level_named(&name.text) {
+fn look_up<const W: usize>(name: &Name, registry: &Registry<W>) -> Result<Level, LookupError> {
+    if let Some(level) = registry.level_named(&name.text) {
         return Ok(level);
     }
-    let (message, help) = if blueprint.signal_named(&name.text).is_some() {
+    let (message, help) = if registry.signal_named(&name.text).is_some() {
         (
             format!("`{}` is a set of nodes, not a level", name.text),
             Some(format!(
@@ -283,7 +283,7 @@ fn look_up<const W: usize>(name: &Name, blueprint: &Blueprint<W>) -> Result<Leve
             )),
         )
     } else {
-        let candidates = blueprint.levels().map(str::to_owned);
+        let candidates = registry.levels().map(str::to_owned);
         (
             format!("there is no level named `{}`", name.text),
             crate::scenario::nearest::suggestion(&name.text, candidates),

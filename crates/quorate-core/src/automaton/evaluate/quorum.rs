@@ -4,23 +4,23 @@
 //! Kumar 1991; tree: Agrawal and El Abbadi 1991.
 
 use super::{Count, Groups, LookupError, Set, Test};
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::scenario::expression::{Comparison, SetExpression};
 
 /// Groups as they are written in a quorum rule: nodes and groups only, because a
 /// rule that changes with the state is no quorum rule.
 pub(super) fn fixed<const W: usize>(
     parts: &[SetExpression],
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
 ) -> Result<Vec<NodeSet<W>>, LookupError> {
     parts
         .iter()
         .map(|part| {
-            let set = Set::compile(part, blueprint, groups)?;
+            let set = Set::compile(part, registry, groups)?;
             let mut signals = Vec::new();
             set.signals(&mut signals);
-            let nodes = set.value(&blueprint.blank_state());
+            let nodes = set.value(&registry.blank_state());
             if signals.is_empty() && !nodes.is_empty() {
                 return Ok(nodes);
             }
@@ -44,11 +44,11 @@ fn among<const W: usize>(set: &Set<W>, nodes: NodeSet<W>) -> Set<W> {
 /// The sum of the votes of the nodes in a set.
 pub(super) fn votes<const W: usize>(
     set: Set<W>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
 ) -> Count<W> {
     let mut by_weight: Vec<(u32, NodeSet<W>)> = Vec::new();
-    for node in set.domain(blueprint) {
+    for node in set.domain(registry) {
         let weight = groups.votes.get(node.index()).copied().unwrap_or(1);
         match by_weight.iter_mut().find(|(other, _)| *other == weight) {
             Some((_, nodes)) => nodes.insert(node),
@@ -68,11 +68,11 @@ pub(super) fn votes<const W: usize>(
 /// More than half of all the votes that the set can ever have.
 pub(super) fn most_votes<const W: usize>(
     set: Set<W>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     groups: &Groups<W>,
 ) -> Test<W> {
-    let votes = votes(set, blueprint, groups);
-    let half = votes.limit(blueprint) / 2;
+    let votes = votes(set, registry, groups);
+    let half = votes.limit(registry) / 2;
     Test::Compare(votes, Comparison::MoreThan, Count::Number(half))
 }
 

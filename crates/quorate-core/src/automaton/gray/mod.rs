@@ -8,7 +8,7 @@
 
 mod transport;
 
-use super::{Blueprint, Nanos, Node, NodeSet, Owner, SetId, Sets, Step, Timers};
+use super::{Nanos, Node, NodeSet, Owner, Registry, SetId, Sets, Step, Timers};
 pub use transport::{Detector, Path, Quality, Transport};
 
 /// Loss and delay on the paths between some nodes and their peers. A cut loses every packet.
@@ -60,7 +60,7 @@ pub enum DiskRule {
     CrashesWhenFull,
 }
 
-/// The gray failures that can occur in a model. A protocol keeps a clone of [`Blueprint::gray`].
+/// The gray failures that can occur in a model. A protocol keeps a clone of [`Registry::gray`].
 #[derive(Clone, Debug, Default)]
 pub struct Gray<const W: usize> {
     /// A request that takes longer has failed.
@@ -180,7 +180,7 @@ impl<const W: usize> Gray<W> {
     }
 }
 
-impl<const W: usize> Blueprint<W> {
+impl<const W: usize> Registry<W> {
     /// Registers a channel, unless no path can be impaired.
     #[doc(hidden)]
     pub fn channel(

@@ -95,7 +95,7 @@ struct Search<'b, 'm, const W: usize> {
 /// Creates the successor generator for [`cuts`]. Timer offsets are drawn with a fixed seed: with
 /// equal offsets an election would split its votes for ever.
 pub fn searcher<const W: usize>(model: &Model<W>) -> SuccessorGenerator<'_, W> {
-    let waiting = Waiting::untimed(model.blueprint().distributions(), POINTS);
+    let waiting = Waiting::untimed(model.registry().distributions(), POINTS);
     let mut generator = SuccessorGenerator::new(model, waiting, 0);
     generator.set_phases(Phases::Drawn(0), MAX_ENUMERATED);
     generator.set_samples(SAMPLES);
@@ -168,9 +168,9 @@ impl<const W: usize> Search<'_, '_, W> {
     }
 
     fn events_in(&self, situation: &TimedState<W>) -> Vec<Event> {
-        let blueprint = self.generator.model().blueprint();
+        let registry = self.generator.model().registry();
         (situation.pending.iter())
-            .filter(|pending| blueprint.timer_info(pending.timer).class == TimerClass::Chance)
+            .filter(|pending| registry.timer_info(pending.timer).class == TimerClass::Chance)
             .filter(|pending| pending.pace() > 0.0)
             .filter_map(|pending| Some((pending.timer, self.mean_of(pending.wait)?)))
             .map(|(timer, mean_s)| Event { timer, mean_s })
@@ -242,7 +242,7 @@ impl<const W: usize> Search<'_, '_, W> {
         }
         self.tries += 1;
         // Under packet loss or flapping no state is quiescent, and an outage may come at any time.
-        let mut intermittent = self.generator.model().blueprint().gray.intermittent.iter();
+        let mut intermittent = self.generator.model().registry().gray.intermittent.iter();
         if intermittent.any(|row| row.position(self.events[event].timer).is_some()) {
             self.cut_sets.push(set);
             return Ok(None);

@@ -270,7 +270,7 @@ impl<const W: usize> StepDriver<'_, '_, W> {
 impl<const W: usize> Driver for StepDriver<'_, '_, W> {
     fn arm(&mut self, timer: Timer, delay: Delay, _stream: StreamId) {
         self.cancel(timer);
-        let class = self.model.blueprint().timer_info(timer).class;
+        let class = self.model.registry().timer_info(timer).class;
         if class == TimerClass::Chance {
             let mean_s = self.waiting.mean_s(delay);
             if mean_s > 0.0 {
@@ -427,7 +427,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
 
     fn blank(&self) -> TimedState<W> {
         TimedState {
-            state: self.model.blueprint().blank_state(),
+            state: self.model.registry().blank_state(),
             pending: Vec::new(),
             interruptions: 0,
         }
@@ -691,7 +691,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         match cause {
             Cause::Begin => "the beginning".to_owned(),
             Cause::Obey(_) => "an order".to_owned(),
-            Cause::Fire(timer) => self.model.blueprint().timer_info(timer).name.clone(),
+            Cause::Fire(timer) => self.model.registry().timer_info(timer).name.clone(),
         }
     }
 }

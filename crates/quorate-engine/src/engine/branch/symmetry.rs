@@ -54,7 +54,7 @@ impl<const W: usize> Symmetry<W> {
     pub fn of(model: &Model<W>) -> Option<Self> {
         let alike = model.alike()?;
         let classes = alike.classes();
-        let mut class_of = vec![None; model.blueprint().nodes()];
+        let mut class_of = vec![None; model.registry().nodes()];
         for (number, class) in classes.iter().enumerate() {
             for node in class {
                 class_of[node.index()] = Some(number);

@@ -161,7 +161,7 @@ impl<const W: usize> Sources<W> {
         for spec in &scenario.maintenances {
             let source = sources.source(Kind::Maintenance, &spec.name, false);
             let bad = format!("maintenance.{}.bad", spec.name);
-            let bad = model.blueprint().signal_named(&bad);
+            let bad = model.registry().signal_named(&bad);
             sources.releases.extend(bad.map(|bad| (source, bad)));
         }
         // Only Markov chains use this source. It is always added, so that all engines list the
@@ -205,9 +205,9 @@ impl<const W: usize> Sources<W> {
     }
 
     fn read_timers(&mut self, model: &Model<W>, scenario: &Scenario) {
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let parts: Vec<&str> = model.automata().map(|part| part.name()).collect();
-        let streams = blueprint.timer_streams();
+        let streams = registry.timer_streams();
         // A silence on a path does not tell which fault has caused it.
         let lossy = scenario
             .gray
@@ -219,13 +219,13 @@ impl<const W: usize> Sources<W> {
         for (index, stream) in streams.iter().enumerate() {
             let timer = Timer(index as u32);
             let is_next = index > 0
-                && position + 1 < blueprint.nodes()
+                && position + 1 < registry.nodes()
                 && streams[index - 1].purpose == stream.purpose
-                && streams[index - 1].component == blueprint.node_name(Node(position as u16))
-                && stream.component == blueprint.node_name(Node(position as u16 + 1));
+                && streams[index - 1].component == registry.node_name(Node(position as u16))
+                && stream.component == registry.node_name(Node(position as u16 + 1));
             position = if is_next { position + 1 } else { 0 };
             let part = parts[model.owner(timer)];
-            let is_random = blueprint.timer_info(timer).class == TimerClass::Chance;
+            let is_random = registry.timer_info(timer).class == TimerClass::Chance;
             let is_protocol = is_random && scenario.protocols.iter().any(|spec| spec.name == part);
             let (family, name) = part.split_once('.').unwrap_or((part, ""));
             let prefix = stream
@@ -268,7 +268,7 @@ impl<const W: usize> Sources<W> {
     }
 
     fn read_roles(&mut self, model: &Model<W>, scenario: &Scenario, service: usize) {
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let upstream = model.read_by(service);
         let (mut read, mut protocols) = (Vec::new(), 0u128);
         model.services()[service].signals(&mut read);
@@ -287,12 +287,12 @@ impl<const W: usize> Sources<W> {
             }
         }
         let mut masks = [0; 2];
-        for (name, id) in blueprint.signals() {
-            let info = blueprint.set_info(id);
+        for (name, id) in registry.signals() {
+            let info = registry.set_info(id);
             if protocols >> info.owner.0 & 1 == 0 || info.domain.len() < 2 {
                 continue;
             }
-            let id = blueprint.seen_by_clients(id).unwrap_or(id);
+            let id = registry.seen_by_clients(id).unwrap_or(id);
             let is_read = read.contains(&id);
             let last = name.rsplit_once('.').map_or("", |(_, last)| last);
             let is_primary = PRIMARY.contains(&last) || is_read && PRIMARY_IF_READ.contains(&last);

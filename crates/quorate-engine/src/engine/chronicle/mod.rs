@@ -100,7 +100,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
             model,
             narrators: narrators.collect(),
             next: None,
-            before: model.blueprint().blank_state(),
+            before: model.registry().blank_state(),
             writes: WriteHistory::all(model),
             ongoing: Vec::new(),
             fenced: Vec::new(),
@@ -188,7 +188,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     fn split_brain_behind(&self, service: usize) -> Option<Aftermath<W>> {
         self.ongoing.first()?;
         let signals = self.model.signals_of(service);
-        let owner = |id: &SetId| self.model.blueprint().set_info(*id).owner.0 as usize;
+        let owner = |id: &SetId| self.model.registry().set_info(*id).owner.0 as usize;
         let is_read =
             |split: &&Ongoing<'m, W>| signals.iter().any(|id| owner(id) == split.automaton);
         // Routing comes last, and is nearest to the service.
@@ -351,7 +351,7 @@ impl<'m, const W: usize> Chronicle<'m, W> {
     }
 
     fn names(&self, nodes: NodeSet<W>) -> Vec<String> {
-        let name = |node| self.model.blueprint().node_name(node).to_owned();
+        let name = |node| self.model.registry().node_name(node).to_owned();
         nodes.iter().map(name).collect()
     }
 }

@@ -303,7 +303,7 @@ fn faults<const W: usize>(
     let mut tried: Vec<Fault> = Vec::new();
     for state in &start.list {
         for pending in &state.situation.pending {
-            let info = explorer.model().blueprint().timer_info(pending.timer);
+            let info = explorer.model().registry().timer_info(pending.timer);
             let fault = Fault {
                 timer: pending.timer,
                 wait: pending.wait,

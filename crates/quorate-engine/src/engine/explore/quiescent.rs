@@ -174,7 +174,7 @@ pub struct Explorer<'m, const W: usize> {
 impl<'m, const W: usize> Explorer<'m, W> {
     /// Creates an explorer for the services with these indices.
     pub fn new(model: &'m Model<W>, services: &[usize], limits: Limits) -> Self {
-        let waiting = Waiting::untimed(model.blueprint().distributions(), limits.points);
+        let waiting = Waiting::untimed(model.registry().distributions(), limits.points);
         Explorer {
             generator: SuccessorGenerator::new(model, waiting, 0),
             services: services.to_vec(),
@@ -210,7 +210,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
     /// The names of the events whose outcomes were sampled.
     #[doc(hidden)]
     pub fn sampled(&self) -> Vec<String> {
-        let name = |timer: &Timer| self.model().blueprint().timer_info(*timer).name.clone();
+        let name = |timer: &Timer| self.model().registry().timer_info(*timer).name.clone();
         self.generator.sampled().1.iter().map(name).collect()
     }
 

@@ -110,8 +110,8 @@ pub fn remedy<const W: usize>(
     index: usize,
 ) -> Result<Option<Remedy>, ExploreError> {
     let model = explorer.model();
-    let blueprint = model.blueprint();
-    let all = blueprint.all_nodes();
+    let registry = model.registry();
+    let all = registry.all_nodes();
     let mut candidates: Vec<(Remedy, Command<W>)> = Vec::new();
     for automaton in model.automata() {
         for action in automaton.actions() {
@@ -132,7 +132,7 @@ pub fn remedy<const W: usize>(
             ));
         }
     }
-    let processes: Vec<(String, SetId)> = blueprint
+    let processes: Vec<(String, SetId)> = registry
         .signals()
         .filter_map(|(name, id)| {
             let process = name.strip_prefix("proc.")?.strip_suffix(".present")?;
@@ -140,7 +140,7 @@ pub fn remedy<const W: usize>(
         })
         .collect();
     for (process, present) in processes {
-        let domain = blueprint.set_info(present).domain;
+        let domain = registry.set_info(present).domain;
         let mut states = from.list.iter();
         if states.all(|state| domain.is_subset(state.situation.state.set(present))) {
             continue;
@@ -176,13 +176,13 @@ fn waits<const W: usize>(states: &QuiescentStates<W>) -> Vec<(Timer, Wait)> {
 }
 
 fn is_random<const W: usize>(explorer: &Explorer<'_, W>, timer: Timer) -> bool {
-    explorer.model().blueprint().timer_info(timer).class == TimerClass::Chance
+    explorer.model().registry().timer_info(timer).class == TimerClass::Chance
 }
 
 /// Whether a timer may be a response to an outage. Maintenance and hangs issue commands too, but
 /// come whether or not anything is wrong.
 fn may_respond<const W: usize>(explorer: &Explorer<'_, W>, timer: Timer) -> bool {
-    let owner = explorer.model().blueprint().timer_info(timer).owner.0 as usize;
+    let owner = explorer.model().registry().timer_info(timer).owner.0 as usize;
     let mut automata = explorer.model().automata();
     automata.nth(owner).is_some_and(|owner| {
         let is_routine = owner.name() == HANGS || owner.name().starts_with("maintenance.");

@@ -108,7 +108,7 @@ pub fn lose_and_return<const W: usize>(
     how: LossOrder,
     lost: NodeSet<W>,
 ) -> Result<(Loss, QuiescentStates<W>), ExploreError> {
-    let all = explorer.model().blueprint().machines();
+    let all = explorer.model().registry().machines();
     let states = explorer.after(start, &[Act::Order(how.command(lost, all))])?;
     loss(explorer, &states, how, lost.iter().collect())
 }
@@ -141,7 +141,7 @@ pub fn without<const W: usize>(
         one_by_one(explorer, from, how, &mut prefix, max_nodes, &mut result)?;
         return Ok(result);
     }
-    let all = explorer.model().blueprint().machines();
+    let all = explorer.model().registry().machines();
     for &lost in sets {
         let states = explorer.after(from, &[Act::Order(how.command(lost, all))])?;
         result.push(Left {
@@ -172,7 +172,7 @@ fn one_by_one<const W: usize>(
     if prefix.order.len() == max_nodes {
         return Ok(());
     }
-    let all = explorer.model().blueprint().machines();
+    let all = explorer.model().registry().machines();
     for node in all {
         if prefix.order.contains(&node) {
             continue;
@@ -232,7 +232,7 @@ fn descend<const W: usize>(
     max_nodes: usize,
     losses: &mut Vec<Loss>,
 ) -> Result<QuiescentStates<W>, ExploreError> {
-    let all = explorer.model().blueprint().machines();
+    let all = explorer.model().registry().machines();
     let last = NodeSet::single(order[order.len() - 1]);
     let states = explorer.after(from, &[Act::Order(how.command(last, all))])?;
     let (result, back) = loss(explorer, &states, how, order.clone())?;

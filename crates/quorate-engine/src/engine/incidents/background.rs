@@ -43,13 +43,13 @@ impl RandomTimer {
 
 impl Background {
     pub fn new<const W: usize>(model: &Model<W>, sources: &Sources<W>) -> Background {
-        let blueprint = model.blueprint();
-        let delays = Delays::new(blueprint.distributions());
-        let timers = || (0..blueprint.timer_count() as u32).map(Timer);
-        let is_random = |timer| blueprint.timer_info(timer).class == TimerClass::Chance;
+        let registry = model.registry();
+        let delays = Delays::new(registry.distributions());
+        let timers = || (0..registry.timer_count() as u32).map(Timer);
+        let is_random = |timer| registry.timer_info(timer).class == TimerClass::Chance;
 
-        let mut initial = InitialTimers(vec![None; blueprint.timer_count()]);
-        model.step(&mut blueprint.blank_state(), Cause::Begin, &mut initial);
+        let mut initial = InitialTimers(vec![None; registry.timer_count()]);
+        model.step(&mut registry.blank_state(), Cause::Begin, &mut initial);
         let mut shortest_s = vec![f64::INFINITY; sources.rows().len()];
         for (timer, armed) in timers().zip(&initial.0) {
             let row = &mut shortest_s[sources.row_index(timer)];
@@ -79,7 +79,7 @@ impl Background {
         let mut random =
             Vec::from_iter(timers().filter(|timer| is_random(*timer)).map(with_source));
         random.order_by_key(|entry| entry.source);
-        let mut slots = vec![None; blueprint.timer_count()];
+        let mut slots = vec![None; registry.timer_count()];
         for (slot, entry) in (0..).zip(&random) {
             slots[entry.timer.0 as usize] = Some(slot);
         }

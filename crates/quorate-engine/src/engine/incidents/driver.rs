@@ -4,8 +4,8 @@ use super::background::Background;
 use super::timers::Timers;
 use super::variates::{Point, Variates};
 use super::victims::Victims;
-use crate::automaton::blueprint::StreamInfo;
-use crate::automaton::{Blueprint, Delay, Driver, StreamId, Timer};
+use crate::automaton::registry::StreamInfo;
+use crate::automaton::{Delay, Driver, Registry, StreamId, Timer};
 use crate::engine::causes::Sources;
 use crate::engine::delays::pick;
 use crate::engine::memo::Scheduler;
@@ -67,18 +67,18 @@ pub(super) struct Sampling {
 }
 
 impl Sampling {
-    pub fn new<const W: usize>(blueprint: &Blueprint<W>, sources: &Sources<W>) -> Sampling {
+    pub fn new<const W: usize>(registry: &Registry<W>, sources: &Sources<W>) -> Sampling {
         let choice = |stream: &StreamInfo| match &*stream.component {
             name if sources.draws_victims(name) => Choice::Victims,
             name if sources.draws_mishaps(name) => Choice::Mishap,
             _ => Choice::Other,
         };
         Sampling {
-            streams: Streams::new(blueprint),
-            variates: Variates::new(blueprint),
+            streams: Streams::new(registry),
+            variates: Variates::new(registry),
             victims: Victims::NONE,
             emphasis: 1.0,
-            choices: blueprint.extra_streams().iter().map(choice).collect(),
+            choices: registry.extra_streams().iter().map(choice).collect(),
             mode: Mode::Plain,
             likelihood: 1.0,
             favours_long: false,

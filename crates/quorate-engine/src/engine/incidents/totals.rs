@@ -54,8 +54,8 @@ impl Course {
     /// The unlikely branch of a choice from this stream.
     pub(super) fn branch<const W: usize>(model: &Model<W>, stream: StreamId) -> Course {
         let info = match stream.place() {
-            Ok(index) => &model.blueprint().timer_streams()[index],
-            Err(index) => &model.blueprint().extra_streams()[index],
+            Ok(index) => &model.registry().timer_streams()[index],
+            Err(index) => &model.registry().extra_streams()[index],
         };
         Course::Branch(info.component.clone())
     }

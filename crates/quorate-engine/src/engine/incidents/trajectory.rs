@@ -55,11 +55,11 @@ pub(super) struct Trajectory<'m, const W: usize> {
 
 impl<'m, const W: usize> Trajectory<'m, W> {
     pub fn new(model: &'m Model<W>, sources: &Sources<W>, warm_up: Nanos, max_events: u64) -> Self {
-        let (blueprint, background) = (model.blueprint(), Background::new(model, sources));
+        let (registry, background) = (model.registry(), Background::new(model, sources));
         Trajectory {
             model,
             current: Snapshot {
-                state: blueprint.blank_state(),
+                state: registry.blank_state(),
                 timers: Timers::new(&background),
                 ledgers: LagTracker::all(model, warm_up),
                 queues: Dynamics::of(model, true),
@@ -67,12 +67,12 @@ impl<'m, const W: usize> Trajectory<'m, W> {
                 backlogs: Checkpoint::default(),
             },
             background,
-            sampling: Sampling::new(blueprint, sources),
-            watchdog: Watchdog::new(blueprint.timer_count(), max_events),
+            sampling: Sampling::new(registry, sources),
+            watchdog: Watchdog::new(registry.timer_count(), max_events),
             events: 0,
             measured: model.service_bits(),
             requests: RequestCounter::new(model, warm_up),
-            calls: (blueprint.timer_count() > FEW_TIMERS)
+            calls: (registry.timer_count() > FEW_TIMERS)
                 .then(|| CallCache::new(model))
                 .flatten(),
         }
@@ -173,7 +173,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
     /// Estimates the number of unrepaired faults. A node that waits for a crew has no timer.
     pub fn open_faults(&self) -> usize {
         let up = self.current.state.set(self.model.node_up()).len();
-        (self.model.blueprint().nodes() - up).max(self.current.timers.recoveries)
+        (self.model.registry().nodes() - up).max(self.current.timers.recoveries)
     }
 
     #[inline]
@@ -215,8 +215,8 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         if self.events > self.watchdog.due()
             && let Err(halt) = self.watchdog.check(self.events, time, timer)
         {
-            let blueprint = self.model.blueprint();
-            let name = |timer| blueprint.timer_info(timer).name.clone();
+            let registry = self.model.registry();
+            let name = |timer| registry.timer_info(timer).name.clone();
             let watchdog = &mut self.watchdog;
             return Err(SimulationError::halted(halt, watchdog, time, timer, name));
         }

@@ -7,7 +7,7 @@
 //! Reference: Burley, "Practical hash-based Owen scrambling" (2020).
 
 use crate::automaton::fnv::fnv1a;
-use crate::automaton::{Blueprint, Node, StreamId};
+use crate::automaton::{Node, Registry, StreamId};
 use crate::engine::streams::split_mix;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,12 +57,12 @@ pub(super) struct Variates {
 }
 
 impl Variates {
-    pub fn new<const W: usize>(blueprint: &Blueprint<W>) -> Variates {
-        let nodes = (0..blueprint.nodes()).map(|node| blueprint.node_name(Node(node as u16)));
+    pub fn new<const W: usize>(registry: &Registry<W>) -> Variates {
+        let nodes = (0..registry.nodes()).map(|node| registry.node_name(Node(node as u16)));
         let nodes = BTreeSet::from_iter(nodes);
         let (mut keys, mut indices) = (Vec::new(), BTreeMap::new());
-        let [timer_purposes, other_purposes] =
-            [blueprint.timer_streams(), blueprint.extra_streams()].map(|streams| {
+        let [timer_purposes, other_purposes] = [registry.timer_streams(), registry.extra_streams()]
+            .map(|streams| {
                 let purposes = streams.iter().map(|stream| {
                     let component = Some(&*stream.component).filter(|name| !nodes.contains(name));
                     let name = [component.unwrap_or(""), " ", &stream.purpose];

@@ -147,7 +147,7 @@ pub struct ImportanceSampler<'m, const W: usize> {
 impl<'m, const W: usize> ImportanceSampler<'m, W> {
     /// Prepares failure biasing for a service, or returns why it does not apply.
     pub fn new(model: &'m Model<W>, service: usize, seed: u64) -> Result<Self, NotBiased> {
-        let distributions = model.blueprint().distributions();
+        let distributions = model.registry().distributions();
         let waiting = Waiting::timed(distributions, Nanos::ZERO, 1, 1);
         let mut sampler = ImportanceSampler {
             generator: SuccessorGenerator::new(model, waiting, 0),
@@ -416,7 +416,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
     }
 
     fn timer_name(&self, timer: Timer) -> &str {
-        &self.generator.model().blueprint().timer_info(timer).name
+        &self.generator.model().registry().timer_info(timer).name
     }
 
     /// Rejects delays whose phase-type fit is not exact.

@@ -4,7 +4,7 @@
 //! simulations" (1991).
 
 use super::pilot::Counts;
-use crate::automaton::{Blueprint, Delay, Nanos, Timer};
+use crate::automaton::{Delay, Nanos, Registry, Timer};
 use crate::engine::branch::Distance;
 
 /// Marks a timer that is in no cut set.
@@ -41,13 +41,13 @@ pub struct Levels {
 impl Levels {
     /// Levels that no pilot has tuned yet.
     pub fn new<const W: usize>(
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
         distance: Distance,
         services: u64,
     ) -> Levels {
         Levels {
             distance,
-            means_s: blueprint
+            means_s: registry
                 .distributions()
                 .iter()
                 .map(|delay| delay.mean())

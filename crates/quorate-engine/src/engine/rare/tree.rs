@@ -156,16 +156,16 @@ impl<'m, const W: usize> Splitter<'m, W> {
         (warm_up, horizon): (Nanos, Nanos),
         max_events: u64,
     ) -> Self {
-        let blueprint = model.blueprint();
-        let timers = (0..blueprint.timer_count() as u32).map(Timer);
-        let is_random = |timer: &Timer| blueprint.timer_info(*timer).class == TimerClass::Chance;
+        let registry = model.registry();
+        let timers = (0..registry.timer_count() as u32).map(Timer);
+        let is_random = |timer: &Timer| registry.timer_info(*timer).class == TimerClass::Chance;
         let (random_timers, reactions) = timers.partition(is_random);
         Splitter {
             model,
             levels,
-            variates: Variates::new(blueprint.distributions()),
+            variates: Variates::new(registry.distributions()),
             accumulator: WeightedTotals::new(warm_up, warm_up + horizon),
-            calls: (blueprint.timer_count() > FEW_TIMERS)
+            calls: (registry.timer_count() > FEW_TIMERS)
                 .then(|| CallCache::new(model))
                 .flatten(),
             readings: ReadingCache::default(),
@@ -175,7 +175,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             seed,
             from: warm_up,
             end: warm_up + horizon,
-            watchdog: Watchdog::new(blueprint.timer_count(), max_events),
+            watchdog: Watchdog::new(registry.timer_count(), max_events),
             events: 0,
             waiting: Vec::new(),
             spare: Vec::new(),
@@ -270,9 +270,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
     }
 
     fn begin(&mut self, replication: u64) -> Trajectory<W> {
-        let blueprint = self.model.blueprint();
-        let mut state = blueprint.blank_state();
-        let mut timers = Timers::new(blueprint.timer_count(), &self.random_timers);
+        let registry = self.model.registry();
+        let mut state = registry.blank_state();
+        let mut timers = Timers::new(registry.timer_count(), &self.random_timers);
         timers.clear();
         let mut driver = TrajectoryDriver {
             timers: &mut timers,
@@ -421,7 +421,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
 
     #[cold]
     fn halt(&mut self, halt: Halt, at: Nanos, timer: Timer) {
-        let name = |timer| self.model.blueprint().timer_info(timer).name.clone();
+        let name = |timer| self.model.registry().timer_info(timer).name.clone();
         self.failure = Some(match halt {
             Halt::TooManyEvents => self.too_large(),
             _ => TreeError::Play(SimulationError::halted(

@@ -236,7 +236,7 @@ impl<const W: usize> Trace<W> {
         down: &[bool],
     ) -> Vec<Option<Mechanism>> {
         let rules = RuleFinder::new(model);
-        let mut scratch = model.blueprint().blank_state();
+        let mut scratch = model.registry().blank_state();
         let of_state = |(timed, down): (&Arc<TimedState<W>>, &bool)| {
             down.then(|| scratch.copy_from(&timed.state))?;
             let timer = rules.waits_in_vain(model, service, &mut scratch)?;

@@ -143,7 +143,7 @@ pub fn generate_traced<const W: usize>(
     limits: &Limits,
     stop: &AtomicBool,
 ) -> Result<Generated<W>, ChainError> {
-    let distributions = model.blueprint().distributions();
+    let distributions = model.registry().distributions();
     let pilot = Waiting::timed(distributions, Nanos::ZERO, 1, 1);
     let mut pilot = ChainBuilder::new(SuccessorGenerator::new(model, pilot, 0), limits, stop);
     pilot.patience = 0.0;

@@ -79,7 +79,7 @@ struct Walker<'m, 'l, const W: usize> {
 impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
     fn new(model: &'m Model<W>, limits: &'l Limits, stop: &'l AtomicBool) -> Self {
         // Every reaction is a clock here, however long: a phase-type fit would not be exact either.
-        let distributions = model.blueprint().distributions();
+        let distributions = model.registry().distributions();
         let waiting = Waiting::timed(distributions, Nanos::NEVER, 1, limits.stages);
         let mut generator = SuccessorGenerator::new(model, waiting, 1);
         generator.meter.allow(budget::of_model(model));

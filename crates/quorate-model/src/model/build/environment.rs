@@ -14,7 +14,7 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn dependencies(&mut self) {
         for spec in &self.scenario.dependencies {
             self.claim_owner();
-            let service = ExternalService::new(&mut self.blueprint, spec);
+            let service = ExternalService::new(&mut self.registry, spec);
             self.add(service);
         }
     }
@@ -27,8 +27,8 @@ impl<const W: usize> Builder<'_, W> {
         let hanging = processes.filter(|process| spec.processes.contains(&process.name));
         let hanging = hanging.map(|spec| (spec.name.clone(), NodeSet::of_indices(&spec.nodes)));
         self.claim_owner();
-        let every = self.blueprint.delay(&spec.every);
-        let hangs = Hangs::new(&mut self.blueprint, every, hanging.collect());
+        let every = self.registry.delay(&spec.every);
+        let hangs = Hangs::new(&mut self.registry, every, hanging.collect());
         self.add(hangs);
     }
 
@@ -40,19 +40,19 @@ impl<const W: usize> Builder<'_, W> {
         self.claim_owner();
         let planned = self.maintenances.iter().map(|task| task.at_work).collect();
         let healthy = self.healthy_nodes();
-        let mut failovers = Failovers::new(&mut self.blueprint, spec, healthy, planned);
+        let mut failovers = Failovers::new(&mut self.registry, spec, healthy, planned);
         let groups = self.for_clients();
         for service in &scenario.services {
             let mut sets = Vec::new();
             for set in scenario.failover_sets(&service.up) {
-                let set = Set::compile(set, &self.blueprint, &groups)
+                let set = Set::compile(set, &self.registry, &groups)
                     .map_err(|error| locate(error, &service.up_origin))?;
-                if set.domain(&self.blueprint).len() > 1 && !set.is_external(&self.blueprint) {
+                if set.domain(&self.registry).len() > 1 && !set.is_external(&self.registry) {
                     sets.push(set);
                 }
             }
             if !sets.is_empty() {
-                failovers.watch(&mut self.blueprint, &failed_failover(service), sets);
+                failovers.watch(&mut self.registry, &failed_failover(service), sets);
             }
         }
         self.add(failovers);
@@ -68,7 +68,7 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn unless_restoring(&self, service: &ServiceSpec, up: Test<W>) -> Test<W> {
         let data_sets = self.scenario.data_sets.iter();
         let needed = data_sets.filter(|data| data.services.contains(&service.name));
-        let signal = |name: &str| self.blueprint.signal_named(&format!("component.{name}"));
+        let signal = |name: &str| self.registry.signal_named(&format!("component.{name}"));
         let intact = needed.filter_map(|data| signal(&data.name));
         intact.fold(up, |up, signal| and(up, Test::Any(Set::Signal(signal))))
     }
@@ -93,7 +93,7 @@ impl<const W: usize> Builder<'_, W> {
         let all = self.scenario.processes.iter();
         let restarted = all.filter(|spec| task.processes.contains(&spec.name));
         let nodes = |spec: &ProcessSpec| {
-            let part = self.blueprint.signal_named(&spec.name);
+            let part = self.registry.signal_named(&spec.name);
             (part.filter(|_| spec.is_hosted()))
                 .map_or(Set::Fixed(NodeSet::of_indices(&spec.nodes)), Set::Signal)
         };
@@ -106,7 +106,7 @@ impl<const W: usize> Builder<'_, W> {
         let signals = [self.signals.running, self.signals.clients];
         let mut parts: Vec<Set<W>> = signals.map(Set::Signal).into();
         for (process, signals) in self.scenario.processes.iter().zip(&self.process_signals) {
-            let elsewhere = self.blueprint.all_nodes() - NodeSet::of_indices(&process.nodes);
+            let elsewhere = self.registry.all_nodes() - NodeSet::of_indices(&process.nodes);
             if process.enabled && !self.is_unused(process) {
                 let works = Set::Signal(signals.works);
                 parts.push(Set::Join(vec![works, Set::Fixed(elsewhere)]));

@@ -28,10 +28,10 @@ impl<const W: usize> Builder<'_, W> {
         self.gray.wired = faults
             .any(|fault| fault.effect.is_of_network())
             .then(|| WorldSignals {
-                carrier: self.blueprint.private_set("net.wired_carrier"),
-                clients: self.blueprint.private_set("net.wired_clients"),
-                reach: self.blueprint.private_sets("net.wired_reach"),
-                severed: self.blueprint.private_set("net.wired_severed"),
+                carrier: self.registry.private_set("net.wired_carrier"),
+                clients: self.registry.private_set("net.wired_clients"),
+                reach: self.registry.private_sets("net.wired_reach"),
+                severed: self.registry.private_set("net.wired_severed"),
                 ..self.signals
             });
         self.gray.wired.unwrap_or(self.signals)
@@ -39,16 +39,16 @@ impl<const W: usize> Builder<'_, W> {
 
     pub(super) fn gray_failures(&mut self) {
         let spec = &self.scenario.gray;
-        self.blueprint.gray.client_timeout = spec.client_timeout;
-        self.blueprint.gray.lease_ttl = spec.lease_ttl;
-        self.blueprint.gray.commit_rate = spec.commit_rate;
-        self.blueprint.gray.has_signals = spec.has_signals;
+        self.registry.gray.client_timeout = spec.client_timeout;
+        self.registry.gray.lease_ttl = spec.lease_ttl;
+        self.registry.gray.commit_rate = spec.commit_rate;
+        self.registry.gray.has_signals = spec.has_signals;
         if !spec.faults.is_empty() {
             self.claim_owner();
-            let faults = Faults::new(&spec.faults, &mut self.blueprint);
+            let faults = Faults::new(&spec.faults, &mut self.registry);
             for (fault, nodes) in spec.faults.iter().zip(faults.in_effect()) {
                 let nodes = match self.vms.as_mut().filter(|_| fault.effect.is_of_network()) {
-                    Some((_, vms)) => vms.with_guests(nodes, &mut self.blueprint),
+                    Some((_, vms)) => vms.with_guests(nodes, &mut self.registry),
                     None => nodes,
                 };
                 self.gray.in_effect.push(nodes);
@@ -59,8 +59,8 @@ impl<const W: usize> Builder<'_, W> {
         }
         // Automata react in list order, so reserve positions ahead of the protocols.
         if let Some(WorldSignals { reach, clients, .. }) = self.gray.wired {
-            self.blueprint.gray.wired = Some(Wired { reach, clients });
-            self.blueprint.subscriptions.paths = Some(Owner(self.claim_owner() as u32));
+            self.registry.gray.wired = Some(Wired { reach, clients });
+            self.registry.subscriptions.paths = Some(Owner(self.claim_owner() as u32));
             self.add(Placeholder);
         }
         if spec.has_signals
@@ -77,8 +77,8 @@ impl<const W: usize> Builder<'_, W> {
 
     /// Lets protocols ask about a fault.
     fn declare(&mut self, fault: &GrayFault, nodes: SetId) {
-        let all = self.blueprint.all_nodes();
-        let gray = &mut self.blueprint.gray;
+        let all = self.registry.all_nodes();
+        let gray = &mut self.registry.gray;
         let quality = match fault.effect {
             Effect::Disk(Disk::Slow { latency_s }) => {
                 return gray
@@ -114,16 +114,16 @@ impl<const W: usize> Builder<'_, W> {
             let refuses = !self.causes(index).refusal.is_empty();
             if refuses {
                 let set = self
-                    .blueprint
+                    .registry
                     .private_set(&format!("gray.{}.refusing", spec.name));
-                self.blueprint
+                self.registry
                     .gray
                     .refusals
                     .push((self.process_signals[index].works, set));
             }
             if refuses || self.scenario.gray.has_signals {
                 let name = format!("proc.{}.accepting", spec.name);
-                self.blueprint
+                self.registry
                     .signal(&name, NodeSet::of_indices(&spec.nodes));
             }
         }
@@ -138,7 +138,7 @@ impl<const W: usize> Builder<'_, W> {
 
     fn causes(&self, process: usize) -> Causes {
         let name = self.scenario.processes[process].name.as_str();
-        let rules = &self.blueprint.subscriptions.disk_rules;
+        let rules = &self.registry.subscriptions.disk_rules;
         let has = |rule| rules.contains(&(self.process_signals[process].works, rule));
         let mut causes = Causes::default();
         for (fault, nodes) in self.scenario.gray.faults.iter().zip(&self.gray.in_effect) {
@@ -162,25 +162,25 @@ impl<const W: usize> Builder<'_, W> {
     }
 
     pub(super) fn link_gray_failures(&mut self) {
-        if let Some((owner, wired)) = self.blueprint.subscriptions.paths.zip(self.gray.wired) {
-            self.blueprint.set_owner(owner);
+        if let Some((owner, wired)) = self.registry.subscriptions.paths.zip(self.gray.wired) {
+            self.registry.set_owner(owner);
             let unplugged =
                 self.in_effect(|effect| matches!(effect, Effect::Flap { carrier: false, .. }));
-            let paths = Paths::new((wired, self.signals), unplugged, &mut self.blueprint);
+            let paths = Paths::new((wired, self.signals), unplugged, &mut self.registry);
             self.automata[owner.0 as usize] = Box::new(paths);
         }
         if let Some(owner) = self.gray.symptoms {
-            self.blueprint.set_owner(Owner(owner as u32));
+            self.registry.set_owner(Owner(owner as u32));
             let affected =
                 (0..self.scenario.processes.len()).filter_map(|index| self.impaired_process(index));
             let affected = affected.collect();
             let pauses =
                 self.in_effect(|effect| matches!(effect, Effect::Pause { process: None, .. }));
-            let symptoms = Symptoms::new(self.signals, pauses, affected, &mut self.blueprint);
+            let symptoms = Symptoms::new(self.signals, pauses, affected, &mut self.registry);
             self.automata[owner] = Box::new(symptoms);
         }
         // Signals that are named next belong to the last automaton, as without gray failures.
-        self.blueprint
+        self.registry
             .set_owner(Owner(self.automata.len() as u32 - 1));
     }
 
@@ -193,7 +193,7 @@ impl<const W: usize> Builder<'_, W> {
             &self.scenario.processes[process],
             self.process_signals[process],
         );
-        let affected = Affected::new(spec, signals, causes, &mut self.blueprint);
+        let affected = Affected::new(spec, signals, causes, &mut self.registry);
         self.processes
             .as_mut()?
             .impair(process, affected.impaired());

@@ -45,9 +45,9 @@ impl<const W: usize> Builder<'_, W> {
                 ));
             }
         }
-        let all = self.blueprint.all_nodes();
+        let all = self.registry.all_nodes();
         for (meaning, name) in signals {
-            (self.load_signals).push((meaning, self.blueprint.signal(&name, all)));
+            (self.load_signals).push((meaning, self.registry.signal(&name, all)));
         }
     }
 
@@ -63,7 +63,7 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn link_load(&mut self) -> Result<()> {
         let ids: Vec<SetId> = self.load_signals.iter().map(|(_, id)| *id).collect();
         let (scenario, running) = (self.scenario, self.signals.running);
-        self.load = demand::load(scenario, &self.blueprint, &self.groups, running, &ids)?;
+        self.load = demand::load(scenario, &self.registry, &self.groups, running, &ids)?;
         if let Some(load) = &mut self.load {
             self.pools.record_tiers(scenario, load);
             load.reroute(&|on| self.pools.loaded(on), |on| self.pools.silent(on));
@@ -73,7 +73,7 @@ impl<const W: usize> Builder<'_, W> {
             self.claim_owner();
             let utilisations = scenario.load.levels.iter().map(|level| level.utilisation);
             let levels = ids.into_iter().zip(utilisations).collect();
-            let overload = Overload::new(&mut self.blueprint, load, levels);
+            let overload = Overload::new(&mut self.registry, load, levels);
             self.add(overload);
         }
         Ok(())
@@ -94,10 +94,10 @@ impl<const W: usize> Builder<'_, W> {
         (load.demands.iter()).for_each(|demand| services[demand.service].signals(&mut inputs));
         let demands = 0..load.demands.len();
         let servers = demands
-            .map(|demand| load.servers(demand, &self.blueprint))
+            .map(|demand| load.servers(demand, &self.registry))
             .collect();
         self.claim_owner();
-        let feedback = Feedback::new(&mut self.blueprint, self.load_signals.clone(), inputs);
+        let feedback = Feedback::new(&mut self.registry, self.load_signals.clone(), inputs);
         self.add(feedback.clone());
         Ok(Some(Followed {
             feedback,
@@ -114,7 +114,7 @@ impl<const W: usize> Builder<'_, W> {
 
     /// A condition that also requires the signal of this name, if there is one, to be empty.
     pub(super) fn unless_any(&self, name: &str, up: Test<W>) -> Test<W> {
-        let Some(signal) = self.blueprint.signal_named(name) else {
+        let Some(signal) = self.registry.signal_named(name) else {
             return up;
         };
         and(up, Test::Not(Box::new(Test::Any(Set::Signal(signal)))))

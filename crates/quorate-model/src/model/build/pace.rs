@@ -11,7 +11,7 @@ use crate::world::transition::{Place, Transitions};
 impl<const W: usize> Builder<'_, W> {
     fn factor(&self, spec: &FactorSpec) -> Result<Factor<W>> {
         let count = |count: &CountExpression, origin: &Origin| {
-            Count::compile(count, &self.blueprint, &self.groups)
+            Count::compile(count, &self.registry, &self.groups)
                 .map_err(|error| locate(error, origin))
         };
         Ok(match spec {
@@ -65,7 +65,7 @@ impl<const W: usize> Builder<'_, W> {
         }
         self.net_owner = self.claim_owner();
         for spec in &self.scenario.counters {
-            let place = Place::register(&mut self.blueprint, spec);
+            let place = Place::register(&mut self.registry, spec);
             self.places.push(place);
         }
         self.add(super::Placeholder);
@@ -82,10 +82,10 @@ impl<const W: usize> Builder<'_, W> {
             Ok((when.transpose()?, pace.transpose()?))
         });
         let rules = rules.collect::<Result<Vec<_>>>()?;
-        self.blueprint
+        self.registry
             .set_owner(crate::automaton::Owner(self.net_owner as u32));
         let places = std::mem::take(&mut self.places);
-        let net = Transitions::new(&mut self.blueprint, places, specs, rules);
+        let net = Transitions::new(&mut self.registry, places, specs, rules);
         self.automata[self.net_owner] = Box::new(net);
         Ok(())
     }

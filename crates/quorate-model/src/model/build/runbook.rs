@@ -29,7 +29,7 @@ impl<const W: usize> Builder<'_, W> {
         for system in &self.scenario.protocols {
             let ops = operations::of(&system.kind);
             let signal = |name: &str| {
-                self.blueprint
+                self.registry
                     .signal_named(&format!("{}.{name}", system.name))
             };
             let stops_backends = task.work == Work::Reboot || self.stops_backends(&stopped, system);
@@ -41,7 +41,7 @@ impl<const W: usize> Builder<'_, W> {
             {
                 balancers.push(Balancer {
                     protocol: system.name.clone(),
-                    servers: self.blueprint.set_info(pool).domain,
+                    servers: self.registry.set_info(pool).domain,
                     actions,
                 });
             }
@@ -55,16 +55,16 @@ impl<const W: usize> Builder<'_, W> {
                     protocol: system.name.clone(),
                     action: &switchover.action,
                     is_sharded: switchover.is_sharded,
-                    members: self.blueprint.set_info(active).domain,
+                    members: self.registry.set_info(active).domain,
                     active,
                     ready,
-                    requested: self.blueprint.private_set(&format!("{name}.asked")),
+                    requested: self.registry.private_set(&format!("{name}.asked")),
                 });
             }
         }
         let timeout = Delay::Fixed(Nanos::from_seconds(timeout_s));
         (roles.len() + balancers.len() > 0)
-            .then(|| Runbook::new(&name, roles, balancers, timeout, &mut self.blueprint))
+            .then(|| Runbook::new(&name, roles, balancers, timeout, &mut self.registry))
     }
 
     /// Whether the `stopped` processes include the software to which a system sends requests.

@@ -44,7 +44,7 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn name_coverages(&mut self) -> Result<()> {
         for spec in &self.scenario.coverages {
             self.check_new_name(&spec.name, &spec.origin)?;
-            let signals = CoverageSignals::register(&mut self.blueprint, &spec.name);
+            let signals = CoverageSignals::register(&mut self.registry, &spec.name);
             self.coverages.push(signals);
         }
         Ok(())
@@ -54,8 +54,8 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn narrow_coverages(&mut self) -> Result<()> {
         for (spec, signals) in self.scenario.coverages.iter().zip(self.coverages.clone()) {
             let of = self.compile_set(&spec.of)?;
-            let domain = of.domain(&self.blueprint);
-            self.blueprint.set_domain(signals.serving, domain);
+            let domain = of.domain(&self.registry);
+            self.registry.set_domain(signals.serving, domain);
         }
         Ok(())
     }
@@ -80,7 +80,7 @@ impl<const W: usize> Builder<'_, W> {
             self.claim_owner();
             let sets = (of, healthy);
             let planned = self.maintenances.iter().map(|task| task.at_work).collect();
-            let coverage = Coverage::new(&mut self.blueprint, spec, sets, signals, planned);
+            let coverage = Coverage::new(&mut self.registry, spec, sets, signals, planned);
             self.add(coverage);
         }
         Ok(())
@@ -89,11 +89,11 @@ impl<const W: usize> Builder<'_, W> {
     /// Registers the signals of all maintenance tasks.
     pub(super) fn name_maintenances(&mut self) {
         for spec in &self.scenario.maintenances {
-            let signals = MaintenanceSignals::register(&mut self.blueprint, spec);
+            let signals = MaintenanceSignals::register(&mut self.registry, spec);
             self.maintenances.push(signals);
         }
         if !self.maintenances.is_empty() {
-            self.planned = Some(self.blueprint.private_set("maintenance.planned"));
+            self.planned = Some(self.registry.private_set("maintenance.planned"));
         }
     }
 
@@ -118,7 +118,7 @@ impl<const W: usize> Builder<'_, W> {
             let check = spec.check.as_ref().map(compile).transpose()?;
             let begins_if = spec.begins_if.as_ref().map(compile).transpose()?;
             self.claim_owner();
-            let rounds = RoundCounters::register(&mut self.blueprint);
+            let rounds = RoundCounters::register(&mut self.registry);
             self.rounds.push((spec.name.clone(), rounds));
             let context = MaintenanceContext {
                 own: self.maintenances[index],
@@ -128,26 +128,26 @@ impl<const W: usize> Builder<'_, W> {
                 affected: self.affected(spec),
             };
             let tests = (check, begins_if);
-            let mut maintenance = Maintenance::new(&mut self.blueprint, spec, tests, context);
+            let mut maintenance = Maintenance::new(&mut self.registry, spec, tests, context);
             maintenance.follow_runbook(self.runbook(spec));
             maintenance.skip_all_but(self.occupied(spec));
             maintenance.wait_for(self.guests.filter(|_| spec.work == Work::Reboot));
             let is_affected = self.is_affected(spec);
             if let Some(processes) = &mut self.processes {
                 let dead = format!("maintenance.{}.dead", spec.name);
-                let dead = self.blueprint.private_set(&dead);
+                let dead = self.registry.private_set(&dead);
                 processes.watch_dead(dead, &is_affected);
                 maintenance.give_up_on(dead);
             }
             if let Some((protocol, origin)) = &spec.drain {
-                let drained = self.blueprint.signal_named(&format!("{protocol}.drained"));
+                let drained = self.registry.signal_named(&format!("{protocol}.drained"));
                 let drained = drained.ok_or_else(|| {
                     let message = format!("`{protocol}` is not a protocol that can drain a node");
                     ScenarioError::at(origin, message, "here").help(
                         "name a protocol that has the action `drain`; quorate protocols lists them",
                     )
                 })?;
-                maintenance.drain_by(protocol, drained, &mut self.blueprint);
+                maintenance.drain_by(protocol, drained, &mut self.registry);
                 for (nodes, drained) in self.following_drains(protocol) {
                     maintenance.also_drained(nodes, drained);
                 }
@@ -165,9 +165,9 @@ impl<const W: usize> Builder<'_, W> {
             let text = spec.parameters.text_if_any("cordoned")?;
             words(text).find(|span| text[span.clone()] == cordoned)?;
             let signal = self
-                .blueprint
+                .registry
                 .signal_named(&format!("{}.drained", spec.name))?;
-            let nodes = self.blueprint.set_info(signal).domain;
+            let nodes = self.registry.set_info(signal).domain;
             (nodes.len() > 1).then_some((nodes, signal))
         };
         self.scenario.protocols.iter().filter_map(drained).collect()
@@ -180,7 +180,7 @@ impl<const W: usize> Builder<'_, W> {
         for spec in &self.scenario.human_errors {
             self.claim_owner();
             let sets = (healthy, self.signals.up);
-            let error = HumanError::new(&mut self.blueprint, spec, sets);
+            let error = HumanError::new(&mut self.registry, spec, sets);
             self.add(error);
         }
     }
@@ -209,10 +209,10 @@ impl<const W: usize> Builder<'_, W> {
 
     fn fault_signs(&self) -> Option<FaultSigns<W>> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
-        let all = self.blueprint.all_nodes();
+        let all = self.registry.all_nodes();
         // An outage of a dependency, or a gray failure, is like a process missing on every node.
         let dependencies = (self.scenario.dependencies.iter())
-            .filter_map(|spec| Some((all, self.blueprint.signal_named(&spec.signal())?)));
+            .filter_map(|spec| Some((all, self.registry.signal_named(&spec.signal())?)));
         Some(FaultSigns {
             all,
             healthy: self.healthy?,

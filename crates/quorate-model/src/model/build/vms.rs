@@ -12,7 +12,7 @@ impl<const W: usize> Builder<'_, W> {
         let Some(guests) = self.guests else { return };
         let owner = self.claim_owner();
         let sets = (self.signals, supplied);
-        let vms = VirtualMachines::new(self.scenario, guests, sets, &mut self.blueprint);
+        let vms = VirtualMachines::new(self.scenario, guests, sets, &mut self.registry);
         self.vms = Some((owner, vms));
         self.add(Placeholder);
     }

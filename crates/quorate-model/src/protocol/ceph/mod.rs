@@ -36,7 +36,7 @@ mod pool;
 use super::daemons::Daemons;
 use super::{About, Protocol, ProtocolContext};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Nanos, NodeCommand, NodeSet, Reason, SetId, Step, Timer,
+    Automaton, Command, Delay, Nanos, NodeCommand, NodeSet, Reason, Registry, SetId, Step, Timer,
     Waits,
 };
 use crate::scenario::error::Result;
@@ -137,9 +137,9 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Ceph<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let (params, name, all) = (ctx.parameters, ctx.name, blueprint.all_nodes());
-        let tiebreakers = ctx.nodes_or("tiebreaker", NodeSet::EMPTY, blueprint)?;
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
+        let (params, name, all) = (ctx.parameters, ctx.name, registry.all_nodes());
+        let tiebreakers = ctx.nodes_or("tiebreaker", NodeSet::EMPTY, registry)?;
         let mut count = params.integer("monitors", 0, 1024)? as usize;
         if count > ctx.nodes.len() {
             // An even number of monitors tolerates no more failures than one fewer.
@@ -150,7 +150,7 @@ impl<const W: usize> Ceph<W> {
             members: members | tiebreakers,
             ..Daemons::of(ctx, "monitor_process")?
         };
-        let running = blueprint.set_info(monitors.process.works).domain;
+        let running = registry.set_info(monitors.process.works).domain;
         if monitors.members.is_empty() || !monitors.members.is_subset(running) {
             let message = format!(
                 "`{}` must run on every monitor",
@@ -159,9 +159,9 @@ impl<const W: usize> Ceph<W> {
             let help = "the monitors are the first `monitors` members and the `tiebreaker`";
             return Err(params.error("monitors", message).help(help));
         }
-        let signals = Signals::register(name, ctx.members(), blueprint);
-        blueprint.set_domain(signals.available, all);
-        blueprint.set_domain(signals.quorum, monitors.members);
+        let signals = Signals::register(name, ctx.members(), registry);
+        registry.set_domain(signals.available, all);
+        registry.set_domain(signals.quorum, monitors.members);
         let report_timeout = params.positive_duration("mon_osd_report_timeout")?;
         let beacon_interval = params.positive_duration("osd_beacon_report_interval")?;
         Ok(Ceph {
@@ -169,22 +169,22 @@ impl<const W: usize> Ceph<W> {
             all,
             osds: Daemons::of(ctx, "process")?,
             monitors,
-            pool: Pool::read(ctx, blueprint)?,
+            pool: Pool::read(ctx, registry)?,
             noout: params.word("noout", &NOOUT)?,
             min_down_reporters: params.integer("mon_osd_min_down_reporters", 1, 1024)? as usize,
             min_up_ratio: params.share("mon_osd_min_up_ratio")?,
             min_in_ratio: params.share("mon_osd_min_in_ratio")?,
             times: Times {
-                election: ctx.delay("election", blueprint)?,
-                grace: (ctx.delay("report", blueprint)?)
+                election: ctx.delay("election", registry)?,
+                grace: (ctx.delay("report", registry)?)
                     .plus(params.positive_duration("osd_heartbeat_grace")?),
                 beacon: Delay::after(report_timeout.since(beacon_interval), beacon_interval),
-                peering: ctx.delay("peering", blueprint)?,
+                peering: ctx.delay("peering", registry)?,
                 down_out: params.duration("mon_osd_down_out_interval")?,
-                read_lease: ctx.delay("read_lease", blueprint)?,
+                read_lease: ctx.delay("read_lease", registry)?,
             },
             signals,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
         })
     }
 

@@ -1,7 +1,7 @@
 //! Where the copies of a replicated pool are. The pool has so many placement groups that every
 //! combination of hosts which its rule allows holds one, so the worst combination decides.
 
-use crate::automaton::{Blueprint, Nanos, NodeSet};
+use crate::automaton::{Nanos, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::units;
@@ -37,7 +37,7 @@ pub(super) struct Pool<const W: usize> {
 }
 
 impl<const W: usize> Pool<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &Registry<W>) -> Result<Self> {
         let (params, members) = (ctx.parameters, ctx.members::<W>());
         let size = params.integer("size", 1, 10)? as usize;
         let osds_per_host = params.integer("osds_per_host", 1, 1000)? as usize;
@@ -47,7 +47,7 @@ impl<const W: usize> Pool<W> {
             Domain::Osd => (hosts(), size, osds_per_host),
             Domain::Host => (hosts(), 1, 1),
             Domain::Zone => {
-                let zones = zones(ctx, blueprint)?;
+                let zones = zones(ctx, registry)?;
                 let per_zone = size.div_ceil(zones.len());
                 (zones, per_zone, 1)
             }
@@ -175,9 +175,9 @@ impl<const W: usize> Pool<W> {
 /// The members by zone.
 fn zones<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<Vec<NodeSet<W>>> {
-    let mut sites = blueprint.sites().to_vec();
+    let mut sites = registry.sites().to_vec();
     sites.sort_by_key(NodeSet::len);
     let (mut zones, mut left) = (Vec::new(), ctx.members());
     for site in sites {
@@ -187,7 +187,7 @@ fn zones<const W: usize>(
     match left.first() {
         None => Ok(zones),
         Some(node) => {
-            let message = format!("`{}` is in no zone", blueprint.node_name(node));
+            let message = format!("`{}` is in no zone", registry.node_name(node));
             let error = ctx.parameters.error("failure_domain", message);
             Err(error.help("spread the hosts with `zones`, or write failure_domain = \"host\""))
         }

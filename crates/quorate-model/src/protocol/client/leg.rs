@@ -1,7 +1,7 @@
 //! One leg of a path: where a new connection arrives, and how many requests succeed there.
 
 use crate::automaton::gray::Gray;
-use crate::automaton::{Blueprint, Nanos, Node, NodeSet, SetId, Step};
+use crate::automaton::{Nanos, Node, NodeSet, Registry, SetId, Step};
 use crate::data::operations;
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::pool::{Forwarding, Members, Pool, Route};
@@ -53,15 +53,15 @@ impl Written {
     fn new<const W: usize>(
         system: &ProtocolSpec,
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Written {
         let stale = operations::of(&system.kind).stale.as_ref();
         Written {
             system: system.name.clone(),
-            receivers: blueprint.private_set(&format!("{}.receivers", ctx.name)),
+            receivers: registry.private_set(&format!("{}.receivers", ctx.name)),
             stale: stale
-                .and_then(|signal| blueprint.signal_named(&format!("{}.{signal}", system.name))),
-            kept: blueprint.private_set(&format!("{}.kept", ctx.name)),
+                .and_then(|signal| registry.signal_named(&format!("{}.{signal}", system.name))),
+            kept: registry.private_set(&format!("{}.kept", ctx.name)),
         }
     }
 }
@@ -98,11 +98,7 @@ pub struct Leg<const W: usize> {
 }
 
 impl<const W: usize> Leg<W> {
-    pub fn new(
-        leg: &path::Leg<'_>,
-        ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
-    ) -> Self {
+    pub fn new(leg: &path::Leg<'_>, ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Self {
         let (entry_kind, holders, receiver) = match &leg.entrance {
             Entrance::Any => (EntryKind::Any, None, None),
             Entrance::Dns => (EntryKind::Dns, None, None),
@@ -118,18 +114,17 @@ impl<const W: usize> Leg<W> {
         let spec = leg.balancer.map(|(spec, _)| spec);
         let balancing = process(spec.and_then(|spec| spec.parameters.text_if_any("process")));
         let [listener_refusals, balancer_refusals] = [listener, balancing]
-            .map(|daemon| blueprint.gray.refusing(daemon?.works))
+            .map(|daemon| registry.gray.refusing(daemon?.works))
             .map(Refusals);
         let systems = leg.written(ctx.protocols);
         let is_direct = spec.is_none() && matches!(entry_kind, EntryKind::Any | EntryKind::Hosts);
         let discovery = systems.iter().filter(|_| is_direct).find_map(|system| {
             let names = operations::of(&system.kind).discovery.as_ref()?;
             let process = process(system.parameters.text_if_any(&names.process))?;
-            let signal = |name| blueprint.signal_named(&format!("{}.{name}", system.name));
+            let signal = |name| registry.signal_named(&format!("{}.{name}", system.name));
             Some(Discovery {
                 process,
-                hosts: blueprint.set_info(process.works).domain
-                    & NodeSet::of_indices(&system.nodes),
+                hosts: registry.set_info(process.works).domain & NodeSet::of_indices(&system.nodes),
                 announced: signal(&names.signal)?,
                 outdated: signal(&names.outdated)?,
                 replaced: signal(&names.replaced)?,
@@ -138,7 +133,7 @@ impl<const W: usize> Leg<W> {
         Leg {
             written: systems
                 .iter()
-                .map(|system| Written::new(system, ctx, blueprint))
+                .map(|system| Written::new(system, ctx, registry))
                 .collect(),
             discovery,
             entry_kind,
@@ -155,13 +150,13 @@ impl<const W: usize> Leg<W> {
             ok: OptionalSet::new(Some(leg.servers.clone()), NodeSet::EMPTY),
             stalling: OptionalSet::new(leg.stalling(ctx.protocols), NodeSet::EMPTY),
             listener,
-            domain: listener.map_or(blueprint.all_nodes(), |process| {
-                blueprint.set_info(process.works).domain
+            domain: listener.map_or(registry.all_nodes(), |process| {
+                registry.set_info(process.works).domain
             }),
             listener_refusals,
             balancer_refusals,
             world: ctx.signals,
-            gray: blueprint.gray.wired.map(|_| blueprint.gray.clone()),
+            gray: registry.gray.wired.map(|_| registry.gray.clone()),
         }
     }
 

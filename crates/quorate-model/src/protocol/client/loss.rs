@@ -5,7 +5,7 @@ use super::Client;
 use super::pooled::Phase;
 use crate::automaton::gray::{Detector, Gray, Path, Transport};
 use crate::automaton::{
-    Blueprint, Delay, Distribution, Mark, Nanos, Node, NodeSet, SetId, Step, Timer,
+    Delay, Distribution, Mark, Nanos, Node, NodeSet, Registry, SetId, Step, Timer,
 };
 use quorate_core::variables;
 
@@ -28,17 +28,17 @@ variables! {
 }
 
 impl<const W: usize> Loss<W> {
-    pub fn new(name: &str, timeout: Nanos, blueprint: &mut Blueprint<W>) -> Option<Self> {
-        blueprint.gray.wired?;
+    pub fn new(name: &str, timeout: Nanos, registry: &mut Registry<W>) -> Option<Self> {
+        registry.gray.wired?;
         Some(Loss {
-            gray: blueprint.gray.clone(),
+            gray: registry.gray.clone(),
             detector: Detector {
                 transport: Transport::Request,
                 interval: Detector::BUSY_INTERVAL,
                 timeout,
             },
-            unit: blueprint.delay(&Distribution::Exponential { mean: 1.0 }),
-            vars: Variables::register(name, blueprint),
+            unit: registry.delay(&Distribution::Exponential { mean: 1.0 }),
+            vars: Variables::register(name, registry),
         })
     }
 

@@ -47,7 +47,7 @@ use super::pool::Pool;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Level, Mark, NodeSet, Reason, SetId, Step, Timer, Waits,
+    Automaton, Command, Delay, Level, Mark, NodeSet, Reason, Registry, SetId, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use crate::scenario::path::{self, Path};
@@ -161,19 +161,19 @@ fn keep<const W: usize>(timer: Timer, delay: Option<Delay>, step: &mut Step<'_, 
 
 impl<const W: usize> Client<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let name = ctx.name;
         let path = Path::read(ctx.parameters.item(path::KEY), ctx.protocols)?;
-        let first = Leg::new(&path.first, ctx, blueprint);
-        let calls = path.calls.iter().map(|leg| Leg::new(leg, ctx, blueprint));
+        let first = Leg::new(&path.first, ctx, registry);
+        let calls = path.calls.iter().map(|leg| Leg::new(leg, ctx, registry));
         let calls = calls.collect();
-        let signals = Signals::register(name, first.domain, blueprint);
+        let signals = Signals::register(name, first.domain, registry);
         if let Some(balancers) = &first.balancers {
-            blueprint.set_domain(signals.entry, balancers.members);
-            blueprint.set_domain(signals.hanging, balancers.members);
+            registry.set_domain(signals.entry, balancers.members);
+            registry.set_domain(signals.hanging, balancers.members);
         }
-        let settings = Settings::read(ctx, blueprint)?;
-        let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, blueprint));
+        let settings = Settings::read(ctx, registry)?;
+        let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, registry));
         let fronts = first
             .balancers
             .as_ref()
@@ -183,20 +183,20 @@ impl<const W: usize> Client<W> {
             .filter(|_| first.entry_kind == EntryKind::Hosts);
         Ok(Client {
             dns: (first.entry_kind == EntryKind::Dns)
-                .then(|| DnsSignals::register(name, fronts, blueprint)),
-            arp: expiry.map(|delay| (Waits::register(name, "arp", blueprint), delay)),
+                .then(|| DnsSignals::register(name, fronts, registry)),
+            arp: expiry.map(|delay| (Waits::register(name, "arp", registry), delay)),
             retries: (first.balancers.is_some() && !settings.is_pooled)
-                .then(|| Retries::new(name, blueprint)),
+                .then(|| Retries::new(name, registry)),
             name: name.to_owned(),
             first,
             calls,
             settings,
             up: ctx.signals.up,
             signals,
-            success: blueprint.level(&format!("{name}.success"), FULL_SUCCESS),
-            vars: Variables::register(name, blueprint),
-            pooled: Pooled::new(name, blueprint),
-            retransmissions: Retransmissions::new(name, blueprint),
+            success: registry.level(&format!("{name}.success"), FULL_SUCCESS),
+            vars: Variables::register(name, registry),
+            pooled: Pooled::new(name, registry),
+            retransmissions: Retransmissions::new(name, registry),
             loss: loss.flatten(),
         })
     }

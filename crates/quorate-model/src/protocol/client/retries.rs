@@ -3,7 +3,7 @@
 
 use super::Client;
 use super::leg::Spread;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, Waits};
 use quorate_core::variables;
 
 variables! {
@@ -19,8 +19,8 @@ pub struct Retries {
 }
 
 impl Retries {
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
-        Retries::register(name, blueprint)
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Self {
+        Retries::register(name, registry)
     }
 
     /// Returns whether this is one of its timers.

@@ -1,6 +1,6 @@
 //! How clients connect, and when they give up.
 
-use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::automaton::{Delay, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::path;
@@ -38,12 +38,12 @@ pub struct Settings {
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let unless_off = |key| Ok(Some(params.duration(key)?).filter(|time| *time > Nanos::ZERO));
         let limit: Result<Option<Nanos>> = unless_off("tcp_user_timeout");
-        let default_tcp_timeout = ctx.delay("tcp_retransmission_timeout", blueprint)?;
+        let default_tcp_timeout = ctx.delay("tcp_retransmission_timeout", registry)?;
         let connect_timeout = params.positive_duration("connect_timeout")?;
         let discovery = unless_off("discovery_timeout")?;
         let kernel = Nanos::from_seconds(
@@ -63,7 +63,7 @@ impl Settings {
                 .or(unless_off("tcp_user_timeout")?)
                 .unwrap_or(kernel),
             is_pooled: params.word("connections", &[("new", false), ("pooled", true)])?,
-            timeout: path::request_timeout(params, blueprint.gray.client_timeout)?,
+            timeout: path::request_timeout(params, registry.gray.client_timeout)?,
             connect_timeout,
             read_timeout: unless_off("read_timeout")?.map(Delay::Fixed),
             tcp_timeout: limit?.map_or(default_tcp_timeout, Delay::Fixed),

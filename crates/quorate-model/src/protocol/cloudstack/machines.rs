@@ -1,7 +1,7 @@
 //! Virtual machines: where they run, how they are lost, and how they come back.
 
 use super::{Cloudstack, Storage};
-use crate::automaton::blueprint::ManagedVms;
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::{Command, Node, NodeCommand, NodeSet, Step};
 use crate::world::step::StepExt;
 use std::cmp::Reverse;

@@ -51,11 +51,11 @@ mod reasons;
 
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counter, Counters, Delay, Level, Mark, Nanos, Node, NodeCommand,
-    NodeSet, Reason, SetId, State, Step, Timer, Timers,
+    Automaton, Command, Counter, Counters, Delay, Level, Mark, Nanos, Node, NodeCommand, NodeSet,
+    Reason, Registry, SetId, State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -230,7 +230,7 @@ variables! {
 }
 
 impl<const W: usize> Settings<W> {
-    fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let max_vms = 1_000_000;
         let vms = params.integer("vms_per_host", 0, max_vms)? as u64;
@@ -245,7 +245,7 @@ impl<const W: usize> Settings<W> {
         let targets = match (params.flag("ha_tag")?, params.set("ha_tag_hosts")?) {
             (false, _) => ctx.members(),
             (true, None) => NodeSet::EMPTY,
-            (true, Some(_)) => ctx.fixed_nodes("ha_tag_hosts", blueprint)?,
+            (true, Some(_)) => ctx.fixed_nodes("ha_tag_hosts", registry)?,
         };
         let poll = params.positive_duration("health.poll")?;
         let (interval, factor) = (
@@ -255,7 +255,7 @@ impl<const W: usize> Settings<W> {
         let behind = Nanos::from_seconds(interval.seconds() * factor.max(0.0));
         let pause = params.positive_duration("activity.interval")?;
         let gaps = params.integer("activity.attempts", 1, 1000)? as u64 - 1;
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             storage: params.word("storage_kind", &STORAGE)?,
             ha_vms,
@@ -292,13 +292,13 @@ impl<const W: usize> Settings<W> {
 
 impl<const W: usize> Cloudstack<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, hosts) = (ctx.name, ctx.members());
-        let settings = Settings::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, registry)?;
         let total = (settings.ha_vms + settings.plain_vms) * hosts.len() as u64;
         let levels = Levels {
-            running: blueprint.level(&format!("{name}.running"), total),
-            waiting: blueprint.level(&format!("{name}.waiting"), total),
+            running: registry.level(&format!("{name}.running"), total),
+            waiting: registry.level(&format!("{name}.waiting"), total),
         };
         Ok(Cloudstack {
             name: name.to_owned(),
@@ -308,12 +308,12 @@ impl<const W: usize> Cloudstack<W> {
             storage: OptionalSet::read(ctx, "storage", hosts)?,
             primary: OptionalSet::read(ctx, "primary_storage", hosts)?,
             oobm: OptionalSet::read(ctx, "oobm", hosts)?,
-            vms: ctx.vms(blueprint),
+            vms: ctx.vms(registry),
             world: ctx.signals,
-            signals: Signals::register(name, hosts, blueprint),
+            signals: Signals::register(name, hosts, registry),
             levels,
-            vars: Variables::register(name, blueprint),
-            timers: CloudTimers::register(name, blueprint),
+            vars: Variables::register(name, registry),
+            timers: CloudTimers::register(name, registry),
         })
     }
 

@@ -22,7 +22,7 @@
 //! Not modelled: the outsider is alone after one `consensus`. If the path does not end at the lowest
 //! id, the real one delivers nothing, but is told so only after 18 s or much more (M).
 
-use crate::automaton::{Blueprint, Delay, Distribution, Nanos, Node, NodeSet, Sets, Step};
+use crate::automaton::{Delay, Distribution, Nanos, Node, NodeSet, Registry, Sets, Step};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use libm::log1p;
@@ -51,7 +51,7 @@ impl BrokenPath {
         ctx: &ProtocolContext<'_>,
         token: Nanos,
         consensus: Nanos,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         const SYNCHRONIZED: &str = "broken_path.synchronized";
         let params = ctx.parameters;
@@ -69,7 +69,7 @@ impl BrokenPath {
         Ok(BrokenPath {
             lowest_left_out: params.share("broken_path.lowest_left_out")?,
             at_lowest: Cycle {
-                stall: blueprint.delay(&Distribution::Empirical { sorted }),
+                stall: registry.delay(&Distribution::Empirical { sorted }),
                 window: Delay::Fixed(consensus),
             },
             elsewhere: Cycle {

@@ -9,7 +9,7 @@
 //! up; a link that goes down never changes a membership by itself.
 
 use super::settings::Timing;
-use crate::automaton::{Blueprint, Node, NodeSet, Sets, Step, Timer, TimerClass, Timers};
+use crate::automaton::{Node, NodeSet, Registry, Sets, Step, Timer, TimerClass, Timers};
 
 /// The links of all members.
 pub struct Links {
@@ -24,17 +24,13 @@ pub struct Links {
 
 impl Links {
     /// Registers the links between these members.
-    pub fn new<const W: usize>(
-        name: &str,
-        members: &[Node],
-        blueprint: &mut Blueprint<W>,
-    ) -> Links {
+    pub fn new<const W: usize>(name: &str, members: &[Node], registry: &mut Registry<W>) -> Links {
         let pairs = members.len() * members.len();
         Links {
             members: members.to_vec(),
-            up: blueprint.private_sets(&format!("{name}.links")),
-            up_at_peer: blueprint.private_sets(&format!("{name}.links_at_peer")),
-            change: blueprint.timer_row(name, "link", pairs, TimerClass::Reaction),
+            up: registry.private_sets(&format!("{name}.links")),
+            up_at_peer: registry.private_sets(&format!("{name}.links_at_peer")),
+            change: registry.timer_row(name, "link", pairs, TimerClass::Reaction),
         }
     }
 

@@ -62,7 +62,7 @@ use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
+    Automaton, Command, Node, NodeSet, Reason, Registry, SetId, Sets, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -167,12 +167,12 @@ variables! {
 
 impl<const W: usize> Corosync<W> {
     /// Sets up an instance and its signals.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, params) = (ctx.name, ctx.parameters);
         let process = ctx.process("process")?;
         let members = ctx.members::<W>();
-        if let Some(node) = (members - blueprint.set_info(process.works).domain).first() {
-            let node = blueprint.node_name(node);
+        if let Some(node) = (members - registry.set_info(process.works).domain).first() {
+            let node = registry.node_name(node);
             let message =
                 format!("`{name}` has the member `{node}`, which does not run its process");
             return Err(params.error("process", message));
@@ -184,11 +184,11 @@ impl<const W: usize> Corosync<W> {
                 "the limit is {MAX_MEMBERS}; select the members with on = [...]"
             )));
         }
-        let timing = Timing::read(ctx, blueprint, order.len())?;
-        let device = settings::device(ctx, blueprint, &order)?;
-        let rules = settings::rules(ctx, blueprint, &order, device.as_ref())?;
-        let server = settings::server(ctx, blueprint, members)?;
-        let channel = ctx.channel("knet", timing.pings, members, blueprint);
+        let timing = Timing::read(ctx, registry, order.len())?;
+        let device = settings::device(ctx, registry, &order)?;
+        let rules = settings::rules(ctx, registry, &order, device.as_ref())?;
+        let server = settings::server(ctx, registry, members)?;
+        let channel = ctx.channel("knet", timing.pings, members, registry);
         Ok(Corosync {
             name: name.to_owned(),
             members,
@@ -196,13 +196,13 @@ impl<const W: usize> Corosync<W> {
             process,
             second_link: OptionalSet::read(ctx, "second_link", NodeSet::EMPTY)?,
             timing,
-            links: Links::new(name, &order, blueprint),
-            totem: Totem::new(name, blueprint),
-            votes: Votes::new(name, rules, &order, blueprint),
-            device: device.map(|device| Device::new(name, device, members, server, blueprint)),
-            processes: Processes::register(name, blueprint),
-            seen: Seen::register(&format!("{name}.seen"), blueprint),
-            signals: Signals::register(name, members, blueprint),
+            links: Links::new(name, &order, registry),
+            totem: Totem::new(name, registry),
+            votes: Votes::new(name, rules, &order, registry),
+            device: device.map(|device| Device::new(name, device, members, server, registry)),
+            processes: Processes::register(name, registry),
+            seen: Seen::register(&format!("{name}.seen"), registry),
+            signals: Signals::register(name, members, registry),
         })
     }
 

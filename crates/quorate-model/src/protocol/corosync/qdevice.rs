@@ -29,7 +29,7 @@
 //! in reality); the longer heartbeats while a ring forms.
 
 use super::votes::Votes;
-use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers};
+use crate::automaton::{Delay, Node, NodeSet, Registry, SetId, Sets, Step, Timer, Timers};
 use crate::protocol::optional_set::OptionalSet;
 use crate::world::step::StepExt;
 use quorate_core::variables;
@@ -149,14 +149,14 @@ impl<const W: usize> Device<W> {
         settings: DeviceSettings,
         members: NodeSet<W>,
         server: Server<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
         Device {
             settings,
             members,
             server,
-            vars: Variables::register(&format!("{name}.qdevice"), blueprint),
-            timers: DeviceTimers::register(name, blueprint),
+            vars: Variables::register(&format!("{name}.qdevice"), registry),
+            timers: DeviceTimers::register(name, registry),
         }
     }
 

@@ -4,7 +4,7 @@ use super::broken_path::BrokenPath;
 use super::qdevice::{Algorithm, DeviceSettings, Preferred, Server};
 use super::votes::{Rules, TieBreaker};
 use crate::automaton::gray::{Detector, Transport};
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
@@ -52,7 +52,7 @@ impl Timing {
     /// Reads the timing of a cluster with `members` nodes.
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         members: usize,
     ) -> Result<Timing> {
         let params = ctx.parameters;
@@ -81,8 +81,8 @@ impl Timing {
         let pong_time = period.times(pongs);
         let timeout = or_derived(ctx, "knet.ping_timeout", Nanos(token.0 / pongs))?;
         let healed = pong_time + params.duration("overhead.heal")?;
-        let broken_path = BrokenPath::read(ctx, token, consensus, blueprint)?;
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let broken_path = BrokenPath::read(ctx, token, consensus, registry)?;
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Timing {
             token_loss: Delay::Uniform {
                 low: token - hold,
@@ -112,12 +112,12 @@ impl Timing {
 /// The rules of votequorum; refuses what corosync refuses or silently disables.
 pub fn rules<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     members: &[Node],
     device: Option<&DeviceSettings>,
 ) -> Result<Rules> {
     let params = ctx.parameters;
-    let votes = by_node::numbers(ctx, blueprint, "quorum.votes", members, MAX_VOTES as i64)?;
+    let votes = by_node::numbers(ctx, registry, "quorum.votes", members, MAX_VOTES as i64)?;
     let sum: u64 = members.iter().map(|node| votes[node.index()]).sum();
     let device_votes = device.map_or(0, |device| device.votes);
     let expected = match params.integer("quorum.expected_votes", 0, MAX_VOTES as i64)? as u64 {
@@ -143,7 +143,7 @@ pub fn rules<const W: usize>(
         wait_for_all,
         last_man_standing: params.flag("quorum.last_man_standing")?,
         window: Delay::Fixed(params.positive_duration("quorum.last_man_standing_window")?),
-        tie_breaker: tie_breaker(ctx, blueprint, members)?,
+        tie_breaker: tie_breaker(ctx, registry, members)?,
     };
     check(ctx, &rules, members.len(), sum, device.is_some())?;
     Ok(rules)
@@ -208,7 +208,7 @@ fn check(
 
 fn tie_breaker<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     members: &[Node],
 ) -> Result<Option<TieBreaker>> {
     const PATH: &str = "quorum.auto_tie_breaker_node";
@@ -221,7 +221,7 @@ fn tie_breaker<const W: usize>(
         names => TieBreaker::List(
             names
                 .split_whitespace()
-                .map(|name| member(ctx, blueprint, members, PATH, name))
+                .map(|name| member(ctx, registry, members, PATH, name))
                 .collect::<Result<Vec<Node>>>()?,
         ),
     }))
@@ -229,12 +229,12 @@ fn tie_breaker<const W: usize>(
 
 fn member<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     members: &[Node],
     path: &str,
     name: &str,
 ) -> Result<Node> {
-    let named = blueprint.node_named(name);
+    let named = registry.node_named(name);
     named.filter(|node| members.contains(node)).ok_or_else(|| {
         let message = format!("`{}` has no member `{name}`", ctx.name);
         ctx.parameters
@@ -246,7 +246,7 @@ fn member<const W: usize>(
 /// The quorum device, if there is one.
 pub fn device<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &mut Blueprint<W>,
+    registry: &mut Registry<W>,
     members: &[Node],
 ) -> Result<Option<DeviceSettings>> {
     let params = ctx.parameters;
@@ -258,7 +258,7 @@ pub fn device<const W: usize>(
     let Some(algorithm) = params.word("qdevice.algorithm", &algorithms)? else {
         return Ok(None);
     };
-    let one_each = by_node::numbers(ctx, blueprint, "quorum.votes", members, MAX_VOTES as i64)?
+    let one_each = by_node::numbers(ctx, registry, "quorum.votes", members, MAX_VOTES as i64)?
         .iter()
         .all(|votes| *votes == 1);
     let votes = match (params.integer("qdevice.votes", 0, 255)? as u64, algorithm) {
@@ -274,10 +274,10 @@ pub fn device<const W: usize>(
     let tie_breaker = match params.text(TIE)? {
         "lowest" => Preferred::Lowest,
         "highest" => Preferred::Highest,
-        name => Preferred::Member(member(ctx, blueprint, members, TIE, name)?),
+        name => Preferred::Member(member(ctx, registry, members, TIE, name)?),
     };
     let timeout = params.positive_duration("qdevice.timeout")?;
-    let mut delay = |path: &str| ctx.delay(path, blueprint);
+    let mut delay = |path: &str| ctx.delay(path, registry);
     Ok(Some(DeviceSettings {
         algorithm,
         votes,
@@ -305,12 +305,12 @@ pub fn device<const W: usize>(
 /// Where qnetd is: on a node of the scenario, or wherever `reach` leads.
 pub fn server<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     members: NodeSet<W>,
 ) -> Result<Server<W>> {
     let params = ctx.parameters;
     let name = params.text("qdevice.host")?;
-    let host = match (name, blueprint.node_named(name)) {
+    let host = match (name, registry.node_named(name)) {
         ("", _) => None,
         (_, Some(node)) => Some(node),
         _ => {

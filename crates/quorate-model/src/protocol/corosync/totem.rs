@@ -24,7 +24,7 @@ use super::broken_path::{Cycle, passes_token};
 use super::links::Links;
 use super::settings::Timing;
 use super::votes::Votes;
-use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Sets, Step, Timer, Timers, Waits};
+use crate::automaton::{Delay, Node, NodeSet, Registry, SetId, Sets, Step, Timer, Timers, Waits};
 use crate::world::sets::union_of;
 use crate::world::step::StepExt;
 use quorate_core::variables;
@@ -77,8 +77,8 @@ enum GatherCause {
 
 impl Totem {
     /// Registers the state of an instance.
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Totem {
-        Totem::register(name, blueprint.nodes(), blueprint)
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Totem {
+        Totem::register(name, registry.nodes(), registry)
     }
 
     /// A member no longer takes part.

@@ -14,7 +14,7 @@
 
 use crate::automaton::voting::{Ballot, Voter};
 use crate::automaton::{
-    Blueprint, Counter, Counters, Delay, Node, NodeSet, Reason, SetId, Sets, Step, Timer, Timers,
+    Counter, Counters, Delay, Node, NodeSet, Reason, Registry, SetId, Sets, Step, Timer, Timers,
 };
 use crate::world::sets::positions_of;
 use crate::world::step::StepExt;
@@ -89,14 +89,14 @@ struct NodeInfo {
 
 impl<const W: usize> Votes<W> {
     /// Registers the state of these members.
-    pub fn new(name: &str, rules: Rules, members: &[Node], blueprint: &mut Blueprint<W>) -> Self {
-        let positions = positions_of(members, blueprint.nodes());
+    pub fn new(name: &str, rules: Rules, members: &[Node], registry: &mut Registry<W>) -> Self {
+        let positions = positions_of(members, registry.nodes());
         Votes {
             rules,
             positions,
             members: members.len(),
-            vars: Variables::register(name, blueprint),
-            expected: blueprint.counters(members.len() * members.len()),
+            vars: Variables::register(name, registry),
+            expected: registry.counters(members.len() * members.len()),
         }
     }
 

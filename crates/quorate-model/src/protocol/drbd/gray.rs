@@ -12,7 +12,7 @@ use super::Drbd;
 use super::settings::Protocol;
 use crate::automaton::gray::Gray;
 use crate::automaton::variables::Variable;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, Step, Timer, Waits};
 
 /// The default of `ko-count` (`DRBD_KO_COUNT_DEF` in drbd_limits.h).
 const KO_COUNT: u64 = 7;
@@ -27,11 +27,11 @@ pub(super) struct SlowDisks<const W: usize> {
 }
 
 impl<const W: usize> SlowDisks<W> {
-    pub fn new(name: &str, timeout: Nanos, blueprint: &mut Blueprint<W>) -> Option<Self> {
-        (!blueprint.gray.disk_reads().is_empty()).then(|| SlowDisks {
-            gray: blueprint.gray.clone(),
+    pub fn new(name: &str, timeout: Nanos, registry: &mut Registry<W>) -> Option<Self> {
+        (!registry.gray.disk_reads().is_empty()).then(|| SlowDisks {
+            gray: registry.gray.clone(),
             limit: timeout.times(KO_COUNT),
-            overdue: Waits::register(name, "ko_count", blueprint),
+            overdue: Waits::register(name, "ko_count", registry),
         })
     }
 }

@@ -69,7 +69,7 @@ use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, Replication, SetId, Sets,
+    Automaton, Command, Counters, Mark, Node, NodeSet, Reason, Registry, Replication, SetId, Sets,
     State, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
@@ -213,13 +213,13 @@ struct Pairs {
 }
 
 impl Pairs {
-    fn register<const W: usize>(name: &str, pairs: usize, blueprint: &mut Blueprint<W>) -> Pairs {
-        let mut row = |what: &str| blueprint.timer_row(name, what, pairs, TimerClass::Reaction);
+    fn register<const W: usize>(name: &str, pairs: usize, registry: &mut Registry<W>) -> Pairs {
+        let mut row = |what: &str| registry.timer_row(name, what, pairs, TimerClass::Reaction);
         Pairs {
             loss: row("loss"),
             connect: row("connect"),
             apart: row("apart"),
-            steps_apart: blueprint.counters(pairs),
+            steps_apart: registry.counters(pairs),
         }
     }
 }
@@ -234,7 +234,7 @@ variables! {
 
 impl<const W: usize> Drbd<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         if members.len() > MAX_MEMBERS {
             let message = format!("DRBD connects at most {MAX_MEMBERS} nodes");
@@ -248,21 +248,21 @@ impl<const W: usize> Drbd<W> {
                 )
                 .help("name the nodes that are promoted, e.g. primary = \"crm.DRBD.promoted\""));
         }
-        let settings = Settings::read(ctx, blueprint)?;
-        ctx.may_need_somebody(blueprint);
-        let mut position = vec![usize::MAX; blueprint.nodes()];
+        let settings = Settings::read(ctx, registry)?;
+        ctx.may_need_somebody(registry);
+        let mut position = vec![usize::MAX; registry.nodes()];
         for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index;
         }
         let pairs = ctx.nodes.len() * ctx.nodes.len();
-        let pairs = Pairs::register(name, pairs, blueprint);
-        let timers = DrbdTimers::register(name, blueprint);
+        let pairs = Pairs::register(name, pairs, registry);
+        let timers = DrbdTimers::register(name, registry);
         let disk = settings
             .disk
             .is_some()
-            .then(|| blueprint.timers_per_node(&format!("{name}.disk"), TimerClass::Chance));
-        let detector = settings::detector(ctx, blueprint.gray.client_timeout)?;
-        let channel = ctx.channel("connection", detector, members, blueprint);
+            .then(|| registry.timers_per_node(&format!("{name}.disk"), TimerClass::Chance));
+        let detector = settings::detector(ctx, registry.gray.client_timeout)?;
+        let channel = ctx.channel("connection", detector, members, registry);
         Ok(Drbd {
             name: name.to_owned(),
             order: ctx.nodes.clone(),
@@ -274,12 +274,12 @@ impl<const W: usize> Drbd<W> {
             promoted: OptionalSet::read(ctx, "primary", NodeSet::EMPTY)?,
             stopped: OptionalSet::read(ctx, "stopped", NodeSet::EMPTY)?,
             world: ctx.through(channel).signals,
-            signals: Signals::register(name, members, blueprint),
-            vars: Variables::register(name, blueprint),
+            signals: Signals::register(name, members, registry),
+            vars: Variables::register(name, registry),
             pairs,
             timers,
             disk,
-            slow_disks: SlowDisks::new(name, params.duration("net.timeout")?, blueprint),
+            slow_disks: SlowDisks::new(name, params.duration("net.timeout")?, registry),
         })
     }
 

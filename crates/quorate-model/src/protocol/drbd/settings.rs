@@ -2,7 +2,7 @@
 
 use super::amount::ChangeSteps;
 use crate::automaton::gray::{Detector, Transport};
-use crate::automaton::{Blueprint, Delay, Distribution, Life, Nanos, NodeSet};
+use crate::automaton::{Delay, Distribution, Life, Nanos, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::document::Value;
 use crate::scenario::error::Result;
@@ -122,9 +122,9 @@ pub struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
-        let diskless = ctx.nodes_or("diskless", NodeSet::EMPTY, blueprint)?;
+        let diskless = ctx.nodes_or("diskless", NodeSet::EMPTY, registry)?;
         if ctx.members() - diskless == NodeSet::EMPTY {
             return Err(params.error("diskless", "at least one node needs a disk"));
         }
@@ -140,10 +140,10 @@ impl<const W: usize> Settings<W> {
         let failure = params.distribution("disk.failure", ctx.files)?;
         let replacement = params.distribution("disk.replacement", ctx.files)?;
         let disk = (failure != Distribution::Never).then(|| {
-            let lives = blueprint.life_of_part(&failure, !replacement.is_never());
-            (lives, blueprint.delay(&replacement))
+            let lives = registry.life_of_part(&failure, !replacement.is_never());
+            (lives, registry.delay(&replacement))
         });
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         let (connect, fence_peer) = (delay("net.connect")?, delay("disk.fence_peer")?);
         Ok(Settings {
             lag: params.duration("lag")?,

@@ -14,7 +14,7 @@
 
 use super::FailoverManager;
 use super::settings::Restart;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Reason, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Reason, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::streaming::Quorum;
@@ -45,7 +45,7 @@ variables! {
 }
 
 impl<const W: usize> ApiServer<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Option<Self>> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Option<Self>> {
         let params = ctx.parameters;
         let nodes = OptionalSet::read(ctx, "api_server", NodeSet::EMPTY)?;
         let timeout = params.duration("smart_shutdown_timeout")?;
@@ -60,7 +60,7 @@ impl<const W: usize> ApiServer<W> {
             number,
             is_preferred,
             failover_quorum,
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         }))
     }
 }

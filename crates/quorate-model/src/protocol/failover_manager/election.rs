@@ -17,7 +17,7 @@
 use super::FailoverManager;
 use super::monitor::Choice;
 use crate::automaton::{
-    Blueprint, Counters, Delay, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step, Timer,
+    Counters, Delay, Node, NodeSet, ProcessCommand, Reason, Registry, SetId, Sets, Step, Timer,
     Waits,
 };
 use crate::protocol::daemons::Daemons;
@@ -63,20 +63,20 @@ impl<const W: usize> Election<W> {
     pub fn read(
         ctx: &ProtocolContext<'_>,
         servers: &Daemons<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let params = ctx.parameters;
         let max = i64::from(i32::MAX);
-        let priority = by_node::numbers_or(ctx, blueprint, "priority", &ctx.nodes, max, 100)?;
-        let location = locations(ctx, blueprint)?;
+        let priority = by_node::numbers_or(ctx, registry, "priority", &ctx.nodes, max, 100)?;
+        let location = locations(ctx, registry)?;
         let process = params.text("managers")?.trim().strip_prefix("proc.");
         let daemon = ctx.processes.iter().find(|entry| Some(entry.0) == process);
         Ok(params.flag("election")?.then(|| Election {
             priority,
             location,
-            has_database: blueprint.set_info(servers.process.works).domain,
+            has_database: registry.set_info(servers.process.works).domain,
             daemon: daemon.map(|(name, signals)| ((*name).to_owned(), *signals)),
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         }))
     }
 
@@ -91,10 +91,10 @@ impl<const W: usize> Election<W> {
 /// The location of each node, by its index.
 fn locations<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<Vec<String>> {
-    let mut names = vec!["default".to_owned(); blueprint.nodes()];
-    for node in ctx.nodes_or("location", NodeSet::EMPTY, blueprint)? {
+    let mut names = vec!["default".to_owned(); registry.nodes()];
+    for node in ctx.nodes_or("location", NodeSet::EMPTY, registry)? {
         names[node.index()] = String::new();
     }
     let table = Reader::new(
@@ -102,13 +102,13 @@ fn locations<const W: usize>(
         "a table of locations by node",
     )?;
     for (key, origin, item) in table.entries() {
-        let mut all = blueprint.all_nodes().iter();
-        let node = all.find(|node| blueprint.node_name(*node) == key);
+        let mut all = registry.all_nodes().iter();
+        let node = all.find(|node| registry.node_name(*node) == key);
         let node = node.ok_or_else(|| {
-            let names = blueprint
+            let names = registry
                 .all_nodes()
                 .iter()
-                .map(|node| blueprint.node_name(node));
+                .map(|node| registry.node_name(node));
             ScenarioError::at(origin, format!("there is no node `{key}`"), "unknown node")
                 .maybe_help(suggestion(key, names))
         })?;

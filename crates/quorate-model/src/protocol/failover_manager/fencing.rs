@@ -10,7 +10,7 @@
 
 use super::FailoverManager;
 use crate::automaton::narration::Remark;
-use crate::automaton::{Blueprint, Delay, NodeSet, Sets, Step, Timer, Waits};
+use crate::automaton::{Delay, NodeSet, Registry, Sets, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -33,7 +33,7 @@ variables! {
 impl ChildNodes {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let params = ctx.parameters;
         let threshold = match (
@@ -51,7 +51,7 @@ impl ChildNodes {
         );
         let is_on = !params.text("child_nodes_disconnect_command")?.is_empty()
             && params.flag("election")?;
-        Ok(is_on.then(|| Self::register(ctx.name, threshold, counts_witness, delay, blueprint)))
+        Ok(is_on.then(|| Self::register(ctx.name, threshold, counts_witness, delay, registry)))
     }
 }
 

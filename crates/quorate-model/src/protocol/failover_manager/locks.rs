@@ -7,7 +7,7 @@
 
 use super::FailoverManager;
 use crate::automaton::voting::Ballot;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Sets, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -27,7 +27,7 @@ impl Locks {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
         interval: Nanos,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let params = ctx.parameters;
         let of_all = params.word(
@@ -42,7 +42,7 @@ impl Locks {
         let timeout = params
             .duration_if_any("lock_timeout")?
             .unwrap_or(wait_timeout);
-        Ok(of_all.map(|of_all| Self::register(ctx.name, of_all, timeout, blueprint)))
+        Ok(of_all.map(|of_all| Self::register(ctx.name, of_all, timeout, registry)))
     }
 }
 

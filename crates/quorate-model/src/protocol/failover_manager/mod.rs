@@ -46,7 +46,7 @@ use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::Narrator;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Automaton, Command, Mark, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, Step,
     Timer, Waits,
 };
 use crate::scenario::error::Result;
@@ -192,9 +192,9 @@ variables! {
 
 impl<const W: usize> FailoverManager<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name) = (ctx.parameters, ctx.name);
-        let settings = Settings::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, registry)?;
         let mut servers = Daemons::of(ctx, "process")?;
         servers.members -= settings.witness;
         let first = ctx
@@ -209,32 +209,32 @@ impl<const W: usize> FailoverManager<W> {
                 ("stay", Diverged::Stay),
             ],
         )?;
-        let signals = Signals::register(name, servers.members, blueprint);
+        let signals = Signals::register(name, servers.members, registry);
         for id in [signals.acting, signals.suspecting, signals.blocked] {
-            blueprint.set_domain(id, blueprint.all_nodes());
+            registry.set_domain(id, registry.all_nodes());
         }
         let help = "name the nodes on which a manager can act: managers = \"proc.repmgrd\", or \"raft.committing\" for the leader of several";
         Ok(FailoverManager {
             name: name.to_owned(),
             first: *first
                 .ok_or_else(|| params.error("witness", "no member is left to hold the data"))?,
-            all_nodes: blueprint.all_nodes(),
-            db: Streaming::new(ctx, servers, diverged, blueprint)?,
+            all_nodes: registry.all_nodes(),
+            db: Streaming::new(ctx, servers, diverged, registry)?,
             managers: match params.flag("needs_managers")? {
                 true => OptionalSet::required(ctx, "managers", help)?,
                 false => OptionalSet::read(ctx, "managers", NodeSet::EMPTY)?,
             },
             cordoned: OptionalSet::read(ctx, "cordoned", NodeSet::EMPTY)?,
             signals,
-            vars: Variables::register(name, blueprint),
-            waits: ManagerWaits::register(name, blueprint),
-            reconnect: Reconnect::read(ctx, blueprint)?,
-            election: Election::read(ctx, &servers, blueprint)?,
-            child_nodes: ChildNodes::read(ctx, blueprint)?,
-            api: ApiServer::read(ctx, blueprint)?,
-            selection: Selection::read(ctx, blueprint)?,
-            locks: Locks::read(ctx, settings.interval, blueprint)?,
-            lag_limit: LagLimit::read(ctx, blueprint)?,
+            vars: Variables::register(name, registry),
+            waits: ManagerWaits::register(name, registry),
+            reconnect: Reconnect::read(ctx, registry)?,
+            election: Election::read(ctx, &servers, registry)?,
+            child_nodes: ChildNodes::read(ctx, registry)?,
+            api: ApiServer::read(ctx, registry)?,
+            selection: Selection::read(ctx, registry)?,
+            locks: Locks::read(ctx, settings.interval, registry)?,
+            lag_limit: LagLimit::read(ctx, registry)?,
             settings,
         })
     }

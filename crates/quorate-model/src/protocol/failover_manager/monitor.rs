@@ -14,7 +14,7 @@
 use super::FailoverManager;
 use super::settings::Restart;
 use crate::automaton::{
-    Blueprint, Delay, Nanos, Node, NodeSet, Reason, Replication, SetId, Step, Timer, Waits,
+    Delay, Nanos, Node, NodeSet, Reason, Registry, Replication, SetId, Step, Timer, Waits,
 };
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
@@ -34,10 +34,10 @@ variables! {
 impl LagLimit {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let limit = ctx.parameters.duration("promotion_lag_limit")?;
-        Ok((limit > Nanos::ZERO).then(|| Self::register(ctx.name, limit, blueprint)))
+        Ok((limit > Nanos::ZERO).then(|| Self::register(ctx.name, limit, registry)))
     }
 }
 

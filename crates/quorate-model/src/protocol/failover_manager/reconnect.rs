@@ -6,7 +6,7 @@
 //! The time that an attempt waits for a silent source is not modelled.
 
 use super::FailoverManager;
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -31,13 +31,13 @@ variables! {
 impl Reconnect {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let params = ctx.parameters;
         let attempts = params.integer("source_retry_count", 0, i64::MAX)? as u64;
         let period = params.duration_if_any("connect_retry")?;
         let period = period.filter(|period| *period > Nanos::ZERO);
-        Ok(period.map(|period| Self::register(ctx.name, period, attempts, blueprint)))
+        Ok(period.map(|period| Self::register(ctx.name, period, attempts, registry)))
     }
 
     /// From the first attempt to the last.

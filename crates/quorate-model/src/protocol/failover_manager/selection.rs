@@ -9,7 +9,7 @@
 //! A primary that fails `master_conditions` gets no writes (X `assign_server_roles`).
 
 use super::FailoverManager;
-use crate::automaton::{Blueprint, Delay, Node, NodeSet, Reason, Step, Timer, Waits};
+use crate::automaton::{Delay, Node, NodeSet, Reason, Registry, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
@@ -43,7 +43,7 @@ variables! {
 impl Selection {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let (params, path) = (ctx.parameters, "master_conditions");
         let words = params.text(path)?.split(',').map(str::trim);
@@ -60,7 +60,7 @@ impl Selection {
             locked: words.contains(&"primary_monitor_master"),
         };
         let is_on = params.flag("selects_primary")?;
-        Ok(is_on.then(|| Self::register(ctx.name, conditions, blueprint)))
+        Ok(is_on.then(|| Self::register(ctx.name, conditions, registry)))
     }
 }
 

@@ -1,6 +1,6 @@
 //! The parameters that every manager has.
 
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::protocol::streaming::Standbys;
 use crate::scenario::error::Result;
@@ -44,7 +44,7 @@ pub(super) struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let interval = params.positive_duration("monitor.interval")?;
         // MaxScale takes a failcount of 0 for 1.
@@ -65,9 +65,9 @@ impl<const W: usize> Settings<W> {
         };
         let semi_sync = (
             params.integer("semi_sync_replicas", 1, 1024)? as usize,
-            ctx.delay("semi_sync_timeout", blueprint)?,
+            ctx.delay("semi_sync_timeout", registry)?,
         );
-        let block_period = ctx.delay_if_any("block_period", blueprint)?;
+        let block_period = ctx.delay_if_any("block_period", registry)?;
         Ok(Settings {
             interval,
             refused: pause.times(retries) + delay,
@@ -75,10 +75,10 @@ impl<const W: usize> Settings<W> {
             pass,
             auto_failover: params.flag("auto_failover")?,
             asks_replicas: params.flag("asks_replicas")?,
-            witness: ctx.nodes_or("witness", NodeSet::EMPTY, blueprint)?,
-            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
-            preferred: ctx.nodes_or("preferred", NodeSet::EMPTY, blueprint)?,
-            promote: ctx.delay("promote", blueprint)?,
+            witness: ctx.nodes_or("witness", NodeSet::EMPTY, registry)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, registry)?,
+            preferred: ctx.nodes_or("preferred", NodeSet::EMPTY, registry)?,
+            promote: ctx.delay("promote", registry)?,
             block_period,
             auto_rejoin: params.flag("auto_rejoin")?,
             restart: params.word(
@@ -91,8 +91,8 @@ impl<const W: usize> Settings<W> {
             )?,
             makes_writable: params.flag("makes_primary_writable")?,
             diverges: params.share("diverges")?,
-            isolation_timeout: ctx.delay_if_any("isolation_timeout", blueprint)?,
-            standbys: Standbys::read(ctx, blueprint)?,
+            isolation_timeout: ctx.delay_if_any("isolation_timeout", registry)?,
+            standbys: Standbys::read(ctx, registry)?,
             semi_sync: params.flag("semi_sync")?.then_some(semi_sync),
         })
     }

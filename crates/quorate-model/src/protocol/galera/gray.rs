@@ -18,7 +18,7 @@
 
 use super::Galera;
 use crate::automaton::gray::{Channel, Detector, Transport, union};
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, TimerClass, Timers};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Step, TimerClass, Timers};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -26,7 +26,7 @@ use crate::scenario::error::Result;
 pub(super) fn channel<const W: usize>(
     ctx: &ProtocolContext<'_>,
     members: NodeSet<W>,
-    blueprint: &mut Blueprint<W>,
+    registry: &mut Registry<W>,
 ) -> Result<Channel> {
     let params = ctx.parameters;
     let peer_timeout = params.duration("gmcast.peer_timeout")?;
@@ -38,9 +38,9 @@ pub(super) fn channel<const W: usize>(
         },
         timeout: peer_timeout
             .min(params.duration("evs.suspect_timeout")?)
-            .min(blueprint.gray.client_timeout),
+            .min(registry.gray.client_timeout),
     };
-    Ok(ctx.channel("gmcast", detector, members, blueprint))
+    Ok(ctx.channel("gmcast", detector, members, registry))
 }
 
 /// `hang.thaw` was measured after 3 s. A pause within one keepalive period is assumed to cost only
@@ -55,16 +55,16 @@ impl Pauses {
     /// None if nothing can pause.
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
         let keepalive = Delay::Fixed(ctx.parameters.duration("evs.keepalive_period")?);
         let (nodes, purpose) = (
-            blueprint.gray.pauses.clone(),
+            registry.gray.pauses.clone(),
             format!("{}.keepalive", ctx.name),
         );
         Ok((!nodes.is_empty()).then(|| Pauses {
             nodes,
-            timers: blueprint.timers_per_node(&purpose, TimerClass::Reaction),
+            timers: registry.timers_per_node(&purpose, TimerClass::Reaction),
             keepalive,
         }))
     }

@@ -5,7 +5,7 @@
 //! three, and the representation is canonical.
 
 use crate::automaton::variables::{Variable, full_name};
-use crate::automaton::{Blueprint, Node, NodeSet, SetId, Sets, State, Step};
+use crate::automaton::{Node, NodeSet, Registry, SetId, Sets, State, Step};
 use crate::world::step::StepExt;
 use quorate_core::variables;
 
@@ -22,8 +22,8 @@ variables! {
 }
 
 impl Variable for Groups {
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
-        Groups::register(&full_name(instance, what), blueprint)
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
+        Groups::register(&full_name(instance, what), registry)
     }
 }
 
@@ -149,9 +149,9 @@ mod tests {
         fn groups_are_what_each_member_would_keep_by_itself(
             acts in proptest::collection::vec((any::<bool>(), 0..64u8), 0..30),
         ) {
-            let mut blueprint = Blueprint::<16>::new((0..130).map(|i| format!("n{i}")).collect());
-            let groups = Groups::register("g", &mut blueprint);
-            let (mut state, mut driver) = (blueprint.blank_state(), Idle);
+            let mut registry = Registry::<16>::new((0..130).map(|i| format!("n{i}")).collect());
+            let groups = Groups::register("g", &mut registry);
+            let (mut state, mut driver) = (registry.blank_state(), Idle);
             let interest = vec![Interest::default(); state.sets().len()];
             let mut step = Step::new(&mut state, &interest, &mut driver);
             let (mut plain, all) = ([NodeSet::EMPTY; 130], some(63));
@@ -173,7 +173,7 @@ mod tests {
                 }
             }
             groups.leave(all, &mut step);
-            prop_assert!(state == blueprint.blank_state());
+            prop_assert!(state == registry.blank_state());
         }
     }
 }

@@ -92,7 +92,7 @@ use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::gray::Gray;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Automaton, Command, Counters, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, Step,
     Timer, Timers,
 };
 use crate::scenario::error::Result;
@@ -287,15 +287,15 @@ variables! {
 
 impl<const W: usize> Galera<W> {
     /// Sets up an instance and its signals.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let mariadb = ctx.process("process")?;
         let garbd_process = ctx.parameters.text("arbitrators")?.to_owned();
         let garbd = ctx.process_if_any("arbitrators")?;
-        let domain = |blueprint: &Blueprint<W>, process: ProcessSignals| {
-            blueprint.set_info(process.works).domain
+        let domain = |registry: &Registry<W>, process: ProcessSignals| {
+            registry.set_info(process.works).domain
         };
-        let voters = garbd.map_or(NodeSet::EMPTY, |process| domain(blueprint, process));
-        let data = (ctx.members::<W>() & domain(blueprint, mariadb)) - voters;
+        let voters = garbd.map_or(NodeSet::EMPTY, |process| domain(registry, process));
+        let data = (ctx.members::<W>() & domain(registry, mariadb)) - voters;
         if data.is_empty() {
             let message = format!("`{}` has no member with data", ctx.name);
             return Err(ctx.parameters.error("process", message));
@@ -306,7 +306,7 @@ impl<const W: usize> Galera<W> {
                 format!(
                     "`{}` has the member `{}`, which runs neither its process nor an arbitrator",
                     ctx.name,
-                    blueprint.node_name(node)
+                    registry.node_name(node)
                 ),
             ));
         }
@@ -317,9 +317,9 @@ impl<const W: usize> Galera<W> {
             .filter(|node| data.contains(*node))
             .collect();
         order.extend(voters);
-        let settings = Settings::new(ctx, blueprint, &order)?;
-        ctx.may_need_somebody(blueprint);
-        let channel = gray::channel(ctx, data | voters, blueprint)?;
+        let settings = Settings::new(ctx, registry, &order)?;
+        ctx.may_need_somebody(registry);
+        let channel = gray::channel(ctx, data | voters, registry)?;
         Ok(Galera {
             name: ctx.name.to_owned(),
             process: ctx.parameters.text("process")?.to_owned(),
@@ -333,14 +333,14 @@ impl<const W: usize> Galera<W> {
             members: data | voters,
             data,
             slow: OptionalSet::read(ctx, "slow", NodeSet::EMPTY)?,
-            gray: blueprint.gray.if_any(),
-            pauses: gray::Pauses::new(ctx, blueprint)?,
+            gray: registry.gray.if_any(),
+            pauses: gray::Pauses::new(ctx, registry)?,
             settings,
-            vars: Variables::register(ctx.name, blueprint),
-            slots: Slots::register(ctx.name, blueprint),
-            transfers: Transfers::register(ctx.name, blueprint),
-            timers: AllTimers::register(ctx.name, blueprint),
-            signals: Signals::register(ctx.name, data, blueprint),
+            vars: Variables::register(ctx.name, registry),
+            slots: Slots::register(ctx.name, registry),
+            transfers: Transfers::register(ctx.name, registry),
+            timers: AllTimers::register(ctx.name, registry),
+            signals: Signals::register(ctx.name, data, registry),
         })
     }
 

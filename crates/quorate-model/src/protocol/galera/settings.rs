@@ -1,6 +1,6 @@
 //! The validated settings of a cluster, from `models/galera/parameters.toml` and the scenario.
 
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 
@@ -88,7 +88,7 @@ impl Settings {
     /// Reads and checks the parameters; `members` in the order of a weight list.
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         members: &[Node],
     ) -> Result<Self> {
         let params = ctx.parameters;
@@ -102,7 +102,7 @@ impl Settings {
             install: Delay::Fixed(install(ctx)?),
             peer_timeout: Delay::Fixed(peer_timeout),
             hang_detour: Delay::after(peer_timeout, LIVENESS_CHECK),
-            leave: ctx.delay("leave.time", blueprint)?,
+            leave: ctx.delay("leave.time", registry)?,
             overhead: params.duration("rounds.overhead")?,
             after_crash: Rounds::new(ctx, "crash")?,
             after_leave: Rounds::new(ctx, "leave")?,
@@ -110,30 +110,30 @@ impl Settings {
             rejoin: Rounds::new(ctx, "rejoin")?,
             expired: params.weights("rounds.expired")?,
             breakup: params.share("install.breakup")?,
-            contact_start: ctx.delay("contact.start", blueprint)?,
-            contact_heal: ctx.delay("contact.heal", blueprint)?,
-            contact_thaw: ctx.delay("contact.thaw", blueprint)?,
-            join_stall: ctx.delay("join.stall", blueprint)?,
-            join_stall_of_two: ctx.delay("join.stall_of_two", blueprint)?,
-            hang_short: ctx.delay("hang.short_cut", blueprint)?,
-            hang_long: ctx.delay("hang.long_cut", blueprint)?,
-            hang_thaw: ctx.delay("hang.thaw", blueprint)?,
+            contact_start: ctx.delay("contact.start", registry)?,
+            contact_heal: ctx.delay("contact.heal", registry)?,
+            contact_thaw: ctx.delay("contact.thaw", registry)?,
+            join_stall: ctx.delay("join.stall", registry)?,
+            join_stall_of_two: ctx.delay("join.stall_of_two", registry)?,
+            hang_short: ctx.delay("hang.short_cut", registry)?,
+            hang_long: ctx.delay("hang.long_cut", registry)?,
+            hang_thaw: ctx.delay("hang.thaw", registry)?,
             recovery: params.flag("pc.recovery")?,
             ignore_quorum: params.flag("pc.ignore_quorum")?,
             ignore_sb: params.flag("pc.ignore_sb")?,
             wait_prim: Delay::Fixed(params.positive_duration("pc.wait_prim_timeout")?),
-            segments: by_node::numbers(ctx, blueprint, "gmcast.segment", members, 255)?,
-            weights: weights(ctx, blueprint, members)?,
+            segments: by_node::numbers(ctx, registry, "gmcast.segment", members, 255)?,
+            weights: weights(ctx, registry, members)?,
             coverage: coverage(ctx)?,
-            prepare: ctx.delay("transfer.prepare", blueprint)?,
-            ist_copy: ctx.delay("ist.copy", blueprint)?,
-            ist_finish: ctx.delay("ist.finish", blueprint)?,
-            ist_finish_running: ctx.delay("ist.finish_running", blueprint)?,
+            prepare: ctx.delay("transfer.prepare", registry)?,
+            ist_copy: ctx.delay("ist.copy", registry)?,
+            ist_finish: ctx.delay("ist.finish", registry)?,
+            ist_finish_running: ctx.delay("ist.finish_running", registry)?,
             sst_copy: Delay::Fixed(sst_copy(ctx)?),
-            sst_finish: ctx.delay("sst.fixed", blueprint)?,
+            sst_finish: ctx.delay("sst.fixed", registry)?,
             sst_blocks_donor: params.flag("sst.blocks_donor")?,
-            bootstrap: ctx.delay("bootstrap.time", blueprint)?,
-            new_cluster: ctx.delay("bootstrap.new_cluster", blueprint)?,
+            bootstrap: ctx.delay("bootstrap.time", registry)?,
+            new_cluster: ctx.delay("bootstrap.new_cluster", registry)?,
         })
     }
 
@@ -234,11 +234,11 @@ fn sst_copy(ctx: &ProtocolContext<'_>) -> Result<Nanos> {
 /// The weights that are not 1; arbitrators come last in a list.
 fn weights<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     members: &[Node],
 ) -> Result<Vec<(Node, u64)>> {
     const PATH: &str = "pc.weight";
-    let weights = by_node::numbers(ctx, blueprint, PATH, members, MAX_WEIGHT)?;
+    let weights = by_node::numbers(ctx, registry, PATH, members, MAX_WEIGHT)?;
     if members.iter().all(|node| weights[node.index()] == 0) {
         let message = "no member has a vote: all weights are zero";
         return Err(ctx.parameters.error(PATH, message));

@@ -2,7 +2,7 @@
 
 use super::Gluster;
 use crate::automaton::gray::Gray;
-use crate::automaton::{Blueprint, NodeSet, SetId, Step};
+use crate::automaton::{NodeSet, Registry, SetId, Step};
 
 /// Exists only if a disk can be slow or stalled.
 pub(super) struct SlowDisks<const W: usize> {
@@ -12,11 +12,11 @@ pub(super) struct SlowDisks<const W: usize> {
 }
 
 impl<const W: usize> SlowDisks<W> {
-    pub fn new(name: &str, blueprint: &mut Blueprint<W>) -> Option<Self> {
-        let gray = &blueprint.gray;
+    pub fn new(name: &str, registry: &mut Registry<W>) -> Option<Self> {
+        let gray = &registry.gray;
         (!gray.slow_disks.is_empty() || !gray.stalled_disks.is_empty()).then(|| SlowDisks {
-            gray: blueprint.gray.clone(),
-            bricks: blueprint.private_set(&format!("{name}.slow_disks")),
+            gray: registry.gray.clone(),
+            bricks: registry.private_set(&format!("{name}.slow_disks")),
         })
     }
 }

@@ -89,7 +89,7 @@ mod settings;
 use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Node, NodeSet, Reason, Replication, SetId, Sets, Step, Timer,
+    Automaton, Command, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, Step, Timer,
     Timers,
 };
 use crate::protocol::pair_timers::PairTimers;
@@ -224,29 +224,29 @@ variables! {
 
 impl<const W: usize> Gluster<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let name = ctx.name;
         let brick = ctx.process("process")?;
         let all_bricks = ctx.members::<W>();
-        require_process(ctx, "process", brick, all_bricks, blueprint)?;
-        let clients = ctx.nodes_or("clients", all_bricks, blueprint)?;
+        require_process(ctx, "process", brick, all_bricks, registry)?;
+        let clients = ctx.nodes_or("clients", all_bricks, registry)?;
         let mount = ctx.process_if_any("mount")?;
         if let Some(mount) = mount {
-            require_process(ctx, "mount", mount, clients, blueprint)?;
+            require_process(ctx, "mount", mount, clients, registry)?;
         }
-        let position = positions_of(&ctx.nodes, blueprint.nodes());
-        let settings = Settings::new(ctx, blueprint, ctx.nodes.len())?;
-        ctx.may_need_somebody(blueprint);
-        let timers = AllTimers::register(name, blueprint);
+        let position = positions_of(&ctx.nodes, registry.nodes());
+        let settings = Settings::new(ctx, registry, ctx.nodes.len())?;
+        ctx.may_need_somebody(registry);
+        let timers = AllTimers::register(name, registry);
         let mounts = Vec::from_iter(clients);
-        let links = PairTimers::register(name, "link_of", &mounts, &ctx.nodes, blueprint);
-        let signals = Signals::register(name, clients, blueprint);
+        let links = PairTimers::register(name, "link_of", &mounts, &ctx.nodes, registry);
+        let signals = Signals::register(name, clients, registry);
         let of_bricks = [signals.bricks, signals.seen, signals.healing];
         for id in of_bricks
             .into_iter()
             .chain([signals.healthy, signals.split_brain])
         {
-            blueprint.set_domain(id, all_bricks);
+            registry.set_domain(id, all_bricks);
         }
         Ok(Gluster {
             name: name.to_owned(),
@@ -260,16 +260,16 @@ impl<const W: usize> Gluster<W> {
             clients: clients
                 .iter()
                 .map(|node| {
-                    let client = format!("{name}.{}", blueprint.node_name(node));
-                    Client::register(&client, node, blueprint)
+                    let client = format!("{name}.{}", registry.node_name(node));
+                    Client::register(&client, node, registry)
                 })
                 .collect(),
             brick,
             mount,
             world: ctx.signals,
             settings,
-            slow_disks: SlowDisks::new(name, blueprint),
-            vars: Variables::register(name, blueprint),
+            slow_disks: SlowDisks::new(name, registry),
+            vars: Variables::register(name, registry),
             links,
             timers,
             signals,
@@ -369,13 +369,13 @@ fn require_process<const W: usize>(
     path: &str,
     process: ProcessSignals,
     nodes: NodeSet<W>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<()> {
-    let domain = blueprint.set_info(process.works).domain;
+    let domain = registry.set_info(process.works).domain;
     let Some(node) = (nodes - domain).first() else {
         return Ok(());
     };
-    let (node, name) = (blueprint.node_name(node), ctx.parameters.text(path)?);
+    let (node, name) = (registry.node_name(node), ctx.parameters.text(path)?);
     let message = format!(
         "`{}` needs `{name}` on `{node}`, but it does not run there",
         ctx.name

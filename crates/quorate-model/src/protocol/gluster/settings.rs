@@ -1,6 +1,6 @@
 //! The validated settings of a volume.
 
-use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node, NodeSet};
+use crate::automaton::{Delay, DistributionId, Nanos, Node, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -55,7 +55,7 @@ impl Settings {
     /// Reads and checks the parameters, given the number of bricks.
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         bricks: usize,
     ) -> Result<Self> {
         let params = ctx.parameters;
@@ -64,23 +64,23 @@ impl Settings {
         Ok(Settings {
             writes: params.flag("writes")?,
             quorum: quorum(ctx, bricks)?,
-            server_quorum: server_quorum(ctx, blueprint, bricks)?,
+            server_quorum: server_quorum(ctx, registry, bricks)?,
             // A ping goes out every T and has T to be answered.
             ping: (ping > Nanos::ZERO).then(|| Delay::Uniform {
                 low: ping,
                 high: ping.times(2),
             }),
-            connect_link: ctx.delay("connect.link", blueprint)?,
-            connect_boot: ctx.delay("connect.boot", blueprint)?,
-            connect_restart: ctx.delay("connect.restart", blueprint)?,
-            connect_mount: ctx.delay("connect.mount", blueprint)?,
-            stall_link: ctx.delay("return_stall.link", blueprint)?,
-            stall_boot: ctx.delay("return_stall.boot", blueprint)?,
+            connect_link: ctx.delay("connect.link", registry)?,
+            connect_boot: ctx.delay("connect.boot", registry)?,
+            connect_restart: ctx.delay("connect.restart", registry)?,
+            connect_mount: ctx.delay("connect.mount", registry)?,
+            stall_link: ctx.delay("return_stall.link", registry)?,
+            stall_boot: ctx.delay("return_stall.boot", registry)?,
             heal_timeout: params.positive_duration("cluster.heal_timeout")?,
             heal_missed: params.share("heal.missed")?,
-            heal_link: blueprint.distribution(heal_link),
-            heal_boot: ctx.delay("heal.boot", blueprint)?,
-            heal_restart: ctx.delay("heal.restart", blueprint)?,
+            heal_link: registry.distribution(heal_link),
+            heal_boot: ctx.delay("heal.boot", registry)?,
+            heal_restart: ctx.delay("heal.restart", registry)?,
         })
     }
 }
@@ -112,7 +112,7 @@ fn quorum(ctx: &ProtocolContext<'_>, bricks: usize) -> Result<Quorum> {
 
 fn server_quorum<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &mut Blueprint<W>,
+    registry: &mut Registry<W>,
     bricks: usize,
 ) -> Result<Option<ServerQuorum>> {
     let params = ctx.parameters;
@@ -124,6 +124,6 @@ fn server_quorum<const W: usize>(
     let notice = params.distribution("server_quorum.notice", ctx.files)?;
     Ok(on.then(|| ServerQuorum {
         needed: (bricks * ratio).div_ceil(100),
-        notice: blueprint.delay(&notice),
+        notice: registry.delay(&notice),
     }))
 }

@@ -15,14 +15,14 @@
 use super::GroupReplication;
 use super::settings::Consistency;
 use crate::automaton::gray::{Channel, Detector, Transport};
-use crate::automaton::{Blueprint, NodeSet, Step};
+use crate::automaton::{NodeSet, Registry, Step};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
 /// The connections between the members.
 pub(super) fn channel<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &mut Blueprint<W>,
+    registry: &mut Registry<W>,
 ) -> Result<Channel> {
     let detector = Detector {
         transport: Transport::Stream,
@@ -30,9 +30,9 @@ pub(super) fn channel<const W: usize>(
         timeout: ctx
             .parameters
             .duration("detection")?
-            .min(blueprint.gray.client_timeout),
+            .min(registry.gray.client_timeout),
     };
-    Ok(ctx.channel("xcom", detector, ctx.members(), blueprint))
+    Ok(ctx.channel("xcom", detector, ctx.members(), registry))
 }
 
 impl<const W: usize> GroupReplication<W> {

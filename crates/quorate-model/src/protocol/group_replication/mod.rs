@@ -48,7 +48,7 @@ use super::{About, Protocol, ProtocolContext, by_node, names};
 use crate::automaton::gray::Gray;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Flow, Mark, Node, NodeSet, ProcessCommand, Reason,
+    Automaton, Command, Counters, Flow, Mark, Node, NodeSet, ProcessCommand, Reason, Registry,
     Replication, SetId, State, Step, Timer, Waits,
 };
 use crate::scenario::error::{Result, ScenarioError};
@@ -184,7 +184,7 @@ const MAX_MEMBERS: usize = 9;
 
 impl<const W: usize> GroupReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name) = (ctx.parameters, ctx.name);
         if ctx.nodes.len() > MAX_MEMBERS {
             let message = format!(
@@ -194,22 +194,22 @@ impl<const W: usize> GroupReplication<W> {
             return Err(ScenarioError::at(params.origin(), message, "too many")
                 .help("name its members with `on`"));
         }
-        let weights = by_node::numbers_or(ctx, blueprint, "member_weight", &ctx.nodes, 100, 50)?;
+        let weights = by_node::numbers_or(ctx, registry, "member_weight", &ctx.nodes, 100, 50)?;
         let mut by_weight = ctx.nodes.clone();
         by_weight.order_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
-        ctx.may_need_somebody(blueprint);
-        let servers = Daemons::of(&ctx.through(gray::channel(ctx, blueprint)?), "process")?;
+        ctx.may_need_somebody(registry);
+        let servers = Daemons::of(&ctx.through(gray::channel(ctx, registry)?), "process")?;
         Ok(GroupReplication {
             name: name.to_owned(),
             process: params.text("process")?.to_owned(),
             servers,
-            gray: blueprint.gray.if_any(),
-            refusals: Refusals::of(ctx, &servers, blueprint),
+            gray: registry.gray.if_any(),
+            refusals: Refusals::of(ctx, &servers, registry),
             by_weight,
-            settings: Settings::read(ctx, blueprint)?,
-            signals: Signals::register(name, ctx.members(), blueprint),
-            vars: Variables::register(name, blueprint),
-            waits: GroupWaits::register(name, blueprint),
+            settings: Settings::read(ctx, registry)?,
+            signals: Signals::register(name, ctx.members(), registry),
+            vars: Variables::register(name, registry),
+            waits: GroupWaits::register(name, registry),
         })
     }
 

@@ -1,6 +1,6 @@
 //! The parameters of Group Replication.
 
-use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::automaton::{Delay, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -50,7 +50,7 @@ pub struct Settings {
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let (detection, period) = (
@@ -82,19 +82,19 @@ impl Settings {
                 } else {
                     "multi_primary_stall"
                 },
-                blueprint,
+                registry,
             )?,
             expel: ctx
-                .delay("view_change", blueprint)?
+                .delay("view_change", registry)?
                 .plus(detection + period.times(checks)),
             majority_timeout: (unreachable > Nanos::ZERO)
                 .then(|| Delay::Fixed(detection + unreachable)),
-            backlog: ctx.delay("backlog", blueprint)?,
+            backlog: ctx.delay("backlog", registry)?,
             leaving: params.duration("leaving")?,
-            join: ctx.delay("join", blueprint)?,
-            join_timeout: ctx.delay("join_timeout", blueprint)?,
-            rejoin_pause: ctx.delay("rejoin_pause", blueprint)?,
-            recovery: ctx.delay("recovery", blueprint)?,
+            join: ctx.delay("join", registry)?,
+            join_timeout: ctx.delay("join_timeout", registry)?,
+            rejoin_pause: ctx.delay("rejoin_pause", registry)?,
+            recovery: ctx.delay("recovery", registry)?,
         })
     }
 }

@@ -8,7 +8,7 @@
 use super::servers::ServerStates;
 use super::{Haproxy, View};
 use crate::automaton::gray::{Gray, Path, Wired};
-use crate::automaton::{Blueprint, Delay, Distribution, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Delay, Distribution, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::protocol::pair_timers::PairTimers;
 
@@ -31,13 +31,13 @@ impl<const W: usize> Impaired<W> {
         ctx: &ProtocolContext<'_>,
         servers: &[Node],
         inter_s: f64,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Option<Self> {
         Some(Impaired {
-            wired: blueprint.gray.wired?,
-            gray: blueprint.gray.clone(),
-            losses: PairTimers::register(ctx.name, "lost_check_by", &ctx.nodes, servers, blueprint),
-            interval: blueprint.delay(&Distribution::Exponential { mean: inter_s }),
+            wired: registry.gray.wired?,
+            gray: registry.gray.clone(),
+            losses: PairTimers::register(ctx.name, "lost_check_by", &ctx.nodes, servers, registry),
+            interval: registry.delay(&Distribution::Exponential { mean: inter_s }),
         })
     }
 

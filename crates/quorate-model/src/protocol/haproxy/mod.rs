@@ -71,7 +71,7 @@ mod sessions;
 use super::pool::Pool;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, SetId, Step,
+    Automaton, Command, Counters, Delay, Nanos, Node, NodeSet, Reason, Registry, SetId, Step,
     Timer, TimerClass, Timers,
 };
 use crate::protocol::pair_timers::PairTimers;
@@ -213,17 +213,17 @@ variables! {
 
 impl<const W: usize> Haproxy<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
-        let all_servers = ctx.fixed_nodes("servers", blueprint)?;
+        let all_servers = ctx.fixed_nodes("servers", registry)?;
         let servers: Vec<Node> = all_servers.iter().collect();
-        let position = positions_of(&servers, blueprint.nodes());
+        let position = positions_of(&servers, registry.nodes());
         let checks = Checks::read(ctx)?;
         let by_turns = params.word("balance", &BALANCES)?;
         let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
-        let backups = ctx.nodes_or("backup", NodeSet::EMPTY, blueprint)? & all_servers;
+        let backups = ctx.nodes_or("backup", NodeSet::EMPTY, registry)? & all_servers;
         let busy = params.flag("requests.busy")?;
         let errors_attract = busy && params.text("balance")? == "leastconn";
         let maxconn = params.integer("maxconn", 0, i64::from(u32::MAX))?;
@@ -233,7 +233,7 @@ impl<const W: usize> Haproxy<W> {
         let rehashes = redispatch && !by_turns && !always;
         let connect_timeout = params.positive_duration("timeout.connect")?;
         let process = ctx.process("process")?;
-        let signals = Signals::register(name, members, blueprint);
+        let signals = Signals::register(name, members, registry);
         for id in [
             signals.pool,
             signals.failing,
@@ -241,19 +241,19 @@ impl<const W: usize> Haproxy<W> {
             signals.sessions,
             signals.stuck,
         ] {
-            blueprint.set_domain(id, all_servers);
+            registry.set_domain(id, all_servers);
         }
         let views: Vec<View> = ctx
             .nodes
             .iter()
             .map(|node| {
-                let balancer = format!("{name}.{}", blueprint.node_name(*node));
-                View::register(&balancer, *node, blueprint)
+                let balancer = format!("{name}.{}", registry.node_name(*node));
+                View::register(&balancer, *node, registry)
             })
             .collect();
         let pairs = views.len() * servers.len();
         let mut timers =
-            |purpose| PairTimers::register(name, purpose, &ctx.nodes, &servers, blueprint);
+            |purpose| PairTimers::register(name, purpose, &ctx.nodes, &servers, registry);
         let check_timers = timers("check_by");
         let session_timers = sessions.followed.then(|| timers("session_by"));
         let hung_fills_up = busy && maxconn > 0;
@@ -263,25 +263,25 @@ impl<const W: usize> Haproxy<W> {
         };
         let purpose = format!("{name}.queue");
         let queue = hung_fills_up.then(|| {
-            let timers = blueprint.timers_per_node(&purpose, TimerClass::Reaction);
+            let timers = registry.timers_per_node(&purpose, TimerClass::Reaction);
             (queue_timeout, timers)
         });
         Ok(Haproxy {
-            impaired: Impaired::new(ctx, &servers, checks.inter.seconds(), blueprint),
-            refusing: blueprint.gray.refusing(process.works),
+            impaired: Impaired::new(ctx, &servers, checks.inter.seconds(), registry),
+            refusing: registry.gray.refusing(process.works),
             name: name.to_owned(),
             servers,
             all_servers,
             position,
             backups,
             all_backups: params.flag("allbackups")?,
-            behind: Servers::read(ctx, all_servers, blueprint)?,
+            behind: Servers::read(ctx, all_servers, registry)?,
             checks,
             sessions,
             redispatch: redispatch && !rehashes,
             rehashes,
-            bypassed: blueprint.private_set(&format!("{name}.bypassed")),
-            disabled: blueprint.private_set(&format!("{name}.disabled")),
+            bypassed: registry.private_set(&format!("{name}.bypassed")),
+            disabled: registry.private_set(&format!("{name}.disabled")),
             retries: retries as u64,
             connect_timeout,
             errors_attract,
@@ -291,8 +291,8 @@ impl<const W: usize> Haproxy<W> {
             process,
             views,
             signals,
-            health: blueprint.counters(pairs),
-            stage: blueprint.counters(pairs),
+            health: registry.counters(pairs),
+            stage: registry.counters(pairs),
             check_timers,
             session_timers,
         })

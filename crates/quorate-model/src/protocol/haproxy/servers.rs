@@ -1,7 +1,7 @@
 //! How the servers look from a balancer: to its checks, and to the requests that it sends.
 
 use super::Haproxy;
-use crate::automaton::{Blueprint, NodeSet, SetId, Step};
+use crate::automaton::{NodeSet, Registry, SetId, Step};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
@@ -46,7 +46,7 @@ impl<const W: usize> Servers<W> {
     pub fn read(
         ctx: &ProtocolContext<'_>,
         all: NodeSet<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let given = |path| OptionalSet::read(ctx, path, NodeSet::EMPTY);
@@ -58,7 +58,7 @@ impl<const W: usize> Servers<W> {
             silent: given("requests.hang")?,
             accepts: given("accepts")?,
             front,
-            refusing: front.and_then(|front| blueprint.gray.refusing(front.works)),
+            refusing: front.and_then(|front| registry.gray.refusing(front.works)),
             connects_only: params.word("check.layer", &[("application", false), ("tcp", true)])?,
         })
     }

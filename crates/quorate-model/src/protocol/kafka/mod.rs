@@ -49,7 +49,7 @@ use super::start_deadline::StartDeadline;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, Replication, SetId, Sets,
+    Automaton, Command, Delay, Nanos, Node, NodeSet, Reason, Registry, Replication, SetId, Sets,
     State, Step, Timer, Waits,
 };
 use crate::scenario::ProcessSpec;
@@ -168,7 +168,7 @@ variables! {
 
 impl<const W: usize> Kafka<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name) = (ctx.parameters, ctx.name);
         let lag_time = params.positive_duration("replica_lag_time_max")?;
         let check = params.positive_duration("leader_imbalance_check_interval")?;
@@ -192,13 +192,13 @@ impl<const W: usize> Kafka<W> {
             session: params.positive_duration("broker_session_timeout")?,
             heartbeat: params.positive_duration("broker_heartbeat_interval")?,
             lag_time: Delay::after(lag_time, Nanos(lag_time.0 / 2)),
-            catch_up: ctx.delay("catch_up", blueprint)?,
+            catch_up: ctx.delay("catch_up", registry)?,
             lag: params.duration("lag")?,
-            signals: Signals::register(name, ctx.members(), blueprint),
-            last_writes: LastWrites::new(ctx.name, blueprint),
-            vars: Variables::register(name, blueprint),
-            registration: StartDeadline::new(ctx, brokers, limit, blueprint)?,
-            producer: Producer::new(ctx, blueprint)?,
+            signals: Signals::register(name, ctx.members(), registry),
+            last_writes: LastWrites::new(ctx.name, registry),
+            vars: Variables::register(name, registry),
+            registration: StartDeadline::new(ctx, brokers, limit, registry)?,
+            producer: Producer::new(ctx, registry)?,
         })
     }
 

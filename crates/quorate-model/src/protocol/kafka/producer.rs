@@ -8,7 +8,7 @@
 //! Not modelled: backoff between attempts, and that the producer's buffer fills up.
 
 use super::Kafka;
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -37,7 +37,7 @@ variables! {
 impl Producer {
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let request = params.positive_duration("request_timeout")?;
@@ -47,7 +47,7 @@ impl Producer {
             connect: params.positive_duration("socket_connection_setup_timeout")?,
             max_age: params.positive_duration("metadata_max_age")?,
             delivery: params.positive_duration("delivery_timeout")?.max(request),
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 }

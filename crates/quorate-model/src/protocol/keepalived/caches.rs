@@ -12,7 +12,7 @@
 //! `garp_master_refresh` they alternate.
 
 use super::Keepalived;
-use crate::automaton::{Blueprint, Counter, Delay, Nanos, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Counter, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::world::step::StepExt;
@@ -41,14 +41,14 @@ impl Caches {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
         address: SetId,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Caches> {
         let params = ctx.parameters;
         let refresh = params.duration("garp_master_refresh")?;
-        let cache = ctx.delay("arp_cache", blueprint)?;
+        let cache = ctx.delay("arp_cache", registry)?;
         Ok(Caches {
-            reached: blueprint.for_clients(address),
-            state: Cached::register(ctx.name, blueprint),
+            reached: registry.for_clients(address),
+            state: Cached::register(ctx.name, registry),
             is_refreshed: refresh > Nanos::ZERO,
             stale: if refresh > Nanos::ZERO {
                 Delay::phase(refresh)

@@ -14,7 +14,7 @@
 
 use super::Keepalived;
 use crate::automaton::gray::{Gray, Wired};
-use crate::automaton::{Blueprint, Delay, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Node, NodeSet, Registry, SetId, Step, Timer, Waits};
 use quorate_core::variables;
 
 /// Exists only if the network can have gray failures.
@@ -35,11 +35,11 @@ variables! {
 }
 
 impl<const W: usize> Impaired<W> {
-    pub fn new(name: &str, blueprint: &mut Blueprint<W>) -> Option<Self> {
+    pub fn new(name: &str, registry: &mut Registry<W>) -> Option<Self> {
         Some(Impaired {
-            wired: blueprint.gray.wired?,
-            gray: blueprint.gray.clone(),
-            rivals: Rivals::register(name, blueprint),
+            wired: registry.gray.wired?,
+            gray: registry.gray.clone(),
+            rivals: Rivals::register(name, registry),
         })
     }
 

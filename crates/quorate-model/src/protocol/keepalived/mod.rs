@@ -65,8 +65,8 @@ use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, KillTarget, Mark, Nanos, Node, NodeSet,
-    ProcessCommand, Reason, SetId, Sets, State, Step, Timer, Timers,
+    Automaton, Command, Counters, Delay, KillTarget, Mark, Nanos, Node, NodeSet, ProcessCommand,
+    Reason, Registry, SetId, Sets, State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -211,22 +211,22 @@ variables! {
 
 impl<const W: usize> Keepalived<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let members = ctx.members();
-        let settings = Settings::read(ctx, blueprint)?;
-        let script = Script::read(ctx, blueprint, members)?;
+        let settings = Settings::read(ctx, registry)?;
+        let script = Script::read(ctx, registry, members)?;
         let tracked = TrackedProcess::read(ctx, members)?;
         let group = OptionalSet::read(ctx, "sync_group", members)?;
         let process = ctx.process("process")?;
         let name = ctx.name;
-        let address_name = settings::address_name(ctx, blueprint)?;
-        let address = blueprint.signal(&address_name, members);
+        let address_name = settings::address_name(ctx, registry)?;
+        let address = registry.signal(&address_name, members);
         let detector = Detector {
             transport: Transport::Datagram,
             interval: settings.advert_int,
             timeout: settings.down,
         };
-        let channel = ctx.channel("advertisements", detector, members, blueprint);
+        let channel = ctx.channel("advertisements", detector, members, registry);
         Ok(Keepalived {
             name: name.to_owned(),
             process_name: ctx.parameters.text("process")?.to_owned(),
@@ -237,15 +237,15 @@ impl<const W: usize> Keepalived<W> {
             group,
             world: ctx.through(channel).signals,
             hears: channel.hears,
-            impaired: Impaired::new(name, blueprint),
+            impaired: Impaired::new(name, registry),
             process,
             address,
             address_name,
-            caches: Caches::read(ctx, address, blueprint)?,
-            signals: Signals::register(name, members, blueprint),
-            vars: Variables::register(name, blueprint),
-            timers: RouterTimers::register(name, blueprint),
-            seen: Seen::register(&format!("{name}.seen"), blueprint),
+            caches: Caches::read(ctx, address, registry)?,
+            signals: Signals::register(name, members, registry),
+            vars: Variables::register(name, registry),
+            timers: RouterTimers::register(name, registry),
+            seen: Seen::register(&format!("{name}.seen"), registry),
         })
     }
 

@@ -21,7 +21,7 @@
 //! it does not hang is not modelled (some tens of ms).
 
 use super::Keepalived;
-use crate::automaton::{Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Step, Timers};
+use crate::automaton::{Counters, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timers};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
@@ -69,7 +69,7 @@ impl<const W: usize> Script<W> {
     /// Registers the script, if the scenario has one. `NAME.demoted` exists either way.
     pub fn read(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         members: NodeSet<W>,
     ) -> Result<Option<Self>> {
         let params = ctx.parameters;
@@ -94,7 +94,7 @@ impl<const W: usize> Script<W> {
         );
         let weight = params.integer("track_script.weight", -253, 253)?;
         let hang = OptionalSet::read(ctx, "track_script.hang", NodeSet::EMPTY)?;
-        let failing = blueprint.signal(&format!("{name}.demoted"), members);
+        let failing = registry.signal(&format!("{name}.demoted"), members);
         let ok = OptionalSet::read(ctx, "track_script.ok", members)?;
         if !ok.is_given() {
             if hang.is_given() {
@@ -121,7 +121,7 @@ impl<const W: usize> Script<W> {
             rise: rise as u64,
             weightless: weight == 0,
             failing,
-            runs: Runs::register(name, blueprint),
+            runs: Runs::register(name, registry),
         }))
     }
 

@@ -1,6 +1,6 @@
 //! The parameters of an instance, read and checked.
 
-use crate::automaton::{Blueprint, Delay, Nanos, Node};
+use crate::automaton::{Delay, Nanos, Node, Registry};
 use crate::protocol::ProtocolContext;
 use crate::protocol::phases::smaller_of_two;
 use crate::scenario::document::{Item, Value};
@@ -48,7 +48,7 @@ pub enum Version {
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Settings> {
         let params = ctx.parameters;
         let version = params.integer("version", 2, 3)?;
@@ -62,13 +62,13 @@ impl Settings {
                 .help("use version = 3 for shorter intervals"));
         }
         let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
-        let base = priorities(ctx, blueprint)?;
+        let base = priorities(ctx, registry)?;
         let weight = params.integer("track_script.weight", -253, 253)?;
-        let mut position = vec![0; blueprint.nodes()];
+        let mut position = vec![0; registry.nodes()];
         for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index as u16;
         }
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         let (nopreempt, preempt_delay) = preemption(ctx, position.len())?;
         Ok(Settings {
             advert_int,
@@ -94,7 +94,7 @@ impl Settings {
             respawn: delay("respawn")?,
             start_flush: delay("start.flush")?,
             start_settle: delay("start.settle")?,
-            first_advert: blueprint.delay(&smaller_of_two(advert_int.seconds())),
+            first_advert: registry.delay(&smaller_of_two(advert_int.seconds())),
         })
     }
 
@@ -142,11 +142,11 @@ fn preemption(ctx: &ProtocolContext<'_>, nodes: usize) -> Result<(Vec<bool>, Vec
 /// value with a step, or a table by node name.
 fn priorities<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<Vec<i64>> {
     let params = ctx.parameters;
     let item = params.item("priority");
-    let mut priorities = vec![*PRIORITIES.start(); blueprint.nodes()];
+    let mut priorities = vec![*PRIORITIES.start(); registry.nodes()];
     let parse = |item: &Item| reader::integer(item, *PRIORITIES.start(), *PRIORITIES.end());
     match &item.value {
         Value::Array(list) => {
@@ -166,7 +166,7 @@ fn priorities<const W: usize>(
             for (index, node) in ctx.nodes.iter().enumerate() {
                 let priority = first + step * index as i64;
                 if !PRIORITIES.contains(&priority) {
-                    let name = blueprint.node_name(*node);
+                    let name = registry.node_name(*node);
                     let message = format!("the priority of `{name}` would be {priority}");
                     return Err(params
                         .error("priority", message)
@@ -177,7 +177,7 @@ fn priorities<const W: usize>(
         }
         Value::Table(table) => {
             for node in &ctx.nodes {
-                let name = blueprint.node_name(*node);
+                let name = registry.node_name(*node);
                 let Some(item) = table.get(name) else {
                     return Err(params.error("priority", format!("`{name}` has no priority")));
                 };
@@ -186,10 +186,10 @@ fn priorities<const W: usize>(
             let is_member = |name: &str| {
                 ctx.nodes
                     .iter()
-                    .any(|node| blueprint.node_name(*node) == name)
+                    .any(|node| registry.node_name(*node) == name)
             };
             if let Some(entry) = table.entries.iter().find(|entry| !is_member(&entry.key)) {
-                let members = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+                let members = ctx.nodes.iter().map(|node| registry.node_name(*node));
                 let message = format!("`{}` is not a member of `{}`", entry.key, ctx.name);
                 return Err(ScenarioError::at(&entry.key_origin, message, "here")
                     .maybe_help(suggestion(&entry.key, members)));
@@ -207,7 +207,7 @@ fn priorities<const W: usize>(
 /// The name of the signal of the address: a plain name that nobody else has.
 pub fn address_name<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<String> {
     let params: &Parameters = ctx.parameters;
     let name = params.text("address")?;
@@ -223,7 +223,7 @@ pub fn address_name<const W: usize>(
             ));
     }
     let group = ctx.groups.iter().any(|group| group.name == name);
-    if group || blueprint.signal_named(name).is_some() || blueprint.node_named(name).is_some() {
+    if group || registry.signal_named(name).is_some() || registry.node_named(name).is_some() {
         return Err(params
             .error("address", format!("the name `{name}` is taken"))
             .help("give each virtual IP its own name, e.g. address = \"vip2\""));

@@ -2,7 +2,7 @@
 //! out-of-service taint, and the deletion of the Node by a cloud provider.
 
 use super::Cluster;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -34,17 +34,17 @@ impl Collector {
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
         out_of_service: SetId,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         Ok(Collector {
             out_of_service,
             releases: params.flag("node_out_of_service_volume_detach")?,
-            taint_removal: ctx.delay("out_of_service_removal", blueprint)?,
-            node_deletion: ctx.delay_if_any("node_deletion", blueprint)?,
+            taint_removal: ctx.delay("out_of_service_removal", registry)?,
+            node_deletion: ctx.delay_if_any("node_deletion", registry)?,
             period: params.positive_duration("pod_gc.period")?,
             quarantine: params.duration("pod_gc.quarantine")?,
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

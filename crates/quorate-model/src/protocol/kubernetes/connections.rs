@@ -8,7 +8,7 @@
 
 use crate::automaton::gray::{Detector, Gray, Transport};
 use crate::automaton::{
-    Blueprint, Counters, Delay, Nanos, Node, NodeSet, SetId, Sets, Step, Timer, Waits,
+    Counters, Delay, Nanos, Node, NodeSet, Registry, SetId, Sets, Step, Timer, Waits,
 };
 use crate::protocol::ProtocolContext;
 use crate::protocol::daemons::Daemons;
@@ -42,9 +42,9 @@ impl<const W: usize> Connections<W> {
         ctx: &ProtocolContext<'_>,
         kubelets: Daemons<W>,
         api_servers: NodeSet<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Option<Self>> {
-        if blueprint.gray.impairments.is_empty() {
+        if registry.gray.impairments.is_empty() {
             return Ok(None);
         }
         let params = ctx.parameters;
@@ -57,12 +57,12 @@ impl<const W: usize> Connections<W> {
         let is_old =
             (params.release()).is_some_and(|release| matches!(release.order().1, [1, 0..=10, ..]));
         Ok(Some(Connections {
-            gray: blueprint.gray.clone(),
+            gray: registry.gray.clone(),
             kubelets,
             reach: ctx
-                .channel("heartbeat", detector, api_servers, blueprint)
+                .channel("heartbeat", detector, api_servers, registry)
                 .reach,
-            kept: is_old.then(|| Kept::register(ctx.name, blueprint)),
+            kept: is_old.then(|| Kept::register(ctx.name, registry)),
         }))
     }
 

@@ -1,6 +1,6 @@
 //! Leader election among the controller managers.
 
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use quorate_core::variables;
@@ -29,14 +29,14 @@ variables! {
 impl Election {
     pub fn new<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         Ok(Election {
             lease_duration: params.positive_duration("leader_elect.lease_duration")?,
             renew_deadline: params.positive_duration("leader_elect.renew_deadline")?,
             retry_period: params.positive_duration("leader_elect.retry_period")?,
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

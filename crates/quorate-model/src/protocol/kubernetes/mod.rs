@@ -79,7 +79,7 @@ use super::daemons::Daemons;
 use super::optional_set::OptionalSet;
 use super::pool::Pool;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
-use crate::automaton::{Automaton, Blueprint, Command, Mark, NodeSet, Reason, SetId, Step, Timer};
+use crate::automaton::{Automaton, Command, Mark, NodeSet, Reason, Registry, SetId, Step, Timer};
 use crate::scenario::error::Result;
 use collector::Collector;
 use connections::Connections;
@@ -201,16 +201,16 @@ const ACTIONS: [&str; 5] = names(ABOUT.actions);
 
 impl<const W: usize> Kubernetes<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         let (kubelets, mut api_servers) = (
             Daemons::of(ctx, "kubelet_process")?,
             Daemons::of(ctx, "process")?,
         );
         let controllers = ctx.process("controller_process")?;
-        api_servers.members &= blueprint.set_info(api_servers.process.works).domain;
+        api_servers.members &= registry.set_info(api_servers.process.works).domain;
         let kubelets = Daemons {
-            members: members & blueprint.set_info(kubelets.process.works).domain,
+            members: members & registry.set_info(kubelets.process.works).domain,
             ..kubelets
         };
         let others = kubelets.members - api_servers.members;
@@ -219,15 +219,15 @@ impl<const W: usize> Kubernetes<W> {
         } else {
             others
         };
-        let signals = Signals::register(name, kubelets.members, blueprint);
+        let signals = Signals::register(name, kubelets.members, registry);
         for id in [signals.api, signals.reachable, signals.controller] {
-            blueprint.set_domain(id, api_servers.members);
+            registry.set_domain(id, api_servers.members);
         }
-        let zones = Zones::read(ctx, kubelets.members, blueprint)?;
+        let zones = Zones::read(ctx, kubelets.members, registry)?;
         let workloads = params
             .names("workload")
             .iter()
-            .map(|workload| Workload::new(ctx, workload, workers, &zones, blueprint))
+            .map(|workload| Workload::new(ctx, workload, workers, &zones, registry))
             .collect::<Result<_>>()?;
         let help = "add [process.etcd] and [protocol.etcd] with kind = \"raft\", and write store = \"etcd.writable\" here";
         Ok(Kubernetes {
@@ -241,11 +241,11 @@ impl<const W: usize> Kubernetes<W> {
             store: OptionalSet::required(ctx, "store", help)?,
             address: OptionalSet::read(ctx, "address", api_servers.members)?,
             is_stacked: params.word("topology", &[("stacked", true), ("external", false)])?,
-            election: Election::new(ctx, blueprint)?,
-            lifecycle: Lifecycle::new(ctx, signals.ready, &zones, blueprint)?,
-            collector: Collector::new(ctx, signals.out_of_service, blueprint)?,
-            connections: Connections::new(ctx, kubelets, api_servers.members, blueprint)?,
-            pressure: Pressure::new(name, blueprint),
+            election: Election::new(ctx, registry)?,
+            lifecycle: Lifecycle::new(ctx, signals.ready, &zones, registry)?,
+            collector: Collector::new(ctx, signals.out_of_service, registry)?,
+            connections: Connections::new(ctx, kubelets, api_servers.members, registry)?,
+            pressure: Pressure::new(name, registry),
             workloads,
             signals,
         })

@@ -2,7 +2,7 @@
 
 use super::Cluster;
 use super::zones::Zones;
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, Reason, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, NodeSet, Reason, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::world::sets::union_of;
@@ -46,7 +46,7 @@ impl<const W: usize> Lifecycle<W> {
         ctx: &ProtocolContext<'_>,
         ready: SetId,
         zones: &Zones<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let pause = |path| {
@@ -55,7 +55,7 @@ impl<const W: usize> Lifecycle<W> {
                 .map(|rate| (rate > 0.0).then(|| Nanos::from_seconds(1.0 / rate)))
         };
         Ok(Lifecycle {
-            nodes: blueprint.set_info(ready).domain,
+            nodes: registry.set_info(ready).domain,
             zones: zones.groups.clone(),
             ready,
             grace: params.positive_duration("node_monitor_grace_period")?,
@@ -65,7 +65,7 @@ impl<const W: usize> Lifecycle<W> {
             small_size: params.integer("large_cluster_size_threshold", 0, 1_000_000)? as usize,
             normal_pause: pause("node_eviction_rate")?,
             secondary_pause: pause("secondary_node_eviction_rate")?,
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

@@ -2,7 +2,7 @@
 //! budget, and admits none. The node stays Ready. Evictions are assumed to free no space.
 
 use crate::automaton::gray::union;
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry, SetId, Step, Timer, Waits};
 use quorate_core::variables;
 
 /// How often the kubelet checks its eviction thresholds.
@@ -25,11 +25,11 @@ variables! {
 
 impl Pressure {
     /// None if no disk can fill.
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Option<Self> {
-        let full_disks = blueprint.gray.full_disks.clone();
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Option<Self> {
+        let full_disks = registry.gray.full_disks.clone();
         (!full_disks.is_empty()).then(|| Pressure {
             full_disks,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
         })
     }
 

@@ -1,6 +1,6 @@
 //! The label `topology.kubernetes.io/zone` of each node.
 
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::document::Value;
 use crate::scenario::error::{Result, ScenarioError};
@@ -20,16 +20,16 @@ impl<const W: usize> Zones<W> {
     pub fn read(
         ctx: &ProtocolContext<'_>,
         nodes: NodeSet<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<Self> {
         let item = ctx.parameters.item("zones");
         let mut sets = match &item.value {
             Value::Text(word) if word == "none" => Vec::new(),
-            Value::Text(word) if word == "sites" => blueprint.sites().to_vec(),
+            Value::Text(word) if word == "sites" => registry.sites().to_vec(),
             _ => {
                 let names = reader::texts(item)?.into_iter();
                 let sets = names.map(|(name, origin)| {
-                    named(ctx, name, blueprint).ok_or_else(|| {
+                    named(ctx, name, registry).ok_or_else(|| {
                         let groups = ctx.groups.iter().map(|group| group.name.clone());
                         let message = format!("there is no group, zone or node `{name}`");
                         let help = "write \"sites\", \"none\" or a list of groups, one per zone";
@@ -62,10 +62,10 @@ impl<const W: usize> Zones<W> {
 fn named<const W: usize>(
     ctx: &ProtocolContext<'_>,
     name: &str,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Option<NodeSet<W>> {
     match ctx.groups.iter().find(|group| group.name == name) {
         Some(group) => Some(NodeSet::of_indices(&group.members)),
-        None => blueprint.node_named(name).map(NodeSet::single),
+        None => registry.node_named(name).map(NodeSet::single),
     }
 }

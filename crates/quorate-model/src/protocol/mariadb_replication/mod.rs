@@ -40,8 +40,8 @@ mod replica;
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason,
-    Replication, SetId, Sets, Step, Timer, TimerClass, Timers,
+    Automaton, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason, Registry, Replication,
+    SetId, Sets, Step, Timer, TimerClass, Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -177,15 +177,15 @@ struct Streams {
 }
 
 impl Streams {
-    fn register<const W: usize>(name: &str, count: usize, blueprint: &mut Blueprint<W>) -> Streams {
-        let mut row = |what: &str| blueprint.timer_row(name, what, count, TimerClass::Reaction);
+    fn register<const W: usize>(name: &str, count: usize, registry: &mut Registry<W>) -> Streams {
+        let mut row = |what: &str| registry.timer_row(name, what, count, TimerClass::Reaction);
         Streams {
             notice: row("notice"),
             retry: row("retry"),
             catch_up: row("catch_up"),
             give_up: row("give_up"),
-            flows: blueprint.counters(count),
-            failed: blueprint.counters(count),
+            flows: registry.counters(count),
+            failed: registry.counters(count),
         }
     }
 }
@@ -201,7 +201,7 @@ variables! {
 impl Settings {
     fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Settings> {
         let params = ctx.parameters;
         let slowest = params.rate("clients.slowest_connection")?;
@@ -231,11 +231,11 @@ impl Settings {
         let rate = params.rate("conflict.rate")?;
         let conflict = (rate > 0.0).then(|| {
             let mean = 1.0 / rate;
-            blueprint.delay(&crate::automaton::Distribution::Exponential { mean })
+            registry.delay(&crate::automaton::Distribution::Exponential { mean })
         });
         let retry = params.positive_duration("connect_retry")?;
         let net_timeout = params.positive_duration("slave_net_timeout")?;
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             lag: params.duration("lag")?,
             net_timeout: Delay::Uniform {
@@ -263,9 +263,9 @@ impl Settings {
 
 impl<const W: usize> MariadbReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         let two_way = params.word("topology", &[("two-way", true), ("chain", false)])?;
         let mut streams: Vec<(Node, Node)> = ctx
             .nodes
@@ -275,10 +275,10 @@ impl<const W: usize> MariadbReplication<W> {
         if two_way && ctx.nodes.len() > 1 {
             streams.push((ctx.nodes[1], ctx.nodes[0]));
         }
-        let client_nodes = ctx.nodes_or("clients.on", members, blueprint)?;
-        let signals = Signals::register(name, members, blueprint);
+        let client_nodes = ctx.nodes_or("clients.on", members, registry)?;
+        let signals = Signals::register(name, members, registry);
         for id in [signals.connected, signals.writing] {
-            blueprint.set_domain(id, client_nodes);
+            registry.set_domain(id, client_nodes);
         }
         Ok(MariadbReplication {
             name: name.to_owned(),
@@ -286,14 +286,14 @@ impl<const W: usize> MariadbReplication<W> {
             members,
             client_nodes,
             client_alive: OptionalSet::read(ctx, "clients.alive", client_nodes)?,
-            settings: Settings::read(ctx, blueprint)?,
+            settings: Settings::read(ctx, registry)?,
             world: ctx.signals,
             process: ctx.process("process")?,
             signals,
-            vars: Variables::register(name, blueprint),
-            by_stream: Streams::register(name, streams.len().max(1), blueprint),
-            timers: ClientTimers::register(name, blueprint),
-            conflict: blueprint.timer(name, "conflict", TimerClass::Chance),
+            vars: Variables::register(name, registry),
+            by_stream: Streams::register(name, streams.len().max(1), registry),
+            timers: ClientTimers::register(name, registry),
+            conflict: registry.timer(name, "conflict", TimerClass::Chance),
             streams,
         })
     }

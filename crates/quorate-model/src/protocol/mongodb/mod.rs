@@ -51,7 +51,7 @@ use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Flow, Mark, Nanos, Node, NodeSet, Reason, Replication,
+    Automaton, Command, Delay, Flow, Mark, Nanos, Node, NodeSet, Reason, Registry, Replication,
     SetId, State, Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
@@ -154,9 +154,9 @@ variables! {
 
 impl<const W: usize> Mongodb<W> {
     /// Reads the parameters, and registers signals, variables and timers.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let daemons = Daemons::of(ctx, "process")?;
-        let settings = Settings::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, registry)?;
         let servers = Daemons {
             members: settings.config.data,
             ..daemons
@@ -164,11 +164,11 @@ impl<const W: usize> Mongodb<W> {
         Ok(Mongodb {
             name: ctx.name.to_owned(),
             daemons,
-            db: Streaming::new(ctx, servers, Diverged::Rewind, blueprint)?,
+            db: Streaming::new(ctx, servers, Diverged::Rewind, registry)?,
             settings,
-            signals: Signals::register(ctx.name, daemons.members, blueprint),
-            vars: Variables::register(ctx.name, blueprint),
-            waits: SetWaits::register(ctx.name, blueprint),
+            signals: Signals::register(ctx.name, daemons.members, registry),
+            vars: Variables::register(ctx.name, registry),
+            waits: SetWaits::register(ctx.name, registry),
         })
     }
 

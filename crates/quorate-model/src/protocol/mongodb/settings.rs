@@ -1,6 +1,6 @@
 //! The parameters of a replica set, and the configuration in force.
 
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::streaming::Quorum;
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::{Item, Value};
@@ -84,12 +84,12 @@ fn priority(item: &Item) -> Result<f64> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, members) = (ctx.parameters, ctx.members());
-        let data = members - ctx.nodes_or("arbiters", NodeSet::EMPTY, blueprint)?;
-        let votes = by_node::numbers(ctx, blueprint, "votes", &ctx.nodes, 1)?;
+        let data = members - ctx.nodes_or("arbiters", NodeSet::EMPTY, registry)?;
+        let votes = by_node::numbers(ctx, registry, "votes", &ctx.nodes, 1)?;
         let voters = members.filter(|node| votes[node.index()] > 0);
-        let mut priority = by_node::values(ctx, blueprint, "priority", &ctx.nodes, 1.0, priority)?;
+        let mut priority = by_node::values(ctx, registry, "priority", &ctx.nodes, 1.0, priority)?;
         for node in members - (voters & data) {
             priority[node.index()] = 0.0;
         }
@@ -129,14 +129,14 @@ impl<const W: usize> Settings<W> {
                 Value::Integer(-1) => None,
                 _ => Some(params.duration("catch_up_timeout")?),
             },
-            promote: ctx.delay("promote", blueprint)?,
+            promote: ctx.delay("promote", registry)?,
             handover: if_positive(params.duration("handover")?),
             step_down_period: params.positive_duration("step_down_period")?,
             is_self_timeout: if_positive(params.duration("is_self_timeout")?),
             is_self_blocks: params.share("is_self_blocks")?,
             chaining_allowed,
             chained: if chaining_allowed { chained } else { 0.0 },
-            sync_source: (ctx.delay("link_timeout", blueprint)?)
+            sync_source: (ctx.delay("link_timeout", registry)?)
                 .plus(params.duration("link_retry")?),
         })
     }

@@ -1,6 +1,6 @@
 //! One fence device, as the scenario describes it.
 
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::protocol::optional_set::OptionalSet;
 use crate::scenario::error::Result;
@@ -32,15 +32,11 @@ pub struct Device<const W: usize> {
 }
 
 impl<const W: usize> Device<W> {
-    pub fn read(
-        name: &str,
-        ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
-    ) -> Result<Self> {
+    pub fn read(name: &str, ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let path = |what: &str| format!("stonith.{name}.{what}");
         let members = ctx.members();
-        let targets = ctx.nodes_or(&path("targets"), members, blueprint)?;
+        let targets = ctx.nodes_or(&path("targets"), members, registry)?;
         let (base, max) = (
             params.duration(&path("pcmk_delay_base"))?,
             params.duration(&path("pcmk_delay_max"))?,
@@ -61,8 +57,8 @@ impl<const W: usize> Device<W> {
                 &[("power", Agent::Power), ("sbd", Agent::Disk)],
             )?,
             targets,
-            power_off: ctx.delay(&path("power_off"), blueprint)?,
-            report: ctx.delay(&path("report"), blueprint)?,
+            power_off: ctx.delay(&path("power_off"), registry)?,
+            report: ctx.delay(&path("report"), registry)?,
             failure: params.share(&path("failure"))?,
             shared_power: params.flag(&path("shared_power"))?,
             works: OptionalSet::read(ctx, &path("works"), members)?,

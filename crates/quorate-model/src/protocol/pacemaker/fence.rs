@@ -22,7 +22,7 @@ use super::device::{Agent, Device};
 use super::resource::Resource;
 use super::settings::NoQuorum;
 use crate::automaton::{
-    Blueprint, Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, SetId, Sets, State,
+    Command, Counters, Delay, Nanos, Node, NodeCommand, NodeSet, Registry, SetId, Sets, State,
     Step, Timer, Timers,
 };
 use crate::protocol::{ProtocolContext, Resolver};
@@ -79,12 +79,12 @@ pub(super) struct CarriedOut<const W: usize> {
 }
 
 impl<const W: usize> Fencing<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, params) = (ctx.name, ctx.parameters);
         let devices = params
             .names("stonith")
             .iter()
-            .map(|device| Device::read(device, ctx, blueprint))
+            .map(|device| Device::read(device, ctx, registry))
             .collect::<Result<Vec<_>>>()?;
         Ok(Fencing {
             devices,
@@ -93,8 +93,8 @@ impl<const W: usize> Fencing<W> {
             priority_delay: params.duration("priority_fencing_delay")?,
             powered: ctx.signals.powered,
             unplugged: ctx.signals.unplugged,
-            vars: FenceVariables::register(name, blueprint),
-            timers: FenceTimers::register(name, blueprint),
+            vars: FenceVariables::register(name, registry),
+            timers: FenceTimers::register(name, registry),
         })
     }
 

@@ -66,10 +66,10 @@ mod watchdog;
 
 use super::membership::Membership;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::Narrator;
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Mark, Node, NodeSet, ProcessCommand, Reason, SetId, Sets, Step,
+    Automaton, Command, Mark, Node, NodeSet, ProcessCommand, Reason, Registry, SetId, Sets, Step,
     Timer, Timers,
 };
 use crate::scenario::error::Result;
@@ -195,9 +195,9 @@ variables! {
 
 impl<const W: usize> Pacemaker<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
-        let signals = Signals::register(name, members, blueprint);
+        let signals = Signals::register(name, members, registry);
         let names = params.names("resource");
         let mut resources = Vec::new();
         for resource in names {
@@ -214,34 +214,34 @@ impl<const W: usize> Pacemaker<W> {
                     .error(&path, message)
                     .help("a resource that Pacemaker starts needs no [process] table"));
             }
-            resources.push(Resource::new(resource, ctx, members, blueprint)?);
+            resources.push(Resource::new(resource, ctx, members, registry)?);
         }
-        let vms = ctx.vms(blueprint);
+        let vms = ctx.vms(registry);
         if resources.is_empty() && vms.is_none() {
             return Err(params
                 .error("resource_stickiness", format!("`{name}` has no resources"))
                 .help(format!("add [protocol.{name}.resource.NAME]")));
         }
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         let primitives = resources
             .iter()
-            .map(|resource| resource.primitive(blueprint.nodes()))
+            .map(|resource| resource.primitive(registry.nodes()))
             .collect();
-        let policy = Names::new(ctx, blueprint, names)?.policy(primitives)?;
-        let timers = ClusterTimers::register(name, blueprint);
+        let policy = Names::new(ctx, registry, names)?.policy(primitives)?;
+        let timers = ClusterTimers::register(name, registry);
         Ok(Pacemaker {
             name: name.to_owned(),
             members,
-            settings: Settings::read(ctx, blueprint)?,
+            settings: Settings::read(ctx, registry)?,
             resources,
             vms,
             policy,
-            fencing: Fencing::read(ctx, blueprint)?,
-            watchdog: Watchdog::read(ctx, blueprint)?,
+            fencing: Fencing::read(ctx, registry)?,
+            watchdog: Watchdog::read(ctx, registry)?,
             world: ctx.signals,
             membership: ctx.membership("cluster")?,
             process: ctx.process("process")?,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
             signals,
             timers,
         })

@@ -3,7 +3,7 @@
 use super::constraint::{self, Score};
 use super::schedule::Primitive;
 use crate::automaton::{
-    Blueprint, Counters, Delay, Life, Nanos, Node, NodeSet, SetId, Step, TimerClass, Timers,
+    Counters, Delay, Life, Nanos, Node, NodeSet, Registry, SetId, Step, TimerClass, Timers,
 };
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::software::Software;
@@ -153,11 +153,11 @@ impl<const W: usize> Resource<W> {
         name: &str,
         ctx: &ProtocolContext<'_>,
         members: NodeSet<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let path = |what: &str| format!("resource.{name}.{what}");
-        let mut delay = |what: &str| ctx.delay(&path(what), blueprint);
+        let mut delay = |what: &str| ctx.delay(&path(what), registry);
         let operation = |takes: Delay, what: &str| -> Result<Operation> {
             Ok(Operation {
                 takes,
@@ -172,9 +172,9 @@ impl<const W: usize> Resource<W> {
         let never = failure == crate::automaton::Distribution::Never;
         let life = (!never).then(|| {
             let purpose = format!("{full}.failure");
-            let timers = blueprint.timers_per_node(&purpose, TimerClass::Chance);
+            let timers = registry.timers_per_node(&purpose, TimerClass::Chance);
             // A cluster manager starts again what has failed.
-            (timers, blueprint.life_of_part(&failure, true))
+            (timers, registry.life_of_part(&failure, true))
         });
         let is_clone = params.flag(&path("clone"))?;
         let promoted_max = params.integer(&path("promoted_max"), 0, 1024)? as usize;
@@ -183,10 +183,10 @@ impl<const W: usize> Resource<W> {
                 .error(&path("promoted_max"), format!("`{name}` is not a clone"))
                 .help("add clone = true"));
         }
-        let timers = ResourceTimers::register(&full, blueprint);
+        let timers = ResourceTimers::register(&full, registry);
         let software = Software::of(ctx, name);
-        let signals = Signals::register(&full, members, blueprint);
-        let mut vars = ResourceVariables::register(&full, blueprint);
+        let signals = Signals::register(&full, members, registry);
+        let mut vars = ResourceVariables::register(&full, registry);
         if software.is_none() {
             vars.running = signals.works;
         }

@@ -2,7 +2,7 @@
 
 use super::constraint::{self, Score, Term};
 use super::schedule::{ColocationRule, OrderingRule, Policy, Primitive};
-use crate::automaton::{Blueprint, Delay, DistributionId, Nanos, Node};
+use crate::automaton::{Delay, DistributionId, Nanos, Node, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
@@ -53,12 +53,12 @@ pub struct Settings {
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let election = params.distribution("overhead.election", ctx.files)?;
         let overhead = params.distribution("overhead.membership", ctx.files)?;
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             no_quorum: params.word("no_quorum_policy", &NO_QUORUM)?,
             stonith: params.flag("stonith_enabled")?,
@@ -72,8 +72,8 @@ impl Settings {
             failure: delay("overhead.failure")?,
             join: delay("overhead.join")?,
             fenced: delay("overhead.fenced")?,
-            overhead: blueprint.distribution(overhead),
-            election: blueprint.distribution(election),
+            overhead: registry.distribution(overhead),
+            election: registry.distribution(election),
         })
     }
 }
@@ -81,7 +81,7 @@ impl Settings {
 /// Reads the constraints of a cluster, looking names up.
 pub struct Names<'a, 'b, const W: usize> {
     pub ctx: &'a ProtocolContext<'b>,
-    pub blueprint: &'a Blueprint<W>,
+    pub registry: &'a Registry<W>,
     pub resources: &'a [String],
     /// Groups by name, with the numbers of their members.
     pub groups: Vec<(String, Vec<usize>)>,
@@ -91,12 +91,12 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
     /// Looks up the members of the groups.
     pub fn new(
         ctx: &'a ProtocolContext<'b>,
-        blueprint: &'a Blueprint<W>,
+        registry: &'a Registry<W>,
         resources: &'a [String],
     ) -> Result<Self> {
         let mut names = Names {
             ctx,
-            blueprint,
+            registry,
             resources,
             groups: Vec::new(),
         };
@@ -140,13 +140,13 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
     }
 
     fn node(&self, name: &str, item: &Item) -> Result<Node> {
-        self.blueprint.node_named(name).ok_or_else(|| {
+        self.registry.node_named(name).ok_or_else(|| {
             let message = format!("there is no node `{name}`");
             let names = self
                 .ctx
                 .nodes
                 .iter()
-                .map(|node| self.blueprint.node_name(*node));
+                .map(|node| self.registry.node_name(*node));
             ScenarioError::at(&item.origin, message, "in this constraint")
                 .maybe_help(suggestion(name, names))
         })
@@ -154,8 +154,8 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
 
     /// All constraints over resources with these properties.
     pub fn policy(&self, resources: Vec<Primitive>) -> Result<Policy> {
-        let mut names: Vec<(&str, usize)> = (0..self.blueprint.nodes())
-            .map(|index| (self.blueprint.node_name(Node(index as u16)), index))
+        let mut names: Vec<(&str, usize)> = (0..self.registry.nodes())
+            .map(|index| (self.registry.node_name(Node(index as u16)), index))
             .collect();
         names.order();
         let mut rank = vec![0; names.len()];

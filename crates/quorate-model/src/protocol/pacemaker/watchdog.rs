@@ -8,7 +8,7 @@
 
 use super::Pacemaker;
 use super::device::{Agent, Device};
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, Step, Timer, Timers};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::world::step::StepExt;
@@ -32,14 +32,14 @@ variables! {
 impl Watchdog {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let timeout = params.duration("stonith_watchdog_timeout")?;
         Ok(Watchdog {
             assumed_down: (timeout > Nanos::ZERO).then_some(Delay::Fixed(timeout)),
             resets: Delay::Fixed(params.positive_duration("sbd_watchdog_timeout")?),
-            timers: WatchdogTimers::register(ctx.name, blueprint).watchdog,
+            timers: WatchdogTimers::register(ctx.name, registry).watchdog,
         })
     }
 

@@ -4,7 +4,7 @@
 use super::Patroni;
 use super::settings::protocol_in;
 use crate::automaton::evaluate::Set;
-use crate::automaton::{Blueprint, Node, NodeSet, SetId, Step};
+use crate::automaton::{Node, NodeSet, Registry, SetId, Step};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::error::Result;
@@ -28,7 +28,7 @@ impl<const W: usize> Cluster<W> {
         ctx: &ProtocolContext<'_>,
         members: NodeSet<W>,
         path: &str,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let help = "add [process.etcd] and [protocol.etcd] with kind = \"raft\", and write store = \"etcd.writable\" here";
         let leases = protocol_in(ctx, path)
@@ -38,8 +38,8 @@ impl<const W: usize> Cluster<W> {
             members,
             store: OptionalSet::required(ctx, path, help)?,
             leases: None,
-            leased: (!blueprint.gray.disk_reads().is_empty())
-                .then(|| blueprint.private_set(&format!("{}.{path}.leased", ctx.name))),
+            leased: (!registry.gray.disk_reads().is_empty())
+                .then(|| registry.private_set(&format!("{}.{path}.leased", ctx.name))),
             leases_name: leases.map(|expression| LocatedSet { expression, origin }),
         })
     }
@@ -76,10 +76,10 @@ const STANDBY_STORE: &str = "standby_cluster.store";
 /// The cluster that begins as the primary one, and the standby cluster if there is one.
 pub fn read<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &mut Blueprint<W>,
+    registry: &mut Registry<W>,
 ) -> Result<Vec<Cluster<W>>> {
     let (params, all) = (ctx.parameters, ctx.members());
-    let standby = ctx.nodes_or(STANDBY, NodeSet::EMPTY, blueprint)?;
+    let standby = ctx.nodes_or(STANDBY, NodeSet::EMPTY, registry)?;
     if !standby.is_subset(all) || standby == all {
         let message = format!(
             "`{STANDBY}` must name some, but not all, members of `{}`",
@@ -89,12 +89,12 @@ pub fn read<const W: usize>(
             .error(STANDBY, message)
             .help("list the nodes of both clusters in the protocol's `on`"));
     }
-    let mut clusters = vec![Cluster::read(ctx, all - standby, "store", blueprint)?];
+    let mut clusters = vec![Cluster::read(ctx, all - standby, "store", registry)?];
     if !standby.is_empty() {
         let path = params
             .set(STANDBY_STORE)?
             .map_or("store", |_| STANDBY_STORE);
-        clusters.push(Cluster::read(ctx, standby, path, blueprint)?);
+        clusters.push(Cluster::read(ctx, standby, path, registry)?);
     }
     Ok(clusters)
 }

@@ -85,7 +85,7 @@ use super::streaming::{self, Streaming};
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Mark, Node, NodeSet, Reason, Replication, SetId, Sets, State,
+    Automaton, Command, Mark, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, State,
     Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
@@ -259,14 +259,14 @@ variables! {
 
 impl<const W: usize> Patroni<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name) = (ctx.parameters, ctx.name);
         let (agents, servers) = (
             Daemons::of(ctx, "process")?,
             Daemons::of(ctx, "postgres_process")?,
         );
-        let settings = Settings::read(ctx, blueprint)?;
-        let clusters = clusters::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, registry)?;
+        let clusters = clusters::read(ctx, registry)?;
         let may_lead = clusters[0].members - settings.nofailover;
         let first = ctx.nodes.iter().find(|node| may_lead.contains(**node));
         Ok(Patroni {
@@ -274,17 +274,17 @@ impl<const W: usize> Patroni<W> {
             first: *first
                 .ok_or_else(|| params.error("tags.nofailover", "no member may be the primary"))?,
             agents,
-            refusals: Refusals::of(ctx, &agents, blueprint),
-            requests: Requests::new(ctx, settings.loop_wait, settings.retry_timeout, blueprint),
+            refusals: Refusals::of(ctx, &agents, registry),
+            requests: Requests::new(ctx, settings.loop_wait, settings.retry_timeout, registry),
             postgres: params.text("postgres_process")?.to_owned(),
-            db: Streaming::new(ctx, servers, settings::diverged(params)?, blueprint)?
-                .with_disks(&blueprint.gray),
+            db: Streaming::new(ctx, servers, settings::diverged(params)?, registry)?
+                .with_disks(&registry.gray),
             has_relays: clusters.len() > 1 || settings.replicate_from.iter().any(Option::is_some),
             clusters,
             settings,
-            signals: Signals::register(name, agents.members, blueprint),
-            vars: Variables::register(name, blueprint),
-            waits: PatroniWaits::register(name, blueprint),
+            signals: Signals::register(name, agents.members, registry),
+            vars: Variables::register(name, registry),
+            waits: PatroniWaits::register(name, registry),
         })
     }
 

@@ -7,7 +7,7 @@
 
 use crate::automaton::gray::{Channel, Detector, Gray, Path, Transport};
 use crate::automaton::{
-    Blueprint, Delay, Distribution, Mark, Nanos, Node, NodeSet, SetId, Step, Timer, Timers, Waits,
+    Delay, Distribution, Mark, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, Timers, Waits,
 };
 use crate::protocol::ProtocolContext;
 use libm::{log1p, pow};
@@ -53,7 +53,7 @@ impl<const W: usize> Requests<W> {
         ctx: &ProtocolContext<'_>,
         loop_wait: Nanos,
         retry_timeout: Nanos,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Option<Self> {
         let detector = Detector {
             transport: Transport::Datagram,
@@ -61,17 +61,17 @@ impl<const W: usize> Requests<W> {
             timeout: loop_wait + retry_timeout,
         };
         let attempt = Nanos(retry_timeout.0 / ATTEMPTS).max(Nanos::SECOND);
-        (!blueprint.gray.impairments.is_empty()).then(|| Requests {
-            gray: blueprint.gray.clone(),
-            all: blueprint.all_nodes(),
-            packets: ctx.channel("store", detector, NodeSet::EMPTY, blueprint),
+        (!registry.gray.impairments.is_empty()).then(|| Requests {
+            gray: registry.gray.clone(),
+            all: registry.all_nodes(),
+            packets: ctx.channel("store", detector, NodeSet::EMPTY, registry),
             loop_wait,
             attempt,
             reconnect: Delay::after(retry_timeout.max(loop_wait), attempt),
-            unit: blueprint.delay(&Distribution::Exponential {
+            unit: registry.delay(&Distribution::Exponential {
                 mean: loop_wait.seconds(),
             }),
-            vars: Variables::register(ctx.name, blueprint),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

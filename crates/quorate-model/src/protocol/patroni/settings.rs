@@ -1,6 +1,6 @@
 //! The parameters of Patroni.
 
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::streaming::{Diverged, Standbys};
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::Value;
@@ -95,7 +95,7 @@ pub struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let [ttl, loop_wait, retry_timeout] = timeouts(params)?;
         let rate = params.bytes("wal_per_second")?;
@@ -115,8 +115,8 @@ impl<const W: usize> Settings<W> {
             ("required", Some(true)),
         ];
         let is_required = params.word("watchdog.mode", &modes)?;
-        let tag = |path| ctx.nodes_or(path, NodeSet::EMPTY, blueprint);
-        let priority = |path| by_node::numbers(ctx, blueprint, path, &ctx.nodes, i32::MAX.into());
+        let tag = |path| ctx.nodes_or(path, NodeSet::EMPTY, registry);
+        let priority = |path| by_node::numbers(ctx, registry, path, &ctx.nodes, i32::MAX.into());
         let (failover_priority, sync_priority) = (
             priority("tags.failover_priority")?,
             priority("tags.sync_priority")?,
@@ -146,7 +146,7 @@ impl<const W: usize> Settings<W> {
             },
             is_strict: params.flag("synchronous_mode_strict")?,
             node_count: params.integer("synchronous_node_count", 1, 1024)? as usize,
-            standbys: Standbys::read(ctx, blueprint)?,
+            standbys: Standbys::read(ctx, registry)?,
             failsafe: params.flag("failsafe_mode")?,
             knows_timeline: params.flag("primary_checks_timeline")?,
             check_timeline: params.flag("check_timeline")?,
@@ -162,13 +162,13 @@ impl<const W: usize> Settings<W> {
             nosync: tag("tags.nosync")? | without(&sync_priority),
             noloadbalance: tag("tags.noloadbalance")?,
             failover_priority,
-            replicate_from: replicate_from(ctx, blueprint)?,
+            replicate_from: replicate_from(ctx, registry)?,
             sync_ranks: ranks(&ctx.nodes, nofailover, &sync_priority),
             api_timeout: params.duration("api_timeout")?,
-            cycle: ctx.delay("cycle", blueprint)?,
-            promote: ctx.delay("promote", blueprint)?,
-            recovery: ctx.delay("recovery", blueprint)?,
-            shutdown: ctx.delay("shutdown", blueprint)?,
+            cycle: ctx.delay("cycle", registry)?,
+            promote: ctx.delay("promote", registry)?,
+            recovery: ctx.delay("recovery", registry)?,
+            shutdown: ctx.delay("shutdown", registry)?,
         })
     }
 
@@ -288,7 +288,7 @@ fn ranks<const W: usize>(nodes: &[Node], last: NodeSet<W>, priority: &[u64]) -> 
 /// `tags.replicatefrom`, by node.
 fn replicate_from<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<Vec<Option<Node>>> {
     const PATH: &str = "tags.replicatefrom";
     let Value::Table(table) = &ctx.parameters.item(PATH).value else {
@@ -296,17 +296,17 @@ fn replicate_from<const W: usize>(
         return Err(error.help("write { db3 = \"db2\" } for a db3 that streams from db2"));
     };
     let member = |name: &str, origin| {
-        let named = blueprint
+        let named = registry
             .node_named(name)
             .filter(|node| ctx.nodes.contains(node));
         named.ok_or_else(|| {
-            let names = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+            let names = ctx.nodes.iter().map(|node| registry.node_name(*node));
             let message = format!("`{}` has no member `{name}`", ctx.name);
             ScenarioError::at(origin, message, "unknown member").maybe_help(suggestion(name, names))
         })
     };
-    let standby = ctx.nodes_or("standby_cluster.on", NodeSet::EMPTY, blueprint)?;
-    let mut sources = vec![None; blueprint.nodes()];
+    let standby = ctx.nodes_or("standby_cluster.on", NodeSet::EMPTY, registry)?;
+    let mut sources = vec![None; registry.nodes()];
     for entry in &table.entries {
         let node = member(&entry.key, &entry.key_origin)?;
         let from = member(reader::text(&entry.item)?, &entry.item.origin)?;

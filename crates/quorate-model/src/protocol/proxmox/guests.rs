@@ -2,7 +2,7 @@
 
 use super::{Policy, Proxmox};
 use crate::automaton::{
-    Blueprint, Command, Counter, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
+    Command, Counter, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, Registry, SetId,
     State, Step, Timer,
 };
 use crate::protocol::hosted::{Hosted, least_loaded};
@@ -42,15 +42,11 @@ variables! {
 }
 
 impl<const W: usize> Guest<W> {
-    pub fn new(
-        ctx: &ProtocolContext<'_>,
-        name: &str,
-        blueprint: &mut Blueprint<W>,
-    ) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, name: &str, registry: &mut Registry<W>) -> Result<Self> {
         let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("guest.{name}.{what}");
-        let listed = ctx.nodes_or(&path("nodes"), members, blueprint)? & members;
-        let priority = by_node::numbers_or(ctx, blueprint, &path("priority"), &ctx.nodes, 1000, 0)?;
+        let listed = ctx.nodes_or(&path("nodes"), members, registry)? & members;
+        let priority = by_node::numbers_or(ctx, registry, &path("priority"), &ctx.nodes, 1000, 0)?;
         let (mut ranks, mut rest) = (Vec::new(), listed);
         while let Some(top) = rest.iter().map(|node| priority[node.index()]).max() {
             let rank = rest.filter(|node| priority[node.index()] == top);
@@ -60,15 +56,15 @@ impl<const W: usize> Guest<W> {
         let others = (members - listed).when(!params.flag(&path("strict"))?);
         ranks.push(others);
         Ok(Guest {
-            hosted: Hosted::new(ctx, "guest", name, blueprint)?,
+            hosted: Hosted::new(ctx, "guest", name, registry)?,
             ranks,
             allowed: listed | others,
-            first_node: ctx.nodes_or(&path("node"), members, blueprint)?,
+            first_node: ctx.nodes_or(&path("node"), members, registry)?,
             failback: params.flag(&path("failback"))?,
             max_restart: params.integer(&path("max_restart"), 0, 1000)? as u64,
             max_relocate: params.integer(&path("max_relocate"), 0, 1000)? as u64,
-            migration: ctx.delay(&path("migration"), blueprint)?,
-            vars: Variables::register(&format!("{}.{name}", ctx.name), blueprint),
+            migration: ctx.delay(&path("migration"), registry)?,
+            vars: Variables::register(&format!("{}.{name}", ctx.name), registry),
         })
     }
 

@@ -55,10 +55,10 @@ mod vms;
 use super::hosted::{self, Hosted};
 use super::membership::Membership;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, SetId,
+    Automaton, Command, Delay, Mark, Nanos, Node, NodeCommand, NodeSet, Reason, Registry, SetId,
     State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
@@ -202,13 +202,13 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Proxmox<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
         let membership = ctx.membership("cluster")?;
         let cluster = params.text("cluster")?;
         let of_cluster = |what: &str| {
-            let signal = blueprint.signal_named(&format!("{cluster}.{what}"));
-            let covers = |id: &SetId| members.is_subset(blueprint.set_info(*id).domain);
+            let signal = registry.signal_named(&format!("{cluster}.{what}"));
+            let covers = |id: &SetId| members.is_subset(registry.set_info(*id).domain);
             signal.filter(covers).ok_or_else(|| {
                 params
                     .error(
@@ -219,13 +219,13 @@ impl<const W: usize> Proxmox<W> {
             })
         };
         let (answering, forming) = (of_cluster("member")?, of_cluster("forming")?);
-        let signals = Signals::register(name, members, blueprint);
+        let signals = Signals::register(name, members, registry);
         let mut guests = Vec::new();
-        let vms = ctx.vms(blueprint);
+        let vms = ctx.vms(registry);
         for guest in hosted::names(ctx, "guest", Signals::MEANINGS, vms.is_some())? {
-            guests.push(Guest::new(ctx, guest, blueprint)?);
+            guests.push(Guest::new(ctx, guest, registry)?);
         }
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         Ok(Proxmox {
             name: name.to_owned(),
             cluster: cluster.to_owned(),
@@ -250,7 +250,7 @@ impl<const W: usize> Proxmox<W> {
             guests,
             vms,
             signals,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
         })
     }
 

@@ -43,7 +43,7 @@ use super::start_deadline::StartDeadline;
 use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step, Timer,
+    Automaton, Command, Delay, Nanos, Node, NodeSet, Reason, Registry, SetId, Sets, Step, Timer,
     Timers, Waits,
 };
 use crate::scenario::ProcessSpec;
@@ -148,7 +148,7 @@ variables! {
 
 impl<const W: usize> Rabbitmq<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name) = (ctx.parameters, ctx.name);
         let quarter = Nanos(params.positive_duration("net_ticktime")?.0 / 4);
         let has_khepri = params.word("metadata_store", &[("mnesia", false), ("khepri", true)])?;
@@ -166,7 +166,7 @@ impl<const W: usize> Rabbitmq<W> {
             ],
         )?;
         let listed = match pause {
-            Pause::IfAllDown => ctx.fixed_nodes("pause_if_all_down.nodes", blueprint)?,
+            Pause::IfAllDown => ctx.fixed_nodes("pause_if_all_down.nodes", registry)?,
             _ => NodeSet::EMPTY,
         };
         if !listed.is_subset(ctx.members()) {
@@ -182,7 +182,7 @@ impl<const W: usize> Rabbitmq<W> {
             one_try.times(tries)
         };
         let nodes = Daemons::of(ctx, "process")?;
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         Ok(Rabbitmq {
             name: name.to_owned(),
             nodes,
@@ -192,10 +192,10 @@ impl<const W: usize> Rabbitmq<W> {
             autoheals,
             always_forces_boot: params.flag("force_boot")?,
             tick: Delay::after(quarter.times(3), quarter.times(2)),
-            resume: ctx.delay("resume", blueprint)?,
-            signals: Signals::register(name, ctx.members(), blueprint),
-            vars: Variables::register(name, blueprint),
-            boot: StartDeadline::new(ctx, nodes, limit, blueprint)?,
+            resume: ctx.delay("resume", registry)?,
+            signals: Signals::register(name, ctx.members(), registry),
+            vars: Variables::register(name, registry),
+            boot: StartDeadline::new(ctx, nodes, limit, registry)?,
         })
     }
 

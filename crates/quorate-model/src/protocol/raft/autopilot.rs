@@ -9,7 +9,7 @@
 //! With `leave_on_terminate` a server leaves in a graceful shutdown, regardless of `min_quorum`.
 
 use super::Raft;
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Step, Timer, Timers};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry, Step, Timer, Timers};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::world::sets::union_of;
@@ -39,7 +39,7 @@ variables! {
 impl Autopilot {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let threshold = params.duration("autopilot.last_contact_threshold")?;
@@ -48,10 +48,10 @@ impl Autopilot {
         Ok(Autopilot {
             cleanup_dead_servers: params.flag("autopilot.cleanup_dead_servers")?,
             min_quorum: params.integer("autopilot.min_quorum", 0, 1024)? as usize,
-            removes_after: ctx.delay("autopilot.removes_after", blueprint)?,
+            removes_after: ctx.delay("autopilot.removes_after", registry)?,
             promotes_after: is_healthy.then_some(Delay::after(stable, RECONCILE)),
             leave_on_terminate: params.flag("leave_on_terminate")?,
-            timers: AutopilotTimers::register(ctx.name, blueprint),
+            timers: AutopilotTimers::register(ctx.name, registry),
         })
     }
 }

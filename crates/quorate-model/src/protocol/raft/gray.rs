@@ -25,7 +25,7 @@
 use super::Raft;
 use super::settings::System;
 use crate::automaton::gray::{DiskRule, Gray};
-use crate::automaton::{Blueprint, Delay, Nanos, Node, NodeSet, Reason, SetId, Sets, Step};
+use crate::automaton::{Delay, Nanos, Node, NodeSet, Reason, Registry, SetId, Sets, Step};
 
 /// The gray failures that an instance reacts to.
 pub(super) struct Impairments<const W: usize> {
@@ -45,15 +45,15 @@ impl<const W: usize> Impairments<W> {
         election_timeout: Nanos,
         hears: Sets,
         entries: Sets,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Option<Self> {
-        let mut gray = blueprint.gray.clone();
+        let mut gray = registry.gray.clone();
         let mut disk_limit = gray.client_timeout;
         match system {
             System::Etcd => {
                 disk_limit = disk_limit.min(election_timeout);
-                blueprint.disk_rule(works, DiskRule::HangsWhenStalled);
-                blueprint.disk_rule(works, DiskRule::CrashesWhenFull);
+                registry.disk_rule(works, DiskRule::HangsWhenStalled);
+                registry.disk_rule(works, DiskRule::CrashesWhenFull);
             }
             System::Consul | System::ZooKeeper => {}
             System::Kraft | System::QuorumQueue => {

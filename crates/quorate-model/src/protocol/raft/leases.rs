@@ -10,7 +10,7 @@
 
 use super::Raft;
 use crate::automaton::gray::Gray;
-use crate::automaton::{Blueprint, Delay, Nanos, Reason, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Nanos, Reason, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::ProtocolContext;
 use quorate_core::{signals, variables};
 
@@ -48,8 +48,8 @@ variables! {
 
 impl<const W: usize> Leases<W> {
     /// None unless the scenario names the signal or has disk faults.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Option<Self> {
-        let gray = blueprint.gray.clone();
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Option<Self> {
+        let gray = registry.gray.clone();
         let has_bug = |numbers: &[u32]| match *numbers {
             [3, 4, patch, ..] => patch < 31,
             [3, 5, patch, ..] => patch < 13,
@@ -59,8 +59,8 @@ impl<const W: usize> Leases<W> {
         (gray.has_signals || !gray.disk_reads().is_empty()).then(|| Leases {
             gray,
             revokes: (ctx.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
-            signals: Signals::register(ctx.name, ctx.members(), blueprint),
-            vars: Variables::register(ctx.name, blueprint),
+            signals: Signals::register(ctx.name, ctx.members(), registry),
+            vars: Variables::register(ctx.name, registry),
         })
     }
 

@@ -56,7 +56,7 @@ use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::gray::Detector;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Flow, Node, NodeSet, Reason, Replication, SetId, Sets,
+    Automaton, Command, Counters, Flow, Node, NodeSet, Reason, Registry, Replication, SetId, Sets,
     State, Step, Timer, Timers,
 };
 use crate::data::operations;
@@ -227,17 +227,17 @@ variables! {
 
 impl<const W: usize> Raft<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, servers) = (ctx.name, ctx.members());
-        let settings = Settings::read(ctx, blueprint)?;
+        let settings = Settings::read(ctx, registry)?;
         let mut raft = Raft {
             name: name.to_owned(),
             servers,
-            timers: RaftTimers::register(name, blueprint),
-            timing: Timing::read(ctx, settings.system, blueprint)?,
-            quorum: Quorum::read(ctx, settings.voters, blueprint)?,
+            timers: RaftTimers::register(name, registry),
+            timing: Timing::read(ctx, settings.system, registry)?,
+            quorum: Quorum::read(ctx, settings.voters, registry)?,
             autopilot: match settings.system {
-                System::Consul => Some(Autopilot::read(ctx, blueprint)?),
+                System::Consul => Some(Autopilot::read(ctx, registry)?),
                 _ => None,
             },
             settings,
@@ -247,13 +247,13 @@ impl<const W: usize> Raft<W> {
             alive: OptionalSet::read(ctx, "alive", servers)?,
             world: ctx.signals,
             process: ctx.process("process")?,
-            signals: Signals::register(name, servers, blueprint),
-            vars: Variables::register(name, blueprint),
+            signals: Signals::register(name, servers, registry),
+            vars: Variables::register(name, registry),
         };
         let system = raft.settings.system;
         let (mut hears, mut entries) = (raft.world.reach, raft.world.reach);
         if let Some(detector) = raft.timing.detector {
-            let channel = ctx.channel("heartbeat", detector, servers, blueprint);
+            let channel = ctx.channel("heartbeat", detector, servers, registry);
             raft.world.reach = channel.reach;
             (hears, entries) = (channel.hears, channel.hears);
             if system == System::Etcd {
@@ -261,7 +261,7 @@ impl<const W: usize> Raft<W> {
                     interval: Detector::BUSY_INTERVAL.min(detector.interval),
                     ..detector
                 };
-                entries = ctx.channel("entries", busy, servers, blueprint).hears;
+                entries = ctx.channel("entries", busy, servers, registry).hears;
             }
         }
         raft.impairments = Impairments::new(
@@ -270,10 +270,10 @@ impl<const W: usize> Raft<W> {
             raft.timing.timeout,
             hears,
             entries,
-            blueprint,
+            registry,
         );
         if system == System::Etcd {
-            raft.leases = Leases::new(ctx, blueprint);
+            raft.leases = Leases::new(ctx, registry);
             let mut colocated = ctx
                 .protocols
                 .iter()
@@ -285,7 +285,7 @@ impl<const W: usize> Raft<W> {
                         .as_ref()
                         .is_some_and(|role| role.is_independent)
                 })
-                .then(|| RandomPlacement::new(ctx.name, blueprint));
+                .then(|| RandomPlacement::new(ctx.name, registry));
         }
         Ok(raft)
     }

@@ -1,7 +1,7 @@
 //! Which sets of voters are a quorum: a majority, or ZooKeeper's hierarchical quorum
 //! (`QuorumHierarchical.containsQuorum`).
 
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::Result;
 use std::collections::BTreeMap;
@@ -16,7 +16,7 @@ impl<const W: usize> Quorum<W> {
     pub fn read(
         ctx: &ProtocolContext<'_>,
         voters: NodeSet<W>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         if !params.is_own("group") && !params.is_own("weight") {
@@ -25,7 +25,7 @@ impl<const W: usize> Quorum<W> {
                 weights: Vec::new(),
             });
         }
-        let numbers = |path| by_node::numbers(ctx, blueprint, path, &ctx.nodes, 1_000_000);
+        let numbers = |path| by_node::numbers(ctx, registry, path, &ctx.nodes, 1_000_000);
         let (group_of, weights) = (numbers("group")?, numbers("weight")?);
         if voters.iter().all(|node| weights[node.index()] == 0) {
             let error = params.error("weight", "every voter has the weight 0");

@@ -1,6 +1,6 @@
 //! The rules and the initial members of an instance.
 
-use crate::automaton::{Blueprint, NodeSet};
+use crate::automaton::{NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -31,7 +31,7 @@ pub(super) struct Settings<const W: usize> {
 }
 
 impl<const W: usize> Settings<W> {
-    pub fn read(ctx: &ProtocolContext<'_>, blueprint: &Blueprint<W>) -> Result<Self> {
+    pub fn read(ctx: &ProtocolContext<'_>, registry: &Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let system = match params.preset() {
             "consul" => System::Consul,
@@ -40,7 +40,7 @@ impl<const W: usize> Settings<W> {
             "quorum_queue" => System::QuorumQueue,
             _ => System::Etcd,
         };
-        let (voters, learners) = initial_members(ctx, system, blueprint)?;
+        let (voters, learners) = initial_members(ctx, system, registry)?;
         let is_consul = system == System::Consul;
         let pre_vote =
             params.flag("pre_vote")? && !(is_consul && params.flag("raft_prevote_disabled")?);
@@ -73,10 +73,10 @@ impl<const W: usize> Settings<W> {
 fn initial_members<const W: usize>(
     ctx: &ProtocolContext<'_>,
     system: System,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<(NodeSet<W>, NodeSet<W>)> {
     let (params, servers) = (ctx.parameters, ctx.members::<W>());
-    let learners = ctx.nodes_or("learners", NodeSet::EMPTY, blueprint)?;
+    let learners = ctx.nodes_or("learners", NodeSet::EMPTY, registry)?;
     let mut size = usize::MAX;
     if system == System::QuorumQueue
         && (params.is_own("initial_group_size") || !params.names_its_nodes())
@@ -84,10 +84,10 @@ fn initial_members<const W: usize>(
         size = params.integer("initial_group_size", 1, 1024)? as usize;
     }
     let others = ctx.nodes.iter().filter(|node| !learners.contains(**node));
-    let voters = ctx.nodes_or("voters", others.take(size).copied().collect(), blueprint)?;
+    let voters = ctx.nodes_or("voters", others.take(size).copied().collect(), registry)?;
     for (path, nodes) in [("voters", voters), ("learners", learners)] {
         if let Some(node) = (nodes - servers).first() {
-            let (name, node) = (ctx.name, blueprint.node_name(node));
+            let (name, node) = (ctx.name, registry.node_name(node));
             let error = params.error(path, format!("`{name}` does not run on `{node}`"));
             return Err(error.help(format!("add it to `on`, or remove it from `{path}`")));
         }

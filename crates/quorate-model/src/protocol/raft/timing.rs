@@ -2,7 +2,7 @@
 
 use super::settings::System;
 use crate::automaton::gray::{Detector, Transport};
-use crate::automaton::{Blueprint, Delay, Distribution, Nanos};
+use crate::automaton::{Delay, Distribution, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::ages::Ages;
 use crate::scenario::error::Result;
@@ -48,10 +48,10 @@ fn between(low: Nanos, high: Nanos) -> Delay {
     Delay::Uniform { low, high }
 }
 
-fn rest_of<const W: usize>(low: Nanos, high: Nanos, blueprint: &mut Blueprint<W>) -> Delay {
+fn rest_of<const W: usize>(low: Nanos, high: Nanos, registry: &mut Registry<W>) -> Delay {
     let (low, high) = (low.seconds(), high.seconds());
     let whole = Distribution::Uniform { low, high };
-    blueprint.life(&whole, Some(Ages::Mixed)).first
+    registry.life(&whole, Some(Ages::Mixed)).first
 }
 
 /// The election timeout and the heartbeat interval.
@@ -78,7 +78,7 @@ impl Timing {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
         system: System,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let (timeout, heartbeat) = base_times(params, system)?;
@@ -89,8 +89,8 @@ impl Timing {
             heartbeat,
             timeout,
             detector: None,
-            rest_of_wait: rest_of(timeout, timeout.times(2), blueprint),
-            message: ctx.delay("message", blueprint)?,
+            rest_of_wait: rest_of(timeout, timeout.times(2), registry),
+            message: ctx.delay("message", registry)?,
             silence: Delay::phase(heartbeat),
             after_silence,
             after_crash: wait,
@@ -126,12 +126,12 @@ impl Timing {
                 timing.after_start_alone = Delay::Fixed(Nanos::ZERO);
                 timing.detect(Transport::Request, FETCH_WAIT.min(fetch), fetch);
             }
-            System::QuorumQueue => timing.for_ra(params, timeout, blueprint)?,
+            System::QuorumQueue => timing.for_ra(params, timeout, registry)?,
         }
-        if let Some(silence) = ctx.delay_if_any("silence", blueprint)? {
+        if let Some(silence) = ctx.delay_if_any("silence", registry)? {
             (timing.silence, timing.after_silence) = (silence, after_silence);
         }
-        if let Some(resign) = ctx.delay_if_any("resigns_after", blueprint)? {
+        if let Some(resign) = ctx.delay_if_any("resigns_after", registry)? {
             timing.resign = resign;
         }
         Ok(timing)
@@ -172,7 +172,7 @@ impl Timing {
         &mut self,
         params: &Parameters,
         broadcast: Nanos,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<()> {
         let poll = params.positive_duration("poll_interval")?;
         // The next poll finds the node silent, and the long timeout begins with a whole interval.
@@ -188,7 +188,7 @@ impl Timing {
         (self.after_crash, self.retry) = (short, short);
         (self.after_start, self.after_start_alone) = (short, short);
         self.wait = Delay::after(poll, spread);
-        self.rest_of_wait = rest_of(poll, poll + spread, blueprint);
+        self.rest_of_wait = rest_of(poll, poll + spread, registry);
         Ok(())
     }
 }

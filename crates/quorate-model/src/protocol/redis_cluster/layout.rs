@@ -1,6 +1,6 @@
 //! Which instance runs where, and which process it is.
 
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
@@ -30,12 +30,12 @@ impl Layout {
     /// Reads `masters`, `replicas` and `process`.
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &Blueprint<W>,
+        registry: &Registry<W>,
     ) -> Result<Layout> {
-        let mut homes = masters(ctx, blueprint)?;
+        let mut homes = masters(ctx, registry)?;
         let shards = homes.len();
         let mut shard_of: Vec<usize> = (0..shards).collect();
-        for (node, shard) in replicas(ctx, blueprint, &homes)? {
+        for (node, shard) in replicas(ctx, registry, &homes)? {
             homes.push(node);
             shard_of.push(shard);
         }
@@ -47,12 +47,12 @@ impl Layout {
             return Err(ctx.parameters.error("masters", message));
         }
         let processes = processes(ctx)?;
-        let mut placed = vec![0; blueprint.nodes()];
+        let mut placed = vec![0; registry.nodes()];
         let mut instances = Vec::with_capacity(homes.len());
         for (node, shard) in homes.into_iter().zip(shard_of) {
             let nth = placed[node.index()];
             placed[node.index()] += 1;
-            let process = process_of(ctx, blueprint, &processes, node, nth)?;
+            let process = process_of(ctx, registry, &processes, node, nth)?;
             instances.push(Instance {
                 node,
                 process,
@@ -78,17 +78,14 @@ impl Layout {
 }
 
 /// The nodes of the masters: every member, the first N, or those named.
-fn masters<const W: usize>(
-    ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
-) -> Result<Vec<Node>> {
+fn masters<const W: usize>(ctx: &ProtocolContext<'_>, registry: &Registry<W>) -> Result<Vec<Node>> {
     const PATH: &str = "masters";
     let item = ctx.parameters.item(PATH);
     let nodes = match &item.value {
         Value::Array(list) if list.is_empty() => ctx.nodes.clone(),
         Value::Array(list) => list
             .iter()
-            .map(|item| member(ctx, blueprint, reader::text(item)?, item))
+            .map(|item| member(ctx, registry, reader::text(item)?, item))
             .collect::<Result<Vec<_>>>()?,
         _ => {
             let count = reader::integer(item, 1, ctx.nodes.len().max(1) as i64)?;
@@ -104,7 +101,7 @@ fn masters<const W: usize>(
 /// (node, shard) for each replica, in the order of the table.
 fn replicas<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     homes: &[Node],
 ) -> Result<Vec<(Node, usize)>> {
     const PATH: &str = "replicas";
@@ -138,15 +135,15 @@ fn replicas<const W: usize>(
         replicas.extend(following.take(per_master).map(|node| (*node, shard)));
     }
     for entry in &table.entries {
-        let node = member(ctx, blueprint, &entry.key, &entry.item)?;
+        let node = member(ctx, registry, &entry.key, &entry.item)?;
         let masters = match &entry.item.value {
             Value::Array(list) => list.as_slice(),
             _ => std::slice::from_ref(&entry.item),
         };
-        let mut mentioned = vec![0; blueprint.nodes()];
+        let mut mentioned = vec![0; registry.nodes()];
         for item in masters {
             let name = reader::text(item)?;
-            let home = member(ctx, blueprint, name, item)?;
+            let home = member(ctx, registry, name, item)?;
             // The second mention of a node means its second master.
             let nth = mentioned[home.index()];
             mentioned[home.index()] += 1;
@@ -167,13 +164,13 @@ fn replicas<const W: usize>(
 
 fn member<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     name: &str,
     item: &Item,
 ) -> Result<Node> {
-    let is_named = |node: &Node| blueprint.node_name(*node) == name;
+    let is_named = |node: &Node| registry.node_name(*node) == name;
     ctx.nodes.iter().copied().find(is_named).ok_or_else(|| {
-        let members = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+        let members = ctx.nodes.iter().map(|node| registry.node_name(*node));
         ScenarioError::at(
             &item.origin,
             format!("`{}` has no member `{name}`", ctx.name),
@@ -213,13 +210,13 @@ fn processes(ctx: &ProtocolContext<'_>) -> Result<Vec<(String, ProcessSignals)>>
 
 fn process_of<const W: usize>(
     ctx: &ProtocolContext<'_>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
     processes: &[(String, ProcessSignals)],
     node: Node,
     nth: usize,
 ) -> Result<ProcessSignals> {
     let index = if processes.len() == 1 { 0 } else { nth };
-    let node_name = blueprint.node_name(node);
+    let node_name = registry.node_name(node);
     let Some((name, signals)) = processes.get(index) else {
         let message = format!(
             "`{node_name}` runs more instances than there are processes ({})",
@@ -227,7 +224,7 @@ fn process_of<const W: usize>(
         );
         return Err(ctx.parameters.error("process", message));
     };
-    if blueprint.set_info(signals.works).domain.contains(node) {
+    if registry.set_info(signals.works).domain.contains(node) {
         return Ok(*signals);
     }
     Err(ctx.parameters.error(

@@ -96,7 +96,7 @@ use super::redis_persistence::Persistence;
 use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Automaton, Command, Counters, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, Step,
     Timer, TimerClass, Timers,
 };
 use crate::protocol::redis_claim::Claim;
@@ -296,18 +296,18 @@ struct AllTimers {
 }
 
 /// Registers `len` consecutive private sets.
-fn row<const W: usize>(blueprint: &mut Blueprint<W>, name: &str, len: usize) -> Sets {
-    let first = blueprint.private_set(name);
+fn row<const W: usize>(registry: &mut Registry<W>, name: &str, len: usize) -> Sets {
+    let first = registry.private_set(name);
     for _ in 1..len {
-        blueprint.private_set(name);
+        registry.private_set(name);
     }
     Sets(first.0)
 }
 
 impl Opinions {
-    fn register<const W: usize>(name: &str, layout: &Layout, blueprint: &mut Blueprint<W>) -> Self {
+    fn register<const W: usize>(name: &str, layout: &Layout, registry: &mut Registry<W>) -> Self {
         let count = layout.instances.len();
-        let mut rows = |what: &str, len| row(blueprint, &format!("{name}.{what}"), len);
+        let mut rows = |what: &str, len| row(registry, &format!("{name}.{what}"), len);
         Opinions {
             linked: rows("linked", count),
             contact: rows("contact", count),
@@ -323,10 +323,10 @@ impl Opinions {
 }
 
 impl AllTimers {
-    fn register<const W: usize>(name: &str, blueprint: &mut Blueprint<W>, layout: &Layout) -> Self {
+    fn register<const W: usize>(name: &str, registry: &mut Registry<W>, layout: &Layout) -> Self {
         let count = layout.instances.len();
         let class = TimerClass::Reaction;
-        let mut row = |what: &str, len| blueprint.timer_row(name, what, len, class);
+        let mut row = |what: &str, len| registry.timer_row(name, what, len, class);
         AllTimers {
             watch: row("watch", count * count),
             contact: row("contact", count * count),
@@ -342,47 +342,47 @@ impl AllTimers {
             heard: row("heard", count),
             migration: row("migration", count),
             lag: row("replica_lag", count),
-            fix: blueprint.timer(name, "fix", class),
+            fix: registry.timer(name, "fix", class),
         }
     }
 }
 
 impl<const W: usize> RedisCluster<W> {
     /// Sets up an instance of the protocol and its signals.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
-        let layout = Layout::read(ctx, blueprint)?;
-        let settings = Settings::read(ctx, blueprint, &layout)?;
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
+        let layout = Layout::read(ctx, registry)?;
+        let settings = Settings::read(ctx, registry, &layout)?;
         let count = layout.instances.len();
         let persistence = Persistence::read(ctx)?;
         for instance in &layout.instances {
-            persistence.declare_disk_rule(instance.process.works, blueprint);
+            persistence.declare_disk_rule(instance.process.works, registry);
         }
-        let opinions = Opinions::register(ctx.name, &layout, blueprint);
-        let vars = Variables::register(ctx.name, blueprint);
-        let timers = AllTimers::register(ctx.name, blueprint, &layout);
-        let signals = Signals::register(ctx.name, layout.nodes(), blueprint);
+        let opinions = Opinions::register(ctx.name, &layout, registry);
+        let vars = Variables::register(ctx.name, registry);
+        let timers = AllTimers::register(ctx.name, registry, &layout);
+        let signals = Signals::register(ctx.name, layout.nodes(), registry);
         Ok(RedisCluster {
             name: ctx.name.to_owned(),
             bus: ctx
-                .channel("bus", settings.pings, layout.nodes(), blueprint)
+                .channel("bus", settings.pings, layout.nodes(), registry)
                 .reach,
-            full_disks: FullDisks::new(ctx.name, blueprint),
+            full_disks: FullDisks::new(ctx.name, registry),
             persistence,
             keeps_data: count > layout.shards || Persistence::is_stated(ctx),
-            last_writes: LastWrites::new(ctx.name, blueprint),
-            good_replicas: GoodReplicas::new(ctx, count, blueprint)?,
+            last_writes: LastWrites::new(ctx.name, registry),
+            good_replicas: GoodReplicas::new(ctx, count, registry)?,
             settings,
             reach: ctx.signals.reach,
             up: ctx.signals.up,
             frozen: ctx.signals.frozen,
             all: NodeSet::first_n(count),
             hosts: layout.nodes(),
-            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, registry)?,
             opinions,
             vars,
-            views: blueprint.counters(count * layout.shards),
-            shard: blueprint.counters(count),
-            voted: blueprint.counters(count),
+            views: registry.counters(count * layout.shards),
+            shard: registry.counters(count),
+            voted: registry.counters(count),
             timers,
             signals,
             layout,

@@ -3,7 +3,7 @@
 use super::layout::Layout;
 use crate::automaton::gray::{Detector, Transport};
 use crate::automaton::special::pow;
-use crate::automaton::{Blueprint, Delay, Distribution, DistributionId, Nanos};
+use crate::automaton::{Delay, Distribution, DistributionId, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::protocol::phases::smaller_of_two;
 use crate::scenario::error::Result;
@@ -62,7 +62,7 @@ impl Settings {
     /// Reads and checks the parameters.
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         layout: &Layout,
     ) -> Result<Settings> {
         let params = ctx.parameters;
@@ -71,17 +71,17 @@ impl Settings {
         let ping = params.positive_duration("cron.random_ping")?.seconds();
         let peers = layout.instances.len() - 1;
         let phase = |peers: usize| (timeout.seconds() / 2.0).min(ping * peers.max(1) as f64);
-        let drawn = |widths: &[f64], blueprint: &mut Blueprint<W>| {
-            blueprint.distribution(sum_of_uniforms(widths))
+        let drawn = |widths: &[f64], registry: &mut Registry<W>| {
+            registry.distribution(sum_of_uniforms(widths))
         };
-        let detect = drawn(&[phase(peers), cron], blueprint);
+        let detect = drawn(&[phase(peers), cron], registry);
         let fresh = first_ping(timeout.seconds() / 2.0, ping, cron, layout.instances.len());
-        let fresh = blueprint.distribution(fresh);
+        let fresh = registry.distribution(fresh);
         let gossip = (0..=peers)
-            .map(|peers| blueprint.delay(&smaller_of_two(phase(peers))))
+            .map(|peers| registry.delay(&smaller_of_two(phase(peers))))
             .collect();
         let jitter = params.positive_duration("election.jitter")?.seconds();
-        let election_drawn = drawn(&[jitter, cron, cron], blueprint);
+        let election_drawn = drawn(&[jitter, cron, cron], registry);
         let rejoin = timeout
             .max(params.duration("rejoin.least")?)
             .min(params.duration("rejoin.most")?);
@@ -92,7 +92,7 @@ impl Settings {
         let up_to_cron = |low: Nanos| Delay::after(low, Nanos::from_seconds(cron));
         let factor = params.integer("cluster_replica_validity_factor", 0, 1_000_000)? as u64;
         let period = params.duration("repl_ping_replica_period")?;
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         let interval = Nanos::from_seconds(phase(peers));
         Ok(Settings {
             pings: Detector {

@@ -67,7 +67,7 @@ use super::redis_persistence::Persistence;
 use super::{About, Protocol, ProtocolContext, names};
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Node, NodeSet, Reason, Replication, SetId, Sets, Step,
+    Automaton, Command, Counters, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, Step,
     Timer, Timers,
 };
 use crate::protocol::redis_claim::Claim;
@@ -203,12 +203,12 @@ variables! {
 
 impl<const W: usize> RedisSentinel<W> {
     /// Sets up an instance and its signals.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, params) = (ctx.name, ctx.parameters);
         let (redis, sentinel) = (ctx.process("process")?, ctx.process("sentinel_process")?);
         let members = ctx.members::<W>();
-        let data = members & blueprint.set_info(redis.works).domain;
-        let sentinels = members & blueprint.set_info(sentinel.works).domain;
+        let data = members & registry.set_info(redis.works).domain;
+        let sentinels = members & registry.set_info(sentinel.works).domain;
         if sentinels.is_empty() {
             let message = format!("`{name}` has no member that runs a sentinel");
             return Err(params.error("sentinel_process", message));
@@ -217,37 +217,37 @@ impl<const W: usize> RedisSentinel<W> {
         let first = if wanted.is_empty() {
             ctx.nodes.iter().copied().find(|node| data.contains(*node))
         } else {
-            let named = blueprint.node_named(wanted);
+            let named = registry.node_named(wanted);
             named.filter(|node| data.contains(*node))
         };
         let Some(first) = first else {
             let message = format!("`{name}` has no member `{wanted}` that runs its process");
             return Err(params.error("master", message));
         };
-        let settings = Settings::read(ctx, blueprint, sentinels.len())?;
+        let settings = Settings::read(ctx, registry, sentinels.len())?;
         let persistence = Persistence::read(ctx)?;
-        persistence.declare_disk_rule(redis.works, blueprint);
-        let signals = Signals::register(name, data, blueprint);
-        blueprint.set_domain(signals.suspecting, sentinels);
-        blueprint.set_domain(signals.outdated, sentinels);
+        persistence.declare_disk_rule(redis.works, registry);
+        let signals = Signals::register(name, data, registry);
+        registry.set_domain(signals.suspecting, sentinels);
+        registry.set_domain(signals.outdated, sentinels);
         Ok(RedisSentinel {
             name: name.to_owned(),
             redis,
             sentinel,
             up: ctx.signals.up,
             reach: ctx.signals.reach,
-            pings: ctx.channel("pings", settings.pings, data, blueprint).reach,
-            full_disks: FullDisks::new(name, blueprint),
+            pings: ctx.channel("pings", settings.pings, data, registry).reach,
+            full_disks: FullDisks::new(name, registry),
             persistence,
-            last_writes: LastWrites::new(name, blueprint),
-            good_replicas: GoodReplicas::new(ctx, blueprint.nodes(), blueprint)?,
+            last_writes: LastWrites::new(name, registry),
+            good_replicas: GoodReplicas::new(ctx, registry.nodes(), registry)?,
             data,
             sentinels,
             first,
-            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, blueprint)?,
+            never_promoted: ctx.nodes_or("never_promoted", NodeSet::EMPTY, registry)?,
             settings,
-            vars: Variables::register(name, blueprint),
-            timers: SentinelTimers::register(name, blueprint),
+            vars: Variables::register(name, registry),
+            timers: SentinelTimers::register(name, registry),
             signals,
         })
     }

@@ -1,7 +1,7 @@
 //! The settings of sentinel.conf, validated and converted to delays.
 
 use crate::automaton::gray::{Detector, Transport};
-use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::automaton::{Delay, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -44,7 +44,7 @@ impl Settings {
     /// Reads and checks the parameters.
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         sentinels: usize,
     ) -> Result<Settings> {
         let params = ctx.parameters;
@@ -60,7 +60,7 @@ impl Settings {
         }
         let failover_timeout = params.positive_duration("failover_timeout")?;
         let retry = failover_timeout.times(2);
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             lag: params.duration("lag")?,
             quorum,

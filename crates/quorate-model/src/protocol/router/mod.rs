@@ -50,7 +50,7 @@ use super::{About, Protocol, ProtocolContext, Resolver};
 use crate::automaton::evaluate::Set;
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Node, NodeSet, Reason, SetId, Sets, State, Step, Timer,
+    Automaton, Command, Delay, Node, NodeSet, Reason, Registry, SetId, Sets, State, Step, Timer,
     Waits,
 };
 use crate::scenario::error::Result;
@@ -117,16 +117,16 @@ variables! {
 
 impl<const W: usize> Router<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (name, members) = (ctx.name, ctx.members());
         let mut servers = Daemons::of(ctx, "server_process")?;
         servers.members = ctx.nodes_or(
             "servers",
-            blueprint.set_info(servers.process.works).domain,
-            blueprint,
+            registry.set_info(servers.process.works).domain,
+            registry,
         )?;
-        let signals = Signals::register(name, members, blueprint);
-        blueprint.set_domain(signals.target, servers.members);
+        let signals = Signals::register(name, members, registry);
+        registry.set_domain(signals.target, servers.members);
         let process = ctx.process_if_any("process")?;
         Ok(Router {
             name: name.to_owned(),
@@ -134,16 +134,16 @@ impl<const W: usize> Router<W> {
             works: process.map_or(ctx.signals.running, |process| process.works),
             process,
             servers,
-            refusals: Refusals::of(ctx, &servers, blueprint),
+            refusals: Refusals::of(ctx, &servers, registry),
             primary: OptionalSet::required(
                 ctx,
                 "primary",
                 "say which servers look like a primary: primary = \"db.primary\"",
             )?,
-            settings: Settings::read(ctx, blueprint)?,
-            retransmissions: Retransmissions::new(name, blueprint),
+            settings: Settings::read(ctx, registry)?,
+            retransmissions: Retransmissions::new(name, registry),
             signals,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
         })
     }
 

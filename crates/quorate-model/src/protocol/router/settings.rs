@@ -1,6 +1,6 @@
 //! How a router finds the primary, and when it gives up on a server.
 
-use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::automaton::{Delay, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -36,7 +36,7 @@ const MAX_ATTEMPTS: i64 = 1000;
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
         let endpoints = [
@@ -60,10 +60,10 @@ impl Settings {
             let check = check_timeout + connect_timeout;
             Delay::after(retry.max(check).times(earlier) + check, retry)
         });
-        let silent_timeout = ctx.delay_if_any("silent_timeout", blueprint)?.or(verdict);
-        let query_timeout = ctx.delay("query_timeout", blueprint)?;
-        let user_timeout = ctx.delay("tcp_user_timeout", blueprint)?;
-        let retries = ctx.delay("tcp_retransmission_timeout", blueprint)?;
+        let silent_timeout = ctx.delay_if_any("silent_timeout", registry)?.or(verdict);
+        let query_timeout = ctx.delay("query_timeout", registry)?;
+        let user_timeout = ctx.delay("tcp_user_timeout", registry)?;
+        let retries = ctx.delay("tcp_retransmission_timeout", registry)?;
         let syn_timeout = params.duration_if_any("tcp_syn_timeout")?;
         let (connect_to_dead, connect_to_hung) = match (
             syn_timeout.filter(|_| connect_timeout == Nanos::ZERO),

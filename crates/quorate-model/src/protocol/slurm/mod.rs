@@ -77,8 +77,8 @@ use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, names};
 use crate::automaton::narration::{Narrator, Remark};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Mark, Node, NodeSet, Reason, SetId, State, Step,
-    Timer, Timers,
+    Automaton, Command, Counters, Mark, Node, NodeSet, Reason, Registry, SetId, State, Step, Timer,
+    Timers,
 };
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
@@ -221,26 +221,26 @@ fn optional_process(ctx: &ProtocolContext<'_>, path: &str) -> Result<Option<Proc
 
 impl<const W: usize> Slurm<W> {
     /// Reads the parameters and registers what the instance needs.
-    pub fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let (name, members) = (ctx.name, ctx.members());
-        let compute_nodes = ctx.nodes_or("compute", members, blueprint)?;
-        let settings = Settings::read(ctx, blueprint)?;
-        ctx.may_need_somebody(blueprint);
+        let compute_nodes = ctx.nodes_or("compute", members, registry)?;
+        let settings = Settings::read(ctx, registry)?;
+        ctx.may_need_somebody(registry);
         let process = ctx.process("process")?;
         let slurmd = optional_process(ctx, "slurmd")?;
         let slurmdbd = optional_process(ctx, "slurmdbd")?;
 
-        let mut rank = vec![usize::MAX; blueprint.nodes()];
+        let mut rank = vec![usize::MAX; registry.nodes()];
         for (index, node) in ctx.nodes.iter().enumerate() {
             rank[node.index()] = index;
         }
         let before = (0..ctx.nodes.len())
             .map(|rank| ctx.nodes[..rank].iter().copied().collect())
             .collect();
-        let signals = Signals::register(name, members, blueprint);
+        let signals = Signals::register(name, members, registry);
         for id in [signals.compute, signals.down, signals.jobs_killed] {
-            blueprint.set_domain(id, compute_nodes);
+            registry.set_domain(id, compute_nodes);
         }
         Ok(Slurm {
             name: name.to_owned(),
@@ -259,8 +259,8 @@ impl<const W: usize> Slurm<W> {
             slurmd,
             slurmdbd,
             signals,
-            vars: Variables::register(name, blueprint),
-            timers: SlurmTimers::register(name, blueprint),
+            vars: Variables::register(name, registry),
+            timers: SlurmTimers::register(name, registry),
         })
     }
 

@@ -1,6 +1,6 @@
 //! The parameters of an instance, read and checked.
 
-use crate::automaton::{Blueprint, Delay, Nanos};
+use crate::automaton::{Delay, Nanos, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -38,7 +38,7 @@ pub struct Settings {
 impl Settings {
     pub fn read<const W: usize>(
         ctx: &ProtocolContext<'_>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Settings> {
         let params = ctx.parameters;
         let timeout = params.positive_duration("slurmctld_timeout")?;
@@ -54,7 +54,7 @@ impl Settings {
         let whole = |seconds: u64| Nanos::SECOND.times(seconds.max(1));
         let message_timeout = params.positive_duration("message_timeout")?;
         let half = Nanos(message_timeout.0 / 2);
-        let mut delay = |path: &str| ctx.delay(path, blueprint);
+        let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             timeout,
             ping: whole(seconds / 3),

@@ -1,6 +1,6 @@
 //! Synchronous commit: the standbys that a commit waits for.
 
-use crate::automaton::{Blueprint, Node, NodeSet};
+use crate::automaton::{Node, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
@@ -23,22 +23,18 @@ pub struct Standbys {
 const PATH: &str = "synchronous_standby_names";
 
 impl Standbys {
-    pub fn read<const W: usize>(
-        ctx: &ProtocolContext<'_>,
-        blueprint: &Blueprint<W>,
-    ) -> Result<Self> {
+    pub fn read<const W: usize>(ctx: &ProtocolContext<'_>, registry: &Registry<W>) -> Result<Self> {
         let params = ctx.parameters;
         let written = StandbyNames::parse(params.text(PATH)?).ok_or_else(|| {
             params.error(PATH, "this is not a valid list of standbys").help("write it as PostgreSQL does: \"ANY 1 (db2, db3)\", \"FIRST 1 (db2, db3)\" or \"*\"")
         })?;
         let mut by_priority = Vec::new();
         for name in &written.names {
-            let matches = |node: &&Node| {
-                name == "*" || blueprint.node_name(**node).eq_ignore_ascii_case(name)
-            };
+            let matches =
+                |node: &&Node| name == "*" || registry.node_name(**node).eq_ignore_ascii_case(name);
             let mut named: Vec<Node> = ctx.nodes.iter().filter(matches).copied().collect();
             if named.is_empty() {
-                let names = ctx.nodes.iter().map(|node| blueprint.node_name(*node));
+                let names = ctx.nodes.iter().map(|node| registry.node_name(*node));
                 let message = format!("`{}` has no member `{name}`", ctx.name);
                 return Err(params
                     .error(PATH, message)

@@ -33,8 +33,8 @@ use super::{ProtocolContext, Resolver};
 use crate::automaton::gray::Gray;
 use crate::automaton::narration::Remark;
 use crate::automaton::{
-    Blueprint, Counters, Delay, Flow, Nanos, Node, NodeSet, Reason, Replication, SetId, Sets,
-    State, Step, Timer, Waits,
+    Counters, Delay, Flow, Nanos, Node, NodeSet, Reason, Registry, Replication, SetId, Sets, State,
+    Step, Timer, Waits,
 };
 use crate::scenario::error::Result;
 use quorate_core::{signals, variables};
@@ -121,27 +121,27 @@ impl<const W: usize> Streaming<W> {
         ctx: &ProtocolContext<'_>,
         servers: Daemons<W>,
         diverged: Diverged,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
-        ctx.may_need_somebody(blueprint);
+        ctx.may_need_somebody(registry);
         Ok(Streaming {
             servers,
-            signals: Signals::register(ctx.name, servers.members, blueprint),
-            refusals: Refusals::of(ctx, &servers, blueprint),
+            signals: Signals::register(ctx.name, servers.members, registry),
+            refusals: Refusals::of(ctx, &servers, registry),
             disks: None,
-            remote: ctx.nodes_or("remote", NodeSet::EMPTY, blueprint)?,
+            remote: ctx.nodes_or("remote", NodeSet::EMPTY, registry)?,
             written: OptionalSet::read(ctx, "written", servers.members)?,
             diverged,
             lag: params.duration("lag")?,
             remote_lag: params.duration("remote_lag")?,
-            catch_up: ctx.delay("catch_up", blueprint)?,
-            rewind: ctx.delay("rewind", blueprint)?,
-            rebuild: ctx.delay("rebuild", blueprint)?,
-            link_timeout: ctx.delay("link_timeout", blueprint)?,
-            log_kept: ctx.delay_if_any("log_kept", blueprint)?,
-            vars: Variables::register(ctx.name, blueprint),
-            waits: StreamingWaits::register(ctx.name, blueprint),
+            catch_up: ctx.delay("catch_up", registry)?,
+            rewind: ctx.delay("rewind", registry)?,
+            rebuild: ctx.delay("rebuild", registry)?,
+            link_timeout: ctx.delay("link_timeout", registry)?,
+            log_kept: ctx.delay_if_any("log_kept", registry)?,
+            vars: Variables::register(ctx.name, registry),
+            waits: StreamingWaits::register(ctx.name, registry),
         })
     }
 

@@ -57,11 +57,11 @@ mod roles;
 use super::hosted::{self, Hosted};
 use super::optional_set::OptionalSet;
 use super::{About, Protocol, ProtocolContext, Resolver, by_node, names};
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::narration::{Narrator, Remark};
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::voting::Voting;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId,
+    Automaton, Command, Counters, Delay, Mark, Nanos, Node, NodeSet, Reason, Registry, SetId,
     State, Step, Timer, Timers,
 };
 use crate::scenario::error::Result;
@@ -199,15 +199,15 @@ pub(crate) const ABOUT: About = About {
 
 impl<const W: usize> Wsfc<W> {
     /// Reads the parameters, and registers signals and timers.
-    pub(crate) fn new(ctx: &ProtocolContext<'_>, blueprint: &mut Blueprint<W>) -> Result<Self> {
+    pub(crate) fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
-        let weights = by_node::numbers(ctx, blueprint, "node_weight", &ctx.nodes, 1)?;
+        let weights = by_node::numbers(ctx, registry, "node_weight", &ctx.nodes, 1)?;
         let weighted = members.filter(|node| weights[node.index()] > 0);
         if weighted.is_empty() {
             let error = params.error("node_weight", format!("no node of `{name}` has a vote"));
             return Err(error.help("give at least one node the weight 1"));
         }
-        let host = ctx.nodes_or("witness_host", NodeSet::EMPTY, blueprint)?;
+        let host = ctx.nodes_or("witness_host", NodeSet::EMPTY, registry)?;
         if host.len() > 1 {
             let error = params.error("witness_host", "`witness_host` must be one node");
             return Err(error.help("describe a clustered file server with `witness_reach`"));
@@ -222,11 +222,11 @@ impl<const W: usize> Wsfc<W> {
                 params.integer(&format!("{subnet}_subnet_threshold"), 1, 10_000)? as u64;
             Ok(Delay::after(delay.times(threshold - 1) + regroup, delay))
         };
-        let signals = Signals::register(name, members, blueprint);
+        let signals = Signals::register(name, members, registry);
         let mut roles = Vec::new();
-        let vms = ctx.vms(blueprint);
+        let vms = ctx.vms(registry);
         for role in hosted::names(ctx, "role", Signals::MEANINGS, vms.is_some())? {
-            roles.push(Role::new(ctx, role, blueprint)?);
+            roles.push(Role::new(ctx, role, registry)?);
         }
         Ok(Wsfc {
             name: name.to_owned(),
@@ -236,7 +236,7 @@ impl<const W: usize> Wsfc<W> {
             process_name: params.text("process")?.to_owned(),
             weighted,
             lower_priority: ctx.nodes[..id].last().copied().into_iter().collect(),
-            other_subnet: ctx.nodes_or("other_subnet", NodeSet::EMPTY, blueprint)?,
+            other_subnet: ctx.nodes_or("other_subnet", NodeSet::EMPTY, registry)?,
             dynamic: params.flag("dynamic_quorum")?,
             drains: params.flag("drain_on_shutdown")?,
             witness: params.word("witness", &WITNESSES)?,
@@ -248,7 +248,7 @@ impl<const W: usize> Wsfc<W> {
                 same_subnet: detection("same")?,
                 cross_subnet: detection("cross")?,
                 regroup,
-                join: ctx.delay("join", blueprint)?,
+                join: ctx.delay("join", registry)?,
                 hang: params.positive_duration("hang_timeout")?,
                 witness_check: params.positive_duration("witness_check")?,
                 witness_retry: params.positive_duration("witness_retry")?,
@@ -258,7 +258,7 @@ impl<const W: usize> Wsfc<W> {
             roles,
             vms,
             signals,
-            vars: Variables::register(name, blueprint),
+            vars: Variables::register(name, registry),
         })
     }
 

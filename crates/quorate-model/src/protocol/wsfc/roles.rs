@@ -1,9 +1,7 @@
 //! Clustered roles: their owners, restarts and failovers.
 
 use super::Wsfc;
-use crate::automaton::{
-    Blueprint, Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, Step, Timer,
-};
+use crate::automaton::{Counter, Delay, Mark, Nanos, Node, NodeSet, Reason, Registry, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::protocol::hosted::{Hosted, least_loaded};
 use crate::scenario::error::Result;
@@ -65,14 +63,14 @@ impl Limit {
 fn as_written<const W: usize>(
     ctx: &ProtocolContext<'_>,
     path: &str,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Result<Vec<Node>> {
-    let mut nodes = Vec::from_iter(ctx.nodes_or(path, NodeSet::EMPTY, blueprint)?);
+    let mut nodes = Vec::from_iter(ctx.nodes_or(path, NodeSet::EMPTY, registry)?);
     let text = ctx.parameters.text(path)?;
     let words = text.split(|c: char| c.is_whitespace() || "{}(),|&".contains(c));
     let means = |word: &str, node: Node| {
         let mut groups = ctx.groups.iter().filter(|group| group.name == word);
-        word == blueprint.node_name(node)
+        word == registry.node_name(node)
             || groups.any(|group| group.members.contains(&node.index()))
     };
     let position = |node: Node| words.clone().position(|word| means(word, node));
@@ -81,24 +79,20 @@ fn as_written<const W: usize>(
 }
 
 impl<const W: usize> Role<W> {
-    pub fn new(
-        ctx: &ProtocolContext<'_>,
-        name: &str,
-        blueprint: &mut Blueprint<W>,
-    ) -> Result<Self> {
+    pub fn new(ctx: &ProtocolContext<'_>, name: &str, registry: &mut Registry<W>) -> Result<Self> {
         let (params, members) = (ctx.parameters, ctx.members());
         let path = |what: &str| format!("role.{name}.{what}");
-        let vars = Variables::register(&format!("{}.{name}", ctx.name), blueprint);
+        let vars = Variables::register(&format!("{}.{name}", ctx.name), registry);
         let max = i64::from(u32::MAX);
         let failovers = match params.integer(&path("failover_threshold"), -1, max)? {
             count if count < 0 || count == max => members.len().saturating_sub(1) as u64,
             count => count as u64,
         };
         Ok(Role {
-            hosted: Hosted::new(ctx, "role", name, blueprint)?,
+            hosted: Hosted::new(ctx, "role", name, registry)?,
             is_vm: params.flag(&path("virtual_machine"))?,
-            possible: ctx.nodes_or(&path("possible_owners"), members, blueprint)?,
-            preferred: as_written(ctx, &path("preferred_owners"), blueprint)?,
+            possible: ctx.nodes_or(&path("possible_owners"), members, registry)?,
+            preferred: as_written(ctx, &path("preferred_owners"), registry)?,
             failback: params.flag(&path("auto_failback"))?,
             looks_alive: params.positive_duration(&path("looks_alive_poll_interval"))?,
             restarts: Limit {

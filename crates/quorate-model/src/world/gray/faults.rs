@@ -1,7 +1,7 @@
 //! The start and end of gray failures, random or scripted.
 
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, Node, NodeSet, Reason, SetId, Step, Timer,
+    Automaton, Command, Delay, Mark, Nanos, Node, NodeSet, Reason, Registry, SetId, Step, Timer,
     TimerClass, Timers,
 };
 use crate::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
@@ -54,7 +54,7 @@ fn stagger_s(effect: &Effect) -> Option<f64> {
 }
 
 impl<const W: usize> Fault<W> {
-    fn new(spec: &GrayFault, blueprint: &mut Blueprint<W>) -> Self {
+    fn new(spec: &GrayFault, registry: &mut Registry<W>) -> Self {
         let (name, class) = match spec.arrival {
             Some(_) => (spec.name.as_str(), TimerClass::Chance),
             None => ("script", TimerClass::Reaction),
@@ -64,27 +64,27 @@ impl<const W: usize> Fault<W> {
             .as_ref()
             .is_some_and(|arrival| !arrival.together);
         let mut row = |what: &str, class| match is_per_node {
-            true => blueprint.timers_per_node(&format!("{name}.{what}"), class),
-            false => Timers::single(blueprint.timer(name, what, class)),
+            true => registry.timers_per_node(&format!("{name}.{what}"), class),
+            false => Timers::single(registry.timer(name, what, class)),
         };
         let has_phases = spec.effect.cycle().is_some() || stagger_s(&spec.effect).is_some();
         let episode = row("episode", class);
         let phase = has_phases.then(|| row("phase", TimerClass::Reaction));
         if spec.effect.is_intermittent() {
-            blueprint.gray.intermittent.push(episode);
+            registry.gray.intermittent.push(episode);
         }
         Fault {
             episode,
             phase,
             nodes: NodeSet::of_indices(&spec.nodes),
             is_per_node,
-            begun: blueprint.private_set(&format!("gray.{name}.begun")),
-            in_effect: blueprint.private_set(&format!("gray.{name}")),
+            begun: registry.private_set(&format!("gray.{name}.begun")),
+            in_effect: registry.private_set(&format!("gray.{name}")),
             every: spec
                 .arrival
                 .as_ref()
-                .map(|arrival| blueprint.delay(&arrival.every)),
-            lasts: (!spec.lasts.is_never()).then(|| blueprint.delay(&spec.lasts)),
+                .map(|arrival| registry.delay(&arrival.every)),
+            lasts: (!spec.lasts.is_never()).then(|| registry.delay(&spec.lasts)),
             stops: match spec.effect {
                 Effect::Process {
                     fault: ProcessFault::Refuses,
@@ -93,7 +93,7 @@ impl<const W: usize> Fault<W> {
                 _ => spec
                     .effect
                     .process()
-                    .and_then(|name| blueprint.signal_named(&format!("proc.{name}"))),
+                    .and_then(|name| registry.signal_named(&format!("proc.{name}"))),
             },
             spec: spec.clone(),
         }
@@ -250,14 +250,14 @@ pub(crate) struct Faults<const W: usize> {
 }
 
 impl<const W: usize> Faults<W> {
-    pub fn new(specs: &[GrayFault], blueprint: &mut Blueprint<W>) -> Self {
+    pub fn new(specs: &[GrayFault], registry: &mut Registry<W>) -> Self {
         Faults {
             list: specs
                 .iter()
-                .map(|spec| Fault::new(spec, blueprint))
+                .map(|spec| Fault::new(spec, registry))
                 .collect(),
-            all: blueprint.all_nodes(),
-            calm: blueprint.private_set("gray.calm"),
+            all: registry.all_nodes(),
+            calm: registry.private_set("gray.calm"),
         }
     }
 

@@ -5,7 +5,7 @@
 
 use crate::automaton::gray::{Gray, Monitor, Path, union};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Distribution, Mark, Nanos, Node, NodeSet, SetId, Sets,
+    Automaton, Command, Delay, Distribution, Mark, Nanos, Node, NodeSet, Registry, SetId, Sets,
     Step, Timer, TimerClass,
 };
 use crate::world::WorldSignals;
@@ -46,25 +46,25 @@ pub(crate) struct Paths<const W: usize> {
 }
 
 impl<const W: usize> Watched<W> {
-    fn new(monitor: Monitor<W>, blueprint: &mut Blueprint<W>) -> Self {
+    fn new(monitor: Monitor<W>, registry: &mut Registry<W>) -> Self {
         let (name, (near, far)) = (&monitor.name, monitor.between);
         let mut heartbeats = Vec::new();
         for from in near | far {
             let peers = far.when(near.contains(from)) | near.when(far.contains(from));
             for to in peers.without(from) {
                 if from < to || monitor.detector.is_directed() {
-                    let purpose = format!("silence_of.{name}.{}", blueprint.node_name(from));
-                    let receiver = blueprint.node_name(to).to_owned();
-                    let timer = blueprint.timer(&receiver, &purpose, TimerClass::Reaction);
+                    let purpose = format!("silence_of.{name}.{}", registry.node_name(from));
+                    let receiver = registry.node_name(to).to_owned();
+                    let timer = registry.timer(&receiver, &purpose, TimerClass::Reaction);
                     heartbeats.push(Heartbeat { from, to, timer });
                 }
             }
         }
         Watched {
             heartbeats,
-            blocked: blueprint.private_sets(&format!("{name}.blocked")),
-            silent: blueprint.private_sets(&format!("{name}.silent")),
-            late: blueprint.private_sets(&format!("{name}.late")),
+            blocked: registry.private_sets(&format!("{name}.blocked")),
+            silent: registry.private_sets(&format!("{name}.silent")),
+            late: registry.private_sets(&format!("{name}.late")),
             monitor,
         }
     }
@@ -105,19 +105,19 @@ impl<const W: usize> Paths<W> {
     pub fn new(
         (wired, world): (WorldSignals, WorldSignals),
         unplugged: Vec<SetId>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
-        let monitors = std::mem::take(&mut blueprint.subscriptions.monitors).into_iter();
+        let monitors = std::mem::take(&mut registry.subscriptions.monitors).into_iter();
         Paths {
-            all: blueprint.all_nodes(),
-            gray: blueprint.gray.clone(),
+            all: registry.all_nodes(),
+            gray: registry.gray.clone(),
             wired,
             world,
             unplugged,
             watched: monitors
-                .map(|monitor| Watched::new(monitor, blueprint))
+                .map(|monitor| Watched::new(monitor, registry))
                 .collect(),
-            unit: blueprint.delay(&Distribution::Exponential { mean: 1.0 }),
+            unit: registry.delay(&Distribution::Exponential { mean: 1.0 }),
         }
     }
 

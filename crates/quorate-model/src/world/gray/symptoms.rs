@@ -3,7 +3,7 @@
 
 use crate::automaton::gray::{Gray, union};
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, KillTarget, Nanos, NodeCommand, NodeSet, ProcessCommand,
+    Automaton, Command, Delay, KillTarget, Nanos, NodeCommand, NodeSet, ProcessCommand, Registry,
     SetId, Step, Timer, Waits,
 };
 use crate::scenario::ProcessSpec;
@@ -96,18 +96,18 @@ impl Affected {
         spec: &ProcessSpec,
         signals: ProcessSignals,
         causes: Causes,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
         let name = format!("gray.{}", spec.name);
         Affected {
             name: spec.name.clone(),
             signals,
             causes,
-            pauses: Pauses::register(&format!("proc.{}", spec.name), blueprint),
-            vars: Variables::register(&name, blueprint),
+            pauses: Pauses::register(&format!("proc.{}", spec.name), registry),
+            vars: Variables::register(&name, registry),
             start_limit_interval: spec.start_limit_interval,
-            refusing: blueprint.gray.refusing(signals.works),
-            accepting: blueprint.signal_named(&format!("proc.{}.accepting", spec.name)),
+            refusing: registry.gray.refusing(signals.works),
+            accepting: registry.signal_named(&format!("proc.{}.accepting", spec.name)),
         }
     }
 
@@ -187,18 +187,18 @@ impl<const W: usize> Symptoms<W> {
         world: WorldSignals,
         node_pauses: Vec<SetId>,
         processes: Vec<Affected>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
-        let all = blueprint.all_nodes();
+        let all = registry.all_nodes();
         Symptoms {
             all,
-            gray: blueprint.gray.clone(),
+            gray: registry.gray.clone(),
             world,
             node_pauses,
-            pauses: Pauses::register("gray", blueprint),
+            pauses: Pauses::register("gray", registry),
             processes,
             disks: ["ok", "slow", "stalled", "full"]
-                .map(|state| blueprint.signal(&format!("node.disk_{state}"), all)),
+                .map(|state| registry.signal(&format!("node.disk_{state}"), all)),
         }
     }
 }

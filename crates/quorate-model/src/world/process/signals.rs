@@ -1,6 +1,6 @@
 //! The signals of a process.
 
-use crate::automaton::{Blueprint, Node, NodeSet, SetId, State};
+use crate::automaton::{Node, NodeSet, Registry, SetId, State};
 
 /// The signals of one process, which protocols may read.
 #[derive(Clone, Copy, Debug)]
@@ -25,11 +25,11 @@ impl ProcessSignals {
 
     /// Registers the signals of the process `name`.
     pub fn register<const W: usize>(
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
         name: &str,
         nodes: NodeSet<W>,
     ) -> Self {
-        let mut signal = |suffix: &str| blueprint.signal(&format!("proc.{name}{suffix}"), nodes);
+        let mut signal = |suffix: &str| registry.signal(&format!("proc.{name}{suffix}"), nodes);
         ProcessSignals {
             works: signal(""),
             present: signal(".present"),

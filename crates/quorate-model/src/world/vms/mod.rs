@@ -9,11 +9,11 @@ mod moves;
 mod replication;
 
 use super::WorldSignals;
-use crate::automaton::blueprint::ManagedVms;
 use crate::automaton::evaluate::Set;
+use crate::automaton::registry::ManagedVms;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Blueprint, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, Replication,
+    Automaton, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, Registry, Replication,
     SetId, Sets, State, Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
@@ -34,12 +34,12 @@ pub(crate) struct Guests<const W: usize> {
 }
 
 impl<const W: usize> Guests<W> {
-    pub fn register(spec: &Vms, blueprint: &mut Blueprint<W>) -> Self {
+    pub fn register(spec: &Vms, registry: &mut Registry<W>) -> Self {
         let groups = || spec.groups.iter();
         Guests {
             vms: NodeSet::of_indices(groups().flat_map(|group| &group.nodes)),
             hosts: NodeSet::of_indices(groups().flat_map(|group| &group.hosts)),
-            of_host: blueprint.private_sets("vm.guests"),
+            of_host: registry.private_sets("vm.guests"),
         }
     }
 
@@ -153,28 +153,28 @@ impl<const W: usize> Input<W> {
 }
 
 impl<const W: usize> Group<W> {
-    fn new(spec: &VmGroup, blueprint: &mut Blueprint<W>) -> Self {
+    fn new(spec: &VmGroup, registry: &mut Registry<W>) -> Self {
         let (name, hosts) = (&spec.name, NodeSet::of_indices(&spec.hosts));
         let restart = match &spec.restart {
-            Restart::After(delay) => Some(blueprint.delay(delay)),
+            Restart::After(delay) => Some(registry.delay(delay)),
             _ => None,
         };
-        let failback = blueprint.timer(name, "failback", TimerClass::Chance);
+        let failback = registry.timer(name, "failback", TimerClass::Chance);
         Group {
             name: name.clone(),
             nodes: NodeSet::of_indices(&spec.nodes),
             hosts,
             is_pinned: spec.is_pinned(),
             migrates: spec.migrates,
-            manager: spec.manager().map(|name| manager(name, blueprint)),
-            restart: restart.map(|delay| (Waits::register(name, "restart", blueprint), delay)),
+            manager: spec.manager().map(|name| manager(name, registry)),
+            restart: restart.map(|delay| (Waits::register(name, "restart", registry), delay)),
             storage: spec.storage.as_ref().map(|_| Storage {
                 works: Set::Fixed(hosts),
-                seen: blueprint.private_set(&format!("{name}.seen_without_storage")),
-                lacking: Waits::register(name, "storage_timeout", blueprint),
+                seen: registry.private_set(&format!("{name}.seen_without_storage")),
+                lacking: Waits::register(name, "storage_timeout", registry),
                 timeout: spec.storage_timeout,
             }),
-            failback: (failback, blueprint.delay(&spec.failback)),
+            failback: (failback, registry.delay(&spec.failback)),
         }
     }
 
@@ -187,11 +187,11 @@ impl<const W: usize> Group<W> {
 }
 
 /// The sets of a manager, which all its groups share.
-fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedVms {
-    if let Some((_, sets)) = blueprint.vm_managers.iter().find(|entry| entry.0 == name) {
+fn manager<const W: usize>(name: &str, registry: &mut Registry<W>) -> ManagedVms {
+    if let Some((_, sets)) = registry.vm_managers.iter().find(|entry| entry.0 == name) {
         return *sets;
     }
-    let mut set = |what: &str| blueprint.private_set(&format!("{name}.vms.{what}"));
+    let mut set = |what: &str| registry.private_set(&format!("{name}.vms.{what}"));
     let sets = ManagedVms {
         occupied: set("occupied"),
         waiting: set("waiting"),
@@ -202,7 +202,7 @@ fn manager<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> ManagedV
         stopping: set("stopping"),
         vacated: set("vacated"),
     };
-    blueprint.vm_managers.push((name.to_owned(), sets));
+    registry.vm_managers.push((name.to_owned(), sets));
     sets
 }
 
@@ -212,10 +212,10 @@ impl<const W: usize> VirtualMachines<W> {
         scenario: &Scenario,
         guests: Guests<W>,
         (world, supplied): (WorldSignals, SetId),
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Self {
         let specs = &scenario.vms.groups;
-        let groups = Vec::from_iter(specs.iter().map(|spec| Group::new(spec, blueprint)));
+        let groups = Vec::from_iter(specs.iter().map(|spec| Group::new(spec, registry)));
         let with_vms = |(name, sets): &(String, ManagedVms)| {
             let managed = specs.iter().filter(|group| group.manager() == Some(name));
             (
@@ -223,7 +223,7 @@ impl<const W: usize> VirtualMachines<W> {
                 NodeSet::of_indices(managed.flat_map(|group| &group.nodes)),
             )
         };
-        let managers = Vec::from_iter(blueprint.vm_managers.iter().map(with_vms));
+        let managers = Vec::from_iter(registry.vm_managers.iter().map(with_vms));
         let decisions = Vec::from_iter(managers.iter().flat_map(|entry| entry.0.decisions()));
         let failover = scenario.environment.failover.as_ref();
         let mut vms = VirtualMachines {
@@ -232,14 +232,14 @@ impl<const W: usize> VirtualMachines<W> {
             groups,
             managers,
             world,
-            all: blueprint.all_nodes(),
+            all: registry.all_nodes(),
             supplied,
             impaired: Vec::new(),
             failures: failover.map(|spec| FailedRestarts {
                 probability: 1.0 - spec.works,
-                intervenes: blueprint.delay(&spec.intervenes),
-                intervention: blueprint.timer(VMS, "intervention", TimerClass::Chance),
-                luck: blueprint.timer(VMS, "luck", TimerClass::Chance),
+                intervenes: registry.delay(&spec.intervenes),
+                intervention: registry.timer(VMS, "intervention", TimerClass::Chance),
+                luck: registry.timer(VMS, "luck", TimerClass::Chance),
             }),
             inputs: Vec::new(),
             replicated: NodeSet::of_indices(
@@ -248,18 +248,18 @@ impl<const W: usize> VirtualMachines<W> {
                     .filter(|group| group.replicate_every.is_some())
                     .flat_map(|group| &group.nodes),
             ),
-            vars: Variables::register(VMS, blueprint),
+            vars: Variables::register(VMS, registry),
         };
         let of_hosts = [world.up, world.running, world.clients].into_iter();
         for set in of_hosts.chain(decisions) {
-            vms.watch(set, guests.hosts, blueprint);
+            vms.watch(set, guests.hosts, registry);
         }
-        vms.watch(supplied, vms.all, blueprint);
+        vms.watch(supplied, vms.all, registry);
         vms
     }
 
-    fn watch(&mut self, set: SetId, among: NodeSet<W>, blueprint: &mut Blueprint<W>) {
-        let seen = blueprint.private_set(&format!("{VMS}.seen{}", self.inputs.len()));
+    fn watch(&mut self, set: SetId, among: NodeSet<W>, registry: &mut Registry<W>) {
+        let seen = registry.private_set(&format!("{VMS}.seen{}", self.inputs.len()));
         self.inputs.push(Input { set, among, seen });
     }
 
@@ -271,10 +271,10 @@ impl<const W: usize> VirtualMachines<W> {
     }
 
     /// Returns a set that holds the nodes of `nodes` and the VMs on them.
-    pub fn with_guests(&mut self, nodes: SetId, blueprint: &mut Blueprint<W>) -> SetId {
-        let wider = blueprint.private_set(&format!("{VMS}.impaired{}", self.impaired.len()));
+    pub fn with_guests(&mut self, nodes: SetId, registry: &mut Registry<W>) -> SetId {
+        let wider = registry.private_set(&format!("{VMS}.impaired{}", self.impaired.len()));
         self.impaired.push((nodes, wider));
-        self.watch(nodes, self.all, blueprint);
+        self.watch(nodes, self.all, registry);
         wider
     }
 

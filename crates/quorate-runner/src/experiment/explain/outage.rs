@@ -189,8 +189,8 @@ fn waits<const W: usize>(
         .map_err(|error| RunError::of_replication(replication.number, error))?;
     let mut waits: Vec<OutageWait> = Vec::new();
     for wait in path {
-        let component = &model.blueprint().timer_streams()[wait.timer.0 as usize].component;
-        let node = model.blueprint().node_named(component);
+        let component = &model.registry().timer_streams()[wait.timer.0 as usize].component;
+        let node = model.registry().node_named(component);
         let next = OutageWait {
             from_s: wait.from.since(from).seconds(),
             lasted_s: wait.to.since(wait.from).seconds(),

@@ -235,7 +235,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     fn visible(&self) -> Vec<SetId> {
-        let signals = self.model().blueprint().signals();
+        let signals = self.model().registry().signals();
         signals.map(|(_, id)| id).collect()
     }
 
@@ -250,7 +250,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             let mut initial = self.start.1.list.iter();
             initial.all(|other| other.situation.state.set(id) != state.set(id))
         };
-        let signals = self.model().blueprint().signals();
+        let signals = self.model().registry().signals();
         signals
             .filter(|(_, id)| is_new(*id))
             .map(|(name, id)| {
@@ -306,7 +306,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let is_read = |name: &str| {
             ["", ".present", ".active"].iter().any(|what| {
                 let signal = format!("proc.{name}{what}");
-                let id = model.blueprint().signal_named(&signal);
+                let id = model.registry().signal_named(&signal);
                 id.is_some_and(|id| read_signals.contains(&id) || model.readers(id.0 as usize) != 0)
             })
         };

@@ -292,7 +292,7 @@ impl<'a> Naming<'a> {
 
 /// Derives the fault from the name of its timer, `component.purpose`.
 fn fault_of<const W: usize>(timer: Timer, model: &Model<W>, scenario: &Scenario) -> Fault {
-    let name = &model.blueprint().timer_info(timer).name;
+    let name = &model.registry().timer_info(timer).name;
     let (component, purpose) = name.split_once('.').unwrap_or((name, ""));
     let is_node = scenario.nodes.iter().any(|node| node.name == component);
     let process = purpose

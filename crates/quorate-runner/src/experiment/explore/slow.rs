@@ -31,7 +31,7 @@ pub(super) fn warnings<const W: usize>(
     rows.order_by_key(|row| row.lost.len());
 
     let mut injector = Injector::new(model, findings.seed, stop);
-    let node = |name: &String| Some(model.blueprint().node_named(name)?.index());
+    let node = |name: &String| Some(model.registry().node_named(name)?.index());
     let mut warnings = Vec::new();
     for (index, service) in model.services().iter().enumerate() {
         let recovers = |row: &&&Survival| {

@@ -199,7 +199,7 @@ impl Timeline {
         };
         let name = |set: NodeSet<W>| -> Vec<String> {
             set.iter()
-                .map(|node: Node| model.blueprint().node_name(node).to_owned())
+                .map(|node: Node| model.registry().node_name(node).to_owned())
                 .collect()
         };
         let rule = |rule: &Rule<W>| RuleLine {
@@ -223,7 +223,7 @@ impl Timeline {
                 what: match change.what {
                     Happening::Fault(index) => Event::Fault(fault(index)),
                     Happening::Signal(id, value) => {
-                        Event::Signal(model.blueprint().set_info(id).name.clone(), name(value))
+                        Event::Signal(model.registry().set_info(id).name.clone(), name(value))
                     }
                     Happening::Service(index, reading) => Event::Service(
                         model.services()[index].name.clone(),
@@ -336,6 +336,6 @@ pub fn signals_of_services<const W: usize>(model: &Model<W>, services: &[String]
     ids.order();
     ids.dedup();
     ids.into_iter()
-        .map(|id| model.blueprint().set_info(id).name.clone())
+        .map(|id| model.registry().set_info(id).name.clone())
         .collect()
 }

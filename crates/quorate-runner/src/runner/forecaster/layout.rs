@@ -14,12 +14,7 @@ pub(super) struct Layout {
 
 impl Layout {
     pub fn of<const W: usize>(model: &Model<W>, sources: &Sources<W>) -> Layout {
-        let named = |timer: &Timer| {
-            (
-                *timer,
-                model.blueprint().timer_info(*timer).name.to_string(),
-            )
-        };
+        let named = |timer: &Timer| (*timer, model.registry().timer_info(*timer).name.to_string());
         Layout {
             sources: sources.list().to_vec(),
             timers: sources.rows().iter().map(named).collect(),

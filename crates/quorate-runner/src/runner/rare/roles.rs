@@ -39,9 +39,9 @@ pub(super) fn for_every_placement<const W: usize>(
 
 fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Peers> {
     let mut groups: Vec<(Vec<bool>, Peers)> = Vec::new();
-    let blueprint = model.blueprint();
-    for (timer, stream) in blueprint.timer_streams().iter().enumerate() {
-        let failing = (stream.purpose == "fate").then(|| blueprint.node_named(&stream.component));
+    let registry = model.registry();
+    for (timer, stream) in registry.timer_streams().iter().enumerate() {
+        let failing = (stream.purpose == "fate").then(|| registry.node_named(&stream.component));
         let Some(node) = failing.flatten() else {
             continue;
         };

@@ -122,11 +122,11 @@ impl<'a, const W: usize> Runner<'a, W> {
 
     /// The levels of a group before a pilot run has tuned them.
     fn untuned(&self, group: &Group, model: &Model<W>) -> Levels {
-        let blueprint = model.blueprint();
+        let registry = model.registry();
         let cuts = roles::for_every_placement(&group.cuts.cuts, self.scenario, model);
-        let distance = Distance::new(&cuts, blueprint.timer_count());
+        let distance = Distance::new(&cuts, registry.timer_count());
         let services = group.services.iter().fold(0, |all, at| all | 1 << at);
-        Levels::new(blueprint, distance, services)
+        Levels::new(registry, distance, services)
     }
 
     fn groups(&self) -> Result<Vec<Group>, RunError> {

@@ -52,14 +52,14 @@ impl<'a, const W: usize> Scope<'a, W> {
     }
 
     fn set(&self, name: &str) -> Option<SetId> {
-        let blueprint = self.model.blueprint();
+        let registry = self.model.registry();
         let name = match name {
             "self" => self.prefix.clone(),
             _ => format!("{}.{name}", self.prefix),
         };
-        let mut all = (0..blueprint.set_count() as u32).map(SetId);
-        let set = (blueprint.signal_named(&name))
-            .or_else(|| all.find(|id| blueprint.set_info(*id).name == name));
+        let mut all = (0..registry.set_count() as u32).map(SetId);
+        let set = (registry.signal_named(&name))
+            .or_else(|| all.find(|id| registry.set_info(*id).name == name));
         crate::data::debug_check(
             set.is_some(),
             format_args!("words.toml names the unknown set {name}"),
@@ -68,17 +68,17 @@ impl<'a, const W: usize> Scope<'a, W> {
     }
 
     fn term(&self, text: &'static str) -> Option<Term<W>> {
-        let blueprint = self.model.blueprint();
-        let domain = |id| Term::Fixed(blueprint.set_info(id).domain);
+        let registry = self.model.registry();
+        let domain = |id| Term::Fixed(registry.set_info(id).domain);
         Some(match text.split_at_checked(1)? {
             ("~", name) => domain(self.set(name)?),
             ("$", path) => {
-                domain(blueprint.signal_named(self.protocol?.parameters.text_if_any(path)?)?)
+                domain(registry.signal_named(self.protocol?.parameters.text_if_any(path)?)?)
             }
             ("?", flag) => {
                 let path = format!("{}.{flag}", self.table);
                 let is_set = self.protocol?.parameters.flag(&path).ok()?;
-                Term::Fixed(blueprint.all_nodes().when(is_set))
+                Term::Fixed(registry.all_nodes().when(is_set))
             }
             ("@", role) => {
                 Term::Instance(index_of(self.model, self.protocol?)?, role, self.process?)
@@ -113,8 +113,8 @@ impl<'a, const W: usize> Scope<'a, W> {
         name: &str,
         process: Option<&str>,
     ) -> Daemon<'a, W> {
-        let (blueprint, common) = (self.model.blueprint(), words::common());
-        let (mut nodes, mut roles) = (blueprint.all_nodes(), Vec::new());
+        let (registry, common) = (self.model.registry(), words::common());
+        let (mut nodes, mut roles) = (registry.all_nodes(), Vec::new());
         Scope::new(self.model, None, "node").add_roles(&common.node_states, &mut roles);
         if let Some(process) = process {
             let scope = Scope::new(self.model, None, &format!("proc.{process}"));
@@ -122,7 +122,7 @@ impl<'a, const W: usize> Scope<'a, W> {
             self.process = scope.set("self");
             nodes = self
                 .process
-                .map_or(nodes, |id| blueprint.set_info(id).domain);
+                .map_or(nodes, |id| registry.set_info(id).domain);
         }
         for (negated, term) in self.selector(&entry.on) {
             if let Term::Fixed(fixed) = term {
@@ -219,7 +219,7 @@ fn processes_of<'a, const W: usize>(
     let reads = automaton.map(|part| part.reads()).unwrap_or_default();
     let is_named = |name: &&str| match spec.parameters.text(path) {
         Ok(text) => text.trim_start_matches("proc.") == *name,
-        Err(_) => (model.blueprint().signal_named(&format!("proc.{name}")))
+        Err(_) => (model.registry().signal_named(&format!("proc.{name}")))
             .is_some_and(|id| reads.contains(&id)),
     };
     scenario
@@ -323,7 +323,7 @@ impl<const W: usize> Daemon<'_, W> {
         for (ends, selectors) in messages.iter_mut().zip(&self.messages) {
             if let Some([from, to]) = selectors {
                 let from = select(from, working, model, step);
-                let all = model.blueprint().all_nodes().when(!from.is_empty());
+                let all = model.registry().all_nodes().when(!from.is_empty());
                 *ends = [from, select(to, all, model, step)];
             }
         }

@@ -76,13 +76,13 @@ pub(super) fn all<'a, const W: usize>(
 
 /// The weights in a majority of one signal: what each node contributes when it is alone.
 fn majority<'a, const W: usize>(test: &Test<W>, model: &Model<W>) -> Option<Source<'a, W>> {
-    let (blueprint, mut signals) = (model.blueprint(), Vec::new());
+    let (registry, mut signals) = (model.registry(), Vec::new());
     test.signals(&mut signals);
     signals.dedup();
     let [signal] = signals[..] else { return None };
-    let mut state = blueprint.blank_state();
+    let mut state = registry.blank_state();
     let mut votes = |nodes: NodeSet<W>| {
-        state.replace_set(signal, nodes & blueprint.set_info(signal).domain);
+        state.replace_set(signal, nodes & registry.set_info(signal).domain);
         match test {
             Test::AtLeast(set, _) => Some(set.value(&state).len() as u64),
             Test::Compare(count, ..) => Some(count.value(&state)),
@@ -92,7 +92,7 @@ fn majority<'a, const W: usize>(test: &Test<W>, model: &Model<W>) -> Option<Sour
     // A set that grows as the signal shrinks is no vote of the signal's members.
     votes(NodeSet::EMPTY).filter(|votes| *votes == 0)?;
     let mut weights = Vec::new();
-    for node in blueprint.all_nodes() {
+    for node in registry.all_nodes() {
         weights.push(votes(NodeSet::single(node))?);
     }
     Some(Source::Signal(signal, weights))

@@ -8,7 +8,7 @@ mod route;
 use super::load;
 use super::rounding::rounded_json;
 use crate::automaton::evaluate::Test;
-use crate::automaton::{Blueprint, Nanos, NodeSet, State, Step};
+use crate::automaton::{Nanos, NodeSet, Registry, State, Step};
 use crate::diagnostic::Language;
 use crate::engine::chronicle::Chronicle;
 use crate::engine::load::chart::HOUR;
@@ -82,16 +82,16 @@ impl<'a, const W: usize> Scene<'a, W> {
                 frame["votes"][index.to_string()] = sides;
             }
         }
-        let (state, blueprint) = (step.state(), self.model.blueprint());
+        let (state, registry) = (step.state(), self.model.registry());
         for (service, last) in self.model.services().iter().zip(&mut self.routes) {
             let reads = service
                 .read_only
                 .as_ref()
                 .filter(|_| !service.up.holds(state));
             let test = reads.unwrap_or(&service.up);
-            let route = route::of(&service.name, test, state, blueprint);
+            let route = route::of(&service.name, test, state, registry);
             let steps = route.as_ref().map_or_else(
-                || vec![serving(test, state, blueprint)],
+                || vec![serving(test, state, registry)],
                 |route| route.steps.clone(),
             );
             if last.as_ref() != Some(&steps) {
@@ -185,12 +185,8 @@ impl<'a, const W: usize> Scene<'a, W> {
 
 /// The nodes that make a service's condition true. Of several requirements, the one that asks for
 /// a path to the clients is their entry point.
-fn serving<const W: usize>(
-    test: &Test<W>,
-    state: &State<W>,
-    blueprint: &Blueprint<W>,
-) -> NodeSet<W> {
-    let of = |part: &Test<W>| serving(part, state, blueprint);
+fn serving<const W: usize>(test: &Test<W>, state: &State<W>, registry: &Registry<W>) -> NodeSet<W> {
+    let of = |part: &Test<W>| serving(part, state, registry);
     let signals = |part: &Test<W>| {
         let mut ids = Vec::new();
         part.signals(&mut ids);
@@ -199,10 +195,10 @@ fn serving<const W: usize>(
     match test {
         _ if !test.holds(state) => NodeSet::EMPTY,
         Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => {
-            set.value(state).when(!set.is_external(blueprint))
+            set.value(state).when(!set.is_external(registry))
         }
         Test::And(parts) | Test::Or(parts) => {
-            let clients = blueprint
+            let clients = registry
                 .signal_named("net.clients")
                 .filter(|_| matches!(test, Test::And(_)));
             let entry =
@@ -219,7 +215,7 @@ fn serving<const W: usize>(
         Test::Compare(_, comparison, _) if comparison.sign().starts_with('>') => {
             let sets = signals(test)
                 .into_iter()
-                .filter(|id| blueprint.level_behind(*id).is_none());
+                .filter(|id| registry.level_behind(*id).is_none());
             sets.map(|id| state.set(id))
                 .reduce(|a, b| a & b)
                 .unwrap_or_default()

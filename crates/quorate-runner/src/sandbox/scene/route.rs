@@ -2,7 +2,7 @@
 
 use super::{MAX_PAIRS, serving};
 use crate::automaton::evaluate::Test;
-use crate::automaton::{Blueprint, NodeSet, State};
+use crate::automaton::{NodeSet, Registry, State};
 use crate::scenario::path;
 
 pub(super) struct Route<const W: usize> {
@@ -17,7 +17,7 @@ pub(super) fn of<const W: usize>(
     service: &str,
     test: &Test<W>,
     state: &State<W>,
-    blueprint: &Blueprint<W>,
+    registry: &Registry<W>,
 ) -> Option<Route<W>> {
     let Test::And(parts) = test else {
         return None;
@@ -26,7 +26,7 @@ pub(super) fn of<const W: usize>(
     let reads = |part: &Test<W>, name: &str| {
         let mut signals = Vec::new();
         part.signals(&mut signals);
-        blueprint
+        registry
             .signal_named(name)
             .is_some_and(|id| signals.contains(&id))
     };
@@ -40,7 +40,7 @@ pub(super) fn of<const W: usize>(
     let steps = balancers.into_iter().chain([servers]).chain(calls);
     Some(Route {
         steps: steps
-            .map(|part| serving(part, state, blueprint).when(test.holds(state)))
+            .map(|part| serving(part, state, registry).when(test.holds(state)))
             .collect(),
         servers: usize::from(balancers.is_some()),
     })

@@ -35,16 +35,16 @@ struct IndexRanges(Vec<Range<usize>>);
 
 impl Views {
     pub fn new<const W: usize>(model: &Model<W>) -> Views {
-        let (blueprint, automata) = (model.blueprint(), model.automata().count());
+        let (registry, automata) = (model.registry(), model.automata().count());
         let mut written = vec![Written::default(); automata];
-        let owner = |id| 1 << blueprint.counter_owner(Counter(id as u32)).0;
-        let mut counted_by: Vec<u128> = (0..blueprint.counter_count()).map(owner).collect();
+        let owner = |id| 1 << registry.counter_owner(Counter(id as u32)).0;
+        let mut counted_by: Vec<u128> = (0..registry.counter_count()).map(owner).collect();
         let (mut of_sets, mut of_counters) = (model.authors(), counted_by.clone());
         for (index, viewers) in of_sets.iter_mut().enumerate() {
             let (set, authors) = (SetId(index as u32), *viewers);
             each_bit(authors, |author| written[author].sets.push(index));
             *viewers |= model.readers(index) | u128::from(model.is_served_by(set)) << automata;
-            if let Some(Counter(level)) = blueprint.level_behind(set) {
+            if let Some(Counter(level)) = registry.level_behind(set) {
                 counted_by[level as usize] |= authors;
                 of_counters[level as usize] |= *viewers;
             }
@@ -84,7 +84,7 @@ impl Views {
         for (index, value) in state.counters().iter().enumerate() {
             self.flip(Word::Counter(index as u32), *value);
         }
-        for timer in (0..model.blueprint().timer_count() as u32).map(Timer) {
+        for timer in (0..model.registry().timer_count() as u32).map(Timer) {
             if clock.is_armed(timer) {
                 self.fingerprints[model.owner(timer)] ^= fingerprint::of_running(timer);
             }

@@ -4,7 +4,7 @@ mod attempts;
 
 use super::leg::{EntryKind, frozen, listening};
 use super::{Client, keep};
-use crate::automaton::{Blueprint, Counter, Delay, Node, NodeSet, SetId, Step, Timer};
+use crate::automaton::{Counter, Delay, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::world::process::ProcessSignals;
 use crate::world::step::StepExt;
 use attempts::Attempt;
@@ -67,8 +67,8 @@ variables! {
 }
 
 impl Pooled {
-    pub fn new<const W: usize>(name: &str, blueprint: &mut Blueprint<W>) -> Self {
-        Pooled::register(name, blueprint)
+    pub fn new<const W: usize>(name: &str, registry: &mut Registry<W>) -> Self {
+        Pooled::register(name, registry)
     }
 }
 

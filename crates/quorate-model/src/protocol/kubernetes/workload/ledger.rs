@@ -1,6 +1,6 @@
 //! Pods that are not interchangeable, because each has an ordinal or a volume.
 
-use crate::automaton::{Blueprint, Counters, Node, NodeSet, Step};
+use crate::automaton::{Counters, Node, NodeSet, Registry, Step};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
@@ -46,8 +46,8 @@ pub struct Ledger {
 }
 
 impl Ledger {
-    pub fn new<const W: usize>(len: usize, blueprint: &mut Blueprint<W>) -> Self {
-        let pods = blueprint.counters(len);
+    pub fn new<const W: usize>(len: usize, registry: &mut Registry<W>) -> Self {
+        let pods = registry.counters(len);
         Ledger { pods, len }
     }
 

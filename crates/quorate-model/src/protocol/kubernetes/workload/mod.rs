@@ -11,7 +11,7 @@ mod settings;
 use super::Cluster;
 use super::zones::Zones;
 use crate::automaton::evaluate::Count;
-use crate::automaton::{Blueprint, Delay, Level, Node, NodeSet, SetId, Step, Timer, Waits};
+use crate::automaton::{Delay, Level, Node, NodeSet, Registry, SetId, Step, Timer, Waits};
 use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::placement::RandomPlacement;
 use crate::protocol::pool::{Members, Pool};
@@ -96,21 +96,21 @@ impl<const W: usize> Workload<W> {
         name: &str,
         workers: NodeSet<W>,
         zones: &Zones<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let full = format!("{}.{name}", ctx.name);
-        if blueprint.signal_named(&full).is_some() {
+        if registry.signal_named(&full).is_some() {
             let message = format!("`{full}` is a signal of the cluster itself");
             return Err(ctx
                 .parameters
                 .error(&format!("workload.{name}.replicas"), message)
                 .help("give the workload another name"));
         }
-        let settings = Settings::read(ctx, name, workers, zones, blueprint)?;
+        let settings = Settings::read(ctx, name, workers, zones, registry)?;
         let (nodes, replicas) = (settings.scheduler.nodes, settings.replicas);
-        let signals = Signals::register(&full, nodes, blueprint);
+        let signals = Signals::register(&full, nodes, registry);
         let [available, endpoints] = ["available", "endpoints"]
-            .map(|what| blueprint.level(&format!("{full}.{what}"), replicas));
+            .map(|what| registry.level(&format!("{full}.{what}"), replicas));
         let identities = replicas as usize * usize::from(settings.has_identities());
         let probe = format!("workload.{name}.readiness_probe.ok");
         Ok(Workload {
@@ -119,7 +119,7 @@ impl<const W: usize> Workload<W> {
             entrances: workers | nodes,
             passing: OptionalSet::read(ctx, &probe, nodes)?,
             software: Software::of(ctx, name),
-            ledger: Ledger::new(identities, blueprint),
+            ledger: Ledger::new(identities, registry),
             signals,
             available,
             endpoints,
@@ -129,9 +129,9 @@ impl<const W: usize> Workload<W> {
                 available.changed,
                 endpoints.changed,
             ],
-            vars: Variables::register(&full, blueprint),
+            vars: Variables::register(&full, registry),
             operator: (replicas == 1 && identities == 0 && operator::is_operator(ctx, &full))
-                .then(|| RandomPlacement::new(&full, blueprint)),
+                .then(|| RandomPlacement::new(&full, registry)),
         })
     }
 

@@ -1,7 +1,7 @@
 //! Pods as a number for each node.
 
 use crate::automaton::variables::Variable;
-use crate::automaton::{Blueprint, Counters, Node, NodeSet, SetId, Step};
+use crate::automaton::{Counters, Node, NodeSet, Registry, SetId, Step};
 
 /// How many pods each node has in some condition.
 #[derive(Clone, Copy)]
@@ -11,10 +11,10 @@ pub struct Pods {
 }
 
 impl Variable for Pods {
-    fn register<const W: usize>(instance: &str, what: &str, blueprint: &mut Blueprint<W>) -> Self {
+    fn register<const W: usize>(instance: &str, what: &str, registry: &mut Registry<W>) -> Self {
         Pods {
-            counts: Variable::register(instance, what, blueprint),
-            hosts: Variable::register(instance, what, blueprint),
+            counts: Variable::register(instance, what, registry),
+            hosts: Variable::register(instance, what, registry),
         }
     }
 }

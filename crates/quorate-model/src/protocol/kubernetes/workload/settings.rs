@@ -2,7 +2,7 @@
 
 use super::super::zones::Zones;
 use super::scheduler::{AntiAffinity, Scheduler, Spread, Topology};
-use crate::automaton::{Blueprint, Delay, Nanos, NodeSet};
+use crate::automaton::{Delay, Nanos, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 
@@ -159,11 +159,11 @@ impl<const W: usize> Settings<W> {
         name: &str,
         workers: NodeSet<W>,
         zones: &Zones<W>,
-        blueprint: &mut Blueprint<W>,
+        registry: &mut Registry<W>,
     ) -> Result<Self> {
         let (params, reader) = (ctx.parameters, Reader { ctx, name });
         let mut scheduler = Scheduler {
-            nodes: ctx.nodes_or(&reader.path("on"), workers, blueprint)?,
+            nodes: ctx.nodes_or(&reader.path("on"), workers, registry)?,
             zones: zones.clone(),
             per_node: reader.count("per_node", 1)?,
             anti_affinity: reader.word("anti_affinity", &ANTI_AFFINITIES)?,
@@ -177,7 +177,7 @@ impl<const W: usize> Settings<W> {
             scheduler.one_per_node();
         }
         let policies = [("OrderedReady", true), ("Parallel", false)];
-        let detach = ctx.delay("force_detach", blueprint)?;
+        let detach = ctx.delay("force_detach", registry)?;
         let settings = Settings {
             kind,
             replicas,
@@ -186,8 +186,8 @@ impl<const W: usize> Settings<W> {
             volume,
             scheduler,
             budget: reader.budget(replicas)?,
-            start: ctx.delay(&reader.path("start"), blueprint)?,
-            toleration: ctx.delay(&reader.path("toleration"), blueprint)?,
+            start: ctx.delay(&reader.path("start"), registry)?,
+            toleration: ctx.delay(&reader.path("toleration"), registry)?,
             detach: (!params.flag("disable_force_detach_on_timeout")?).then_some(detach),
             probe_period: params.positive_duration(&reader.path("readiness_probe.period"))?,
             failure_threshold: reader.count("readiness_probe.failure_threshold", 1)?,

@@ -134,9 +134,12 @@ pub struct StreamInfo {
     pub purpose: String,
 }
 
+#[doc(hidden)] // The released name.
+pub use Registry as Blueprint;
+
 /// The registry in which automata declare their variables and timers while a model is built.
 #[derive(Clone, Debug)]
-pub struct Blueprint<const W: usize> {
+pub struct Registry<const W: usize> {
     node_names: Vec<String>,
     sets: Vec<SetInfo<W>>,
     by_name: BTreeMap<String, SetId>,
@@ -210,10 +213,10 @@ impl ManagedVms {
     }
 }
 
-impl<const W: usize> Blueprint<W> {
-    /// A blueprint over these nodes.
+impl<const W: usize> Registry<W> {
+    /// A registry over these nodes.
     pub fn new(node_names: Vec<String>) -> Self {
-        Blueprint {
+        Registry {
             node_names,
             sets: Vec::new(),
             by_name: BTreeMap::new(),
