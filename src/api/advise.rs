@@ -6,7 +6,7 @@ use super::{
     AdviceReport, Design, Diagnostic, Error, Progress, SimulationOptions, Source, quantity,
     settings,
 };
-use quorate_analysis::analysis::advise::ranking::Question;
+use quorate_analysis::analysis::advise::ranking::Query;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
@@ -82,7 +82,7 @@ pub fn advise(
         .for_each(|note| progress.diagnostic(note));
     let (scenario, simulation) = (design.scenario(), &options.simulation);
     let about_design = design.diagnostics_checked(simulation, progress);
-    let question = Question {
+    let query = Query {
         design: design.variant(),
         scenario,
         files: design.files(),
@@ -93,13 +93,13 @@ pub fn advise(
         evaluator: design.evaluator(simulation, Purpose::Baseline)?,
         adaptive: simulation.is_sized_by_effort(),
     };
-    let ranking = question.rank(progress)?;
+    let ranking = query.rank(progress)?;
     let changed = ranking.designs_with_recovery_targets();
     let mut report = AdviceReport::of(ranking, &costs.currency);
     if let Some(price) = options.downtime_cost.or(scenario.downtime_cost_per_hour) {
         report.price_downtime(price, scenario);
     }
-    let seed = question.evaluator.config().seed;
+    let seed = query.evaluator.config().seed;
     let recovery =
         |scenario| disaster::with_targets((scenario, design.files()), seed, progress.stop());
     let before = recovery(scenario);

@@ -5,7 +5,7 @@ use super::options::check_range;
 use super::{
     Backtest, Design, Diagnostic, Error, OutageRecord, Progress, RecordOptions, records, settings,
 };
-use quorate_analysis::analysis::backtest::{self as analysis, Fitted, Question};
+use quorate_analysis::analysis::backtest::{self as analysis, Fitted, Query};
 use quorate_analysis::analysis::fit::fit;
 use quorate_history::history::History;
 use quorate_history::history::time::Zone;
@@ -81,7 +81,7 @@ pub fn backtest(
         fitted = Some(fit_failures(earlier, &zone, &mut diagnostics)?);
         history = history.between(split_s, history.to_s);
     }
-    let question = Question {
+    let query = Query {
         seed: options.seed.unwrap_or(design.scenario().run.seed),
         replications: options.replications,
         map: &options.map,
@@ -91,7 +91,7 @@ pub fn backtest(
         fitted,
     };
     let design_with_files = (design.scenario(), design.files() as _);
-    let mut result = analysis::run(design_with_files, &history, &question, progress)?;
+    let mut result = analysis::run(design_with_files, &history, &query, progress)?;
     result.diagnostics.extend(diagnostics);
     result.diagnostics.extend_from_slice(design.diagnostics());
     let names = records.iter().map(OutageRecord::name);

@@ -6,7 +6,7 @@ use super::{
     quantity, settings,
 };
 use quorate_analysis::analysis::capacity::trend::{MAX_YEARS, days};
-use quorate_analysis::analysis::capacity::{self as analysis, Question};
+use quorate_analysis::analysis::capacity::{self as analysis, Query};
 use quorate_core::scenario::nearest::suggestion;
 use quorate_core::scenario::{Scenario, units};
 use quorate_engine::engine::loss::Loss;
@@ -119,7 +119,7 @@ pub fn capacity(
         std::slice::from_ref(design),
         progress,
     )?;
-    let question = Question {
+    let query = Query {
         lost: options.lost,
         how: match options.how {
             LossOrder::AtOnce => Loss::AtOnce,
@@ -132,7 +132,7 @@ pub fn capacity(
         lead_times_days: options.lead_times_days(scenario)?,
         costs: &costs,
     };
-    let mut plan = analysis::plan(design.variant(), scenario, &question, progress.stop())?;
+    let mut plan = analysis::plan(design.variant(), scenario, &query, progress.stop())?;
     plan.has_assumed_prices = options.cost.is_none();
     if plan.losses.iter().any(|row| !row.latency.is_empty()) {
         plan.diagnostics.extend(scenario.latency_cautions());
@@ -153,8 +153,7 @@ pub fn capacity(
     }
     plan.diagnostics.extend_from_slice(design.diagnostics());
     plan.diagnostics.extend(price_warnings);
-    let late =
-        node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());
+    let late = node_loss::late_recoveries((scenario, design.files()), query.seed, progress.stop());
     plan.diagnostics
         .extend(late.unwrap_or_else(failover::not_examined));
     plan.design = Some(Description::of(scenario));

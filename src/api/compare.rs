@@ -13,7 +13,7 @@ use super::{Comparison, Design, DesignOptions, Diagnostic, Error, Progress, RunO
 use super::{SimulationOptions, design::find_service, ineffective, quantity, run, settings};
 pub(super) use names::named_scenarios;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::decision::{self, ComparedDesign, Decision, Question, remedy};
+use quorate_analysis::analysis::decision::{self, ComparedDesign, Decision, Query, remedy};
 use quorate_analysis::report::document::Document;
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_core::diagnostic::{Diagnosed, Wording};
@@ -220,7 +220,7 @@ pub fn compare(
     let stated = scenarios
         .iter()
         .filter_map(|scenario| scenario.downtime_cost_per_hour);
-    let question = Question {
+    let query = Query {
         services: &options.service,
         deciding: None,
         downtime_cost_per_hour: options.downtime_cost.or(stated.reduce(f64::max)),
@@ -228,7 +228,7 @@ pub fn compare(
         has_example_prices: options.cost.is_none(),
     };
     let decide =
-        |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &question, progress.stop());
+        |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &query, progress.stop());
     progress.about("node losses and load");
     let mut decision = decide(&outcomes);
     let undecided = decision.iter().flat_map(|decision| {

@@ -6,7 +6,7 @@ use super::{
     Design, Diagnostic, Error, Explanation, Preset, Progress, SimulationOptions, quantity, settings,
 };
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::explain::uncertainty::Question;
+use quorate_analysis::analysis::explain::uncertainty::Query;
 use quorate_analysis::analysis::explain::{self as analysis};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::experiment::explain::Subject;
@@ -93,13 +93,13 @@ pub fn explain(
         text: design.text(),
         around: design.context(),
     };
-    let question = Question {
+    let query = Query {
         design: (design.scenario(), design.files()),
         evaluator: design.evaluator(&options.requested(), Purpose::Baseline)?,
         variant: design.variant(),
         target: options.target,
     };
-    let mut explanation = analysis::run(&question, &source, &subject, &config, progress)?;
+    let mut explanation = analysis::run(&query, &source, &subject, &config, progress)?;
     explanation.diagnose(about_design);
     explanation.diagnose(options.target.and(design.lacks_ranges_for("target")));
     explanation.assumed = Assumed::of(design.scenario(), Basis::Forecast);

@@ -7,7 +7,7 @@ use quorate_analysis::analysis::explore::harm;
 use quorate_analysis::analysis::explore::search;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_engine::engine::explore::Limits;
-use quorate_runner::experiment::explore::{Question, USUAL_ORDER};
+use quorate_runner::experiment::explore::{Query, USUAL_ORDER};
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 use std::sync::atomic::Ordering;
@@ -67,8 +67,8 @@ impl ExploreOptions {
         ))
     }
 
-    fn question(&self, design: &Design) -> Question {
-        Question {
+    fn query(&self, design: &Design) -> Query {
+        Query {
             lost: self.lost.map(|lost| lost as usize),
             order: self.order as usize,
             services: self.service.clone(),
@@ -99,8 +99,8 @@ pub fn explore(
         design.service_index(name)?;
     }
     let (scenario, files) = (design.scenario(), design.files());
-    let question = options.question(design);
-    let mut exploration = search(scenario, files, &question, progress, options.budget)?;
+    let query = options.query(design);
+    let mut exploration = search(scenario, files, &query, progress, options.budget)?;
     exploration.diagnose(design.diagnostics().iter().cloned());
     exploration.assumed = Assumed::of(design.scenario(), Basis::Search);
     let mut unsearched = scenario.unsearched_demands();
@@ -125,16 +125,8 @@ pub fn explore_with_harm(
     progress: &dyn Progress,
 ) -> Result<FullExploration, Error> {
     let mut exploration = explore(design, options, progress)?;
-    let (scenario, question) = (design.scenario(), options.question(design));
-    let search = || {
-        harm::search(
-            scenario,
-            design.files(),
-            &question,
-            progress,
-            options.budget,
-        )
-    };
+    let (scenario, query) = (design.scenario(), options.query(design));
+    let search = || harm::search(scenario, design.files(), &query, progress, options.budget);
     let harm = (options.order > 0).then(search).transpose()?;
     if let Some(harm) = &harm {
         exploration.interrupted |= !harm.complete && progress.stop().load(Ordering::Relaxed);

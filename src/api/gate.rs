@@ -7,7 +7,7 @@ use super::{
     Design, DesignOptions, Diagnostic, EngineName, Error, GateReport, GateTolerance, Progress,
     SimulationOptions, Source, quantity, settings,
 };
-use quorate_analysis::analysis::gate::{self as analysis, MAX_RUNS, Question};
+use quorate_analysis::analysis::gate::{self as analysis, MAX_RUNS, Query};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::units;
 use quorate_runner::runner::evaluator::{Evaluator, Purpose, cases};
@@ -196,7 +196,7 @@ pub fn gate(
         None => config.replications.saturating_mul(MAX_GROWTH),
     };
     let has_default_budget = !is_fixed && simulation.max_replications.is_none();
-    let question = Question {
+    let query = Query {
         target: options.target,
         tolerance: options.tolerance()?,
         probability: options.probability,
@@ -217,7 +217,7 @@ pub fn gate(
     let mut report = analysis::run(
         designs[0],
         designs.get(1).copied(),
-        &question,
+        &query,
         &Evaluator::new(&request, &designs, Purpose::Compared)?.sized(config.replications),
         progress,
     )?;

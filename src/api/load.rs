@@ -9,7 +9,7 @@ use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::read;
 use quorate_core::sort::Sort;
 use quorate_engine::engine::loss::Loss;
-use quorate_runner::experiment::load::{Question, Row};
+use quorate_runner::experiment::load::{Query, Row};
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::experiment::node_loss;
 use quorate_runner::runner::RunError;
@@ -80,7 +80,7 @@ pub fn load(
 ) -> Result<CapacityAnalysis, Error> {
     options.validate()?;
     let scenario = design.scenario();
-    let question = Question {
+    let query = Query {
         most: options.most.unwrap_or(match scenario.machines() {
             nodes @ ..=SMALL_CLUSTER => nodes,
             _ => DEFAULT_MAX_LOST,
@@ -92,7 +92,7 @@ pub fn load(
         limit: options.limit,
         seed: options.seed.unwrap_or(scenario.run.seed),
     };
-    let mut capacity = survey_unless(scenario, design.files(), &question, progress.stop())?;
+    let mut capacity = survey_unless(scenario, design.files(), &query, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
     for (shares, is_memory) in scenario.vms.allocated().into_iter().zip([true, false]) {
         capacity
@@ -110,10 +110,10 @@ pub fn load(
     add_latency_limits(
         &mut capacity,
         (design.variant(), scenario),
-        &question,
+        &query,
         progress.stop(),
     )?;
-    capacity.over_ranges = over_ranges(design, &question, &capacity, progress)?;
+    capacity.over_ranges = over_ranges(design, &query, &capacity, progress)?;
     let highest = capacity
         .rows
         .iter()
@@ -123,8 +123,7 @@ pub fn load(
         .diagnostics
         .extend(scenario.overload_warnings(highest));
     capacity.loss_scope = LossScope::of(scenario, design.files());
-    let late =
-        node_loss::late_recoveries((scenario, design.files()), question.seed, progress.stop());
+    let late = node_loss::late_recoveries((scenario, design.files()), query.seed, progress.stop());
     capacity
         .diagnostics
         .extend(late.unwrap_or_else(failover::not_examined));
@@ -156,7 +155,7 @@ pub(crate) fn side_by_side(
 /// Repeats the analysis at both ends of each range that changes the load.
 fn over_ranges(
     design: &Design,
-    question: &Question,
+    query: &Query,
     central: &CapacityAnalysis,
     progress: &dyn Progress,
 ) -> Result<Vec<OverRange>, RunError> {
@@ -164,11 +163,11 @@ fn over_ranges(
         let scores = |name: &str| if name == range.name { score } else { 0.0 };
         let drawn =
             read::drawn(design.scenario(), design.files(), &scores).map_err(RunError::Scenario)?;
-        let question = Question {
+        let query = Query {
             most: max_lost,
-            ..*question
+            ..*query
         };
-        let analysis = survey_unless(&drawn, design.files(), &question, progress.stop())?;
+        let analysis = survey_unless(&drawn, design.files(), &query, progress.stop())?;
         Ok(analysis.rows.iter().map(Row::busiest).collect())
     };
     let mut effects = Vec::new();
@@ -178,8 +177,8 @@ fn over_ranges(
             {
                 return Ok(None);
             }
-            let low = at(range, -UPPER_SCORE, question.most)?;
-            let high = at(range, UPPER_SCORE, question.most)?;
+            let low = at(range, -UPPER_SCORE, query.most)?;
+            let high = at(range, UPPER_SCORE, query.most)?;
             Ok(Some(OverRange {
                 input: range.label(),
                 between: [-UPPER_SCORE, UPPER_SCORE].map(|score| range.text(score)),

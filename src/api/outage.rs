@@ -5,7 +5,7 @@ use super::explain::subject;
 use super::options::{check_duration, check_range};
 use super::{Design, Error, Nanos, OutageReport, Progress, quantity, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_runner::experiment::explain::outage::Question;
+use quorate_runner::experiment::explain::outage::Query;
 use quorate_runner::experiment::explain::typical;
 use quorate_runner::runner::evaluator::Purpose;
 use serde::{Deserialize, Serialize};
@@ -67,7 +67,7 @@ pub fn outage(
 ) -> Result<OutageReport, Error> {
     options.validate()?;
     let mut scenario = design.scenario().clone();
-    let mut question = Question {
+    let mut query = Query {
         subject: subject(design, options.service.as_deref())?,
         number: options.outage,
         at_least: options.at_least.unwrap_or(Nanos::ZERO),
@@ -81,7 +81,7 @@ pub fn outage(
             ..SimulationOptions::default()
         };
         let evaluator = design.evaluator(&simulation, Purpose::Baseline)?;
-        let service = &scenario.services[question.subject.index].name;
+        let service = &scenario.services[query.subject.index].name;
         let (example, note) = typical::outage(
             (&scenario, design.files()),
             service,
@@ -89,14 +89,14 @@ pub fn outage(
             &evaluator,
             progress,
         )?;
-        (question.number, question.at_least) = (example.number, Nanos::ZERO);
+        (query.number, query.at_least) = (example.number, Nanos::ZERO);
         scenario.run.replications = example.replication + 1;
         notes.push(note);
     }
     let mut report = quorate_analysis::analysis::explain::outage::run(
         &scenario,
         design.files(),
-        &question,
+        &query,
         progress,
     )?;
     report.diagnostics.extend(notes);

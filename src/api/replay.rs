@@ -5,7 +5,7 @@ use super::{Design, Error, Progress, Replay, Source, settings};
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::faults;
-use quorate_runner::experiment::replay::Question;
+use quorate_runner::experiment::replay::Query;
 use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
@@ -62,7 +62,7 @@ pub fn replay(
     let faults = faults::script(script.name(), script.text())?;
     let mut scenario = design.scenario().clone();
     scenario.traffic.is_always_followed = true;
-    let question = Question {
+    let query = Query {
         seed: options.seed.unwrap_or(scenario.run.seed),
         replications: 0..options.replications,
         services: options.service.clone(),
@@ -73,7 +73,7 @@ pub fn replay(
         &scenario,
         design.files(),
         &faults,
-        &question,
+        &query,
         progress,
     )?;
     let scripted = design.scenario().for_script(&faults)?;

@@ -8,7 +8,7 @@ use super::{
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::demand_sizes::Sizer;
 use quorate_analysis::analysis::load::year::YearLoad;
-use quorate_analysis::analysis::slo::{self as analysis, Question};
+use quorate_analysis::analysis::slo::{self as analysis, Query};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::evaluator::Purpose;
@@ -68,13 +68,13 @@ pub fn slo(
     let base = goal::with_latency(&base, options.latency.as_deref(), &services, progress)?;
     let (scenario, simulation) = (base.scenario(), &options.simulation);
     let about_design = base.diagnostics_checked(simulation, progress);
-    let question = Question {
+    let query = Query {
         target: options.target,
         services: &options.service,
     };
     let evaluator = base.evaluator(simulation, Purpose::Periods)?;
     let config = evaluator.config();
-    let mut report = analysis::run(scenario, design.files(), &question, &evaluator, progress)?;
+    let mut report = analysis::run(scenario, design.files(), &query, &evaluator, progress)?;
     let variant = base.variant();
     let unreachable = services.iter().filter_map(|service| {
         let sizer = Sizer {

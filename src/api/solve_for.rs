@@ -6,7 +6,7 @@ use super::options::check_share;
 use super::variants::{SEARCH_REPLICATIONS, missing, validate_paired};
 use super::{Design, Error, Progress, SimulationOptions, SolveForReport, quantity, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::solve_for::answer::Question;
+use quorate_analysis::analysis::solve_for::answer::Query;
 use quorate_analysis::analysis::solve_for::variable::Variable;
 use quorate_analysis::report::text::solve_for::About;
 use quorate_core::diagnostic::Diagnosed;
@@ -98,7 +98,7 @@ pub fn solve_for(
     } else {
         Allowance::default()
     };
-    let question = Question {
+    let query = Query {
         design: base.variant(),
         scenario,
         files: base.files(),
@@ -111,7 +111,7 @@ pub fn solve_for(
         may_extend: simulation.is_sized_by_effort(),
         progress,
     };
-    let answer = question.answer(&variable)?;
+    let answer = query.answer(&variable)?;
     let about = About {
         scenario: &scenario.name,
         service,

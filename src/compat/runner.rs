@@ -42,7 +42,7 @@ pub mod analysis {
         pub use crate::compat::renamed::runner_analysis_explore::*;
         pub use quorate_analysis::analysis::explore::{Exploration, run, run_further, run_within};
         pub use quorate_runner::experiment::explore::{
-            AfterReturn, CutSequence, DeadEnd, FurtherCut, Possible, Question, Return,
+            AfterReturn, CutSequence, DeadEnd, FurtherCut, Possible, Query as Question, Return,
             ReturnedState, Survival, USUAL_ORDER, Window, dead_ends,
         };
         pub mod outcome {
@@ -57,7 +57,7 @@ pub mod analysis {
         pub use crate::compat::renamed::runner_analysis_load::*;
         pub use quorate_analysis::analysis::load::{CapacityAnalysis, survey, survey_unless};
         pub use quorate_runner::experiment::load::{
-            Busy, Capacity, MAX_CHOICES, Question, RecoveryLimit, Row, ServiceRow,
+            Busy, Capacity, MAX_CHOICES, Query as Question, RecoveryLimit, Row, ServiceRow,
         };
     }
     pub mod part {

@@ -6,7 +6,7 @@ use quorate_analysis::analysis::load::survey;
 use quorate_analysis::report::files::sweep::Row;
 use quorate_core::scenario::Scenario;
 use quorate_engine::engine::loss::Loss;
-use quorate_runner::experiment::load::Question;
+use quorate_runner::experiment::load::Query;
 use quorate_runner::runner::parallel;
 use std::collections::HashMap;
 
@@ -61,13 +61,13 @@ impl Batch<'_> {
 
     fn load_at(&self, index: usize) -> Option<PointLoad> {
         let scenario = self.scenario(index).ok().filter(has_demand)?;
-        let question = Question {
+        let query = Query {
             most: 0,
             how: Loss::AtOnce,
             limit: None,
             seed: scenario.run.seed,
         };
-        let survey = survey(&scenario, self.files(index), &question).ok();
+        let survey = survey(&scenario, self.files(index), &query).ok();
         let whole = survey.as_ref().and_then(|survey| survey.rows.first());
         let demands = scenario
             .services

@@ -6,7 +6,7 @@ use quorate_analysis::analysis::claims::{Answer, Example, GrayEvidence, Nearest}
 use quorate_core::scenario::advice::assignments;
 use quorate_core::scenario::claims::ClaimBook;
 use quorate_core::scenario::faults;
-use quorate_runner::experiment::replay::Question;
+use quorate_runner::experiment::replay::Query;
 
 pub(super) struct Reporter<'a> {
     pub book: &'a ClaimBook,
@@ -61,7 +61,7 @@ impl Reporter<'_> {
         };
         let design = self.inputs.design(example.design, latent_fault);
         let script = faults::script("counterexample.toml", &example.script)?;
-        let question = Question {
+        let query = Query {
             seed: self.seed.unwrap_or(design.scenario().run.seed),
             replications: example.replication..example.replication + 1,
             services: example.services.clone(),
@@ -73,7 +73,7 @@ impl Reporter<'_> {
             scenario,
             files,
             &script,
-            &question,
+            &query,
             &NoProgress::default(),
         )?;
         Ok(replay.timelines.first().map(|timeline| ExampleReport {
@@ -82,7 +82,7 @@ impl Reporter<'_> {
                 design.source().name().to_owned(),
                 assignments(&design.options().set),
                 example.script.clone(),
-                question.seed,
+                query.seed,
                 timeline,
                 &replay.signals,
                 &example.services,

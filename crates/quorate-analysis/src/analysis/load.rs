@@ -6,7 +6,7 @@ use super::assumptions::Assumed;
 use super::planning_year::BusiestDay;
 use crate::diagnostic::Diagnostic;
 use crate::engine::loss::Loss;
-use crate::experiment::load::{self, Question, Reach, RecoveryLimit, Row, state};
+use crate::experiment::load::{self, Query, Reach, RecoveryLimit, Row, state};
 use crate::experiment::loss_scope::LossScope;
 use crate::runner::RunError;
 use crate::runner::description::Description;
@@ -94,9 +94,9 @@ pub struct OverRange {
 pub fn survey(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
 ) -> Result<CapacityAnalysis, RunError> {
-    survey_unless(scenario, files, question, &AtomicBool::new(false))
+    survey_unless(scenario, files, query, &AtomicBool::new(false))
 }
 
 /// Like [`survey`], but returns [`RunError::Interrupted`] soon after `stop` is set. There is no
@@ -104,10 +104,10 @@ pub fn survey(
 pub fn survey_unless(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     stop: &AtomicBool,
 ) -> Result<CapacityAnalysis, RunError> {
-    let at = |surge| survey_within((scenario, files), question, Reach::at(surge), stop);
+    let at = |surge| survey_within((scenario, files), query, Reach::at(surge), stop);
     let mut analysis = at(1.0)?;
     if let Some(busiest) = BusiestDay::of(scenario) {
         let PlanningYear { rows, .. } = analysis.planning_year.insert(PlanningYear {
@@ -122,16 +122,16 @@ pub fn survey_unless(
 /// The analysis of one day.
 pub(super) fn survey_within(
     (scenario, files): (&Scenario, &dyn Files),
-    question: &Question,
+    query: &Query,
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<CapacityAnalysis, RunError> {
-    let survey = load::run(scenario, files, question, reach, stop)?;
+    let survey = load::run(scenario, files, query, reach, stop)?;
     let rows = survey.rows;
     Ok(CapacityAnalysis {
         schema: crate::runner::outcome::SCHEMA,
         scenario: scenario.name.clone(),
-        how: match question.how {
+        how: match query.how {
             Loss::AtOnce => "at once",
             Loss::InSequence => "in sequence",
         },

@@ -2,7 +2,7 @@
 
 use super::assumptions::Assumed;
 use crate::diagnostic::Diagnostic;
-use crate::experiment::replay::{Question, Timeline, one_or_many, play};
+use crate::experiment::replay::{Query, Timeline, one_or_many, play};
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::faults::FaultScript;
 use crate::scenario::{Files, Scenario};
@@ -58,16 +58,16 @@ pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
     script: &FaultScript,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Replay, RunError> {
     let scenario = &scenario.for_script(script).map_err(RunError::Scenario)?;
-    let (timelines, signals) = play(scenario, files, script, question, progress)?;
+    let (timelines, signals) = play(scenario, files, script, query, progress)?;
     if timelines.is_empty() {
         return Err(RunError::Interrupted);
     }
     let done = timelines.len() as u64;
-    let requested = question.replications.end - question.replications.start;
+    let requested = query.replications.end - query.replications.start;
     let warning = (done < requested).then(|| {
         Diagnostic::warning("replay-interrupted")
             .value("replications", done)
@@ -82,7 +82,7 @@ pub fn run(
         timelines,
         scenario: scenario.name.clone(),
         script: script.name.clone(),
-        seed: question.seed,
+        seed: query.seed,
         nodes: scenario.nodes.iter().map(|n| n.name.clone()).collect(),
         interrupted: warning.is_some(),
         diagnostics: warning
@@ -92,8 +92,8 @@ pub fn run(
             .collect(),
         settings: Map::new(),
         assumed: Assumed::default(),
-        services: question.services.clone(),
+        services: query.services.clone(),
         signals,
-        all_signals: question.all_signals,
+        all_signals: query.all_signals,
     })
 }

@@ -36,7 +36,7 @@ const REQUESTS: &str = "requests";
 const DEFAULT_TARGET: f64 = 0.999;
 
 /// Selects the objectives.
-pub struct Question<'a> {
+pub struct Query<'a> {
     /// The objective of every service; without it, each service's own target or claim.
     #[doc(hidden)]
     pub target: Option<f64>,
@@ -55,15 +55,15 @@ fn own_target(scenario: &Scenario, service: &str) -> Option<f64> {
 pub fn run(
     scenario: &Scenario,
     files: &(dyn Files + Sync),
-    question: &Question<'_>,
+    query: &Query<'_>,
     evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<SloReport, RunError> {
-    let services = question.services;
+    let services = query.services;
     let is_selected =
         |name: &str| services.is_empty() || services.iter().any(|other| other == name);
     let outcome = evaluator.availability((scenario, files), progress)?;
-    let stated = |name: &str| question.target.or_else(|| own_target(scenario, name));
+    let stated = |name: &str| query.target.or_else(|| own_target(scenario, name));
     let mut report = report(&outcome, |name| {
         is_selected(name).then(|| stated(name).unwrap_or(DEFAULT_TARGET))
     });

@@ -36,7 +36,7 @@ pub const MAX_CHOICES: usize = 1000;
 
 /// The parameters of a capacity analysis.
 #[derive(Clone, Copy, Debug)]
-pub struct Question {
+pub struct Query {
     /// The maximum number of lost nodes.
     pub most: usize,
     /// How nodes are lost.
@@ -47,10 +47,10 @@ pub struct Question {
     pub seed: u64,
 }
 
-impl Question {
+impl Query {
     #[doc(hidden)]
-    pub fn at_once(most: usize, limit: Option<f64>, seed: u64) -> Question {
-        Question {
+    pub fn at_once(most: usize, limit: Option<f64>, seed: u64) -> Query {
+        Query {
             most,
             how: Loss::AtOnce,
             limit,
@@ -59,7 +59,7 @@ impl Question {
     }
 }
 
-/// What a survey covers beyond its [`Question`].
+/// What a survey covers beyond its [`Query`].
 #[derive(Clone, Copy)]
 pub struct Reach {
     /// The most sets of lost nodes for one row.
@@ -192,17 +192,17 @@ pub struct Survey {
 pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<Survey, RunError> {
-    with_width!(scenario, W => survey_with_width::<W>(scenario, files, question, reach, stop))
+    with_width!(scenario, W => survey_with_width::<W>(scenario, files, query, reach, stop))
 }
 
 fn survey_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<Survey, RunError> {
@@ -215,14 +215,14 @@ fn survey_with_width<const W: usize>(
         )));
     };
     let serving = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
-    let max_lost = question.most.min(serving.len().saturating_sub(1));
+    let max_lost = query.most.min(serving.len().saturating_sub(1));
     let context = Context {
         model: &model,
         load,
-        question,
+        query,
         max_choices: reach.choices,
         stop,
-        limit: question.limit.unwrap_or(scenario.load.limit),
+        limit: query.limit.unwrap_or(scenario.load.limit),
         peak: scenario.load.peak_factor() * reach.surge,
     };
     let rows: Vec<Row> = match reach.area {
@@ -243,7 +243,7 @@ fn survey_with_width<const W: usize>(
 struct Context<'a, const W: usize> {
     model: &'a Model<W>,
     load: &'a Load<W>,
-    question: &'a Question,
+    query: &'a Query,
     max_choices: usize,
     stop: &'a AtomicBool,
     limit: f64,
@@ -337,7 +337,7 @@ impl<const W: usize> Context<'_, W> {
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
-        let (how, seed) = (self.question.how, self.question.seed);
+        let (how, seed) = (self.query.how, self.query.seed);
         let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
             .map_err(|error| RunError::of_replication(0, error))?;
         let mut places = Vec::new();

@@ -1,6 +1,6 @@
 //! The figures of a record that take an experiment. Each is computed when it is first read.
 
-use super::load::{self, Question, Reach};
+use super::load::{self, Query, Reach};
 use super::node_loss;
 use crate::runner::RunOutcome;
 use crate::runner::failover::not_examined;
@@ -53,8 +53,8 @@ impl RunOutcome {
             return Ok(None);
         }
         let examine = || {
-            let question = Question::at_once(1, None, self.seed);
-            let rows = load::run(scenario, files, &question, Reach::at(1.0), stop)
+            let query = Query::at_once(1, None, self.seed);
+            let rows = load::run(scenario, files, &query, Reach::at(1.0), stop)
                 .map_err(not_examined)?
                 .rows;
             let [intact, one_lost] = [0, 1].map(|lost| rows.get(lost)?.known_utilisation());

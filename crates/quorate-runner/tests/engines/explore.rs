@@ -10,7 +10,7 @@ use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::explore::Limits;
 use quorate_model::model::measure::Condition;
 use quorate_model::protocol::CATALOGUE;
-use quorate_runner::experiment::explore::{self, Question, Survival};
+use quorate_runner::experiment::explore::{self, Query, Survival};
 use quorate_runner::runner::{ProgressObserver, RunError};
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -34,17 +34,17 @@ fn scenario(text: &str) -> Scenario {
         .unwrap_or_else(|e| panic!("{:?}", miette::Report::new(*e)))
 }
 
-fn try_explore(text: &str, question: &Question) -> Result<Exploration, RunError> {
+fn try_explore(text: &str, query: &Query) -> Result<Exploration, RunError> {
     analysis::explore::run(
         &scenario(text),
         &NoFiles,
-        question,
+        query,
         &Nobody(AtomicBool::new(false)),
     )
 }
 
 fn explored(text: &str) -> Exploration {
-    try_explore(text, &Question::default()).expect("explored")
+    try_explore(text, &Query::default()).expect("explored")
 }
 
 /// The worst that the service comes to after these are lost like that.
@@ -182,11 +182,11 @@ fn orders_that_lead_elsewhere_are_named() {
 /// Of four Galera nodes two at once are enough, or three one after the other.
 #[test]
 fn the_shortest_sequences_come_first() {
-    let question = Question {
+    let query = Query {
         lost: Some(1),
-        ..Question::default()
+        ..Query::default()
     };
-    let found = try_explore(&galera(4), &question).expect("explored");
+    let found = try_explore(&galera(4), &query).expect("explored");
     assert_eq!(found.distance, [("db".to_owned(), Some(2))]);
     let cuts = &found.minimal_cut_sequences;
     let of = |stages: &[&[&str]]| cuts.iter().filter(|cut| cut.stages == stages).count();
@@ -209,11 +209,11 @@ fn a_large_cluster_gets_smaller_sets() {
     assert_eq!(found.lost, 1);
     assert!(found.notes[0].contains("1333500"), "{:?}", found.notes);
     assert_eq!(worst(&found, "web", &["n50"], "at once"), Condition::Up);
-    let question = Question {
+    let query = Query {
         lost: Some(2),
-        ..Question::default()
+        ..Query::default()
     };
-    let refusal = try_explore(&text, &question).expect_err("too many");
+    let refusal = try_explore(&text, &query).expect_err("too many");
     assert!(refusal.to_string().contains("`lost=1`"), "{refusal}");
 }
 
@@ -231,7 +231,7 @@ fn the_answer_does_not_depend_on_the_number_of_threads() {
 #[test]
 fn a_question_without_a_service_is_refused() {
     let text = nodes(2);
-    let refusal = try_explore(&text, &Question::default()).expect_err("nothing to ask");
+    let refusal = try_explore(&text, &Query::default()).expect_err("nothing to ask");
     assert!(refusal.to_string().contains("no service"), "{refusal}");
     let limits = Limits::default();
     assert!(limits.points > 1 && limits.draws > 1);
@@ -239,13 +239,13 @@ fn a_question_without_a_service_is_refused() {
 
 /// Beyond the fresh cluster: one more node is lost, and up to two faults come.
 fn explored_further(text: &str) -> Exploration {
-    let question = Question {
+    let query = Query {
         lost: Some(1),
         order: 2,
-        ..Question::default()
+        ..Query::default()
     };
     let nobody = Nobody(AtomicBool::new(false));
-    analysis::explore::run_further(&scenario(text), &NoFiles, &question, &nobody).expect("explored")
+    analysis::explore::run_further(&scenario(text), &NoFiles, &query, &nobody).expect("explored")
 }
 
 /// Nothing that was found needs a history.
@@ -428,7 +428,7 @@ impl ProgressObserver for Impatient {
 fn what_was_done_before_a_stop_is_kept() {
     let further = |watcher: &Impatient| {
         let scenario = scenario(&galera(4));
-        analysis::explore::run_further(&scenario, &NoFiles, &Question::default(), watcher)
+        analysis::explore::run_further(&scenario, &NoFiles, &Query::default(), watcher)
     };
     let whole = explored(&galera(4));
     let part = further(&Impatient(AtomicBool::new(false), 12)).expect("a part");

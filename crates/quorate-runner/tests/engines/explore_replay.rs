@@ -7,7 +7,7 @@ use quorate_analysis::analysis;
 use quorate_analysis::analysis::explore::Exploration;
 use quorate_core::scenario::{NoFiles, read};
 use quorate_model::protocol::CATALOGUE;
-use quorate_runner::experiment::explore::{Question, Survival};
+use quorate_runner::experiment::explore::{Query, Survival};
 use quorate_runner::runner::ProgressObserver;
 use std::sync::atomic::AtomicBool;
 
@@ -23,7 +23,7 @@ impl ProgressObserver for Nobody {
     }
 }
 
-fn explored(text: &str, question: &Question) -> Exploration {
+fn explored(text: &str, query: &Query) -> Exploration {
     let around = read::ReadContext {
         files: &NoFiles,
         catalogue: CATALOGUE,
@@ -32,13 +32,8 @@ fn explored(text: &str, question: &Question) -> Exploration {
     };
     let scenario = read::scenario("lab.toml", text, &around)
         .unwrap_or_else(|e| panic!("{:?}", miette::Report::new(*e)));
-    analysis::explore::run_further(
-        &scenario,
-        &NoFiles,
-        question,
-        &Nobody(AtomicBool::new(false)),
-    )
-    .unwrap_or_else(|error| panic!("{error}"))
+    analysis::explore::run_further(&scenario, &NoFiles, query, &Nobody(AtomicBool::new(false)))
+        .unwrap_or_else(|error| panic!("{error}"))
 }
 
 fn quoted(names: &[String]) -> String {
@@ -127,8 +122,8 @@ fn possible(row: &Survival, service: &str, order: &[String]) -> Vec<&'static str
 }
 
 /// Plays every `step`-th row and every cut sequence. How many scripts were played?
-fn check(text: &str, question: &Question, step: usize) -> usize {
-    let found = explored(text, question);
+fn check(text: &str, query: &Query, step: usize) -> usize {
+    let found = explored(text, query);
     let lab = Lab::new(text);
     let longest = (found.survivability.iter())
         .map(|row| row.rests_within_s)
@@ -231,11 +226,11 @@ fn on_a_small_cluster() {
         [protocol.galera]\nkind = \"galera\"\n\
         [service.address]\nup = \"any(vip)\"\n\
         [service.db]\nup = \"any(galera.writable)\"\n";
-    let question = Question {
+    let query = Query {
         order: 2,
-        ..Question::default()
+        ..Query::default()
     };
-    assert!(check(text, &question, 1) > 40);
+    assert!(check(text, &query, 1) > 40);
 }
 
 /// Everything that `explore` says of clusters with a history comes true in a replay.
@@ -257,14 +252,14 @@ fn what_is_found_beyond_the_fresh_cluster_comes_true() {
         [protocol.galera]\nkind = \"galera\"\n[service.db]\nup = \"any(galera.writable)\"\n";
     for (count, text, at_least) in [(3, redis, 6), (2, web, 1), (3, galera, 1)] {
         let text = nodes(count) + text;
-        let question = Question {
+        let query = Query {
             lost: Some(1),
             order: 2,
-            ..Question::default()
+            ..Query::default()
         };
-        let found = explored(&text, &question);
+        let found = explored(&text, &query);
         assert!(further(&found).len() >= at_least, "{text}");
-        check(&text, &question, 100);
+        check(&text, &query, 100);
     }
 }
 
@@ -274,7 +269,7 @@ fn on_two_full_copies() {
     assert!(
         check(
             &shipped("scenarios/full-copy/2-node.toml"),
-            &Question::default(),
+            &Query::default(),
             1
         ) > 15
     );
@@ -286,7 +281,7 @@ fn on_three_full_copies() {
     assert!(
         check(
             &shipped("scenarios/full-copy/3-node.toml"),
-            &Question::default(),
+            &Query::default(),
             1
         ) > 60
     );
@@ -295,17 +290,17 @@ fn on_three_full_copies() {
 #[test]
 #[ignore = "a minute of CPU in the dev profile"]
 fn on_four_full_copies() {
-    let question = Question {
+    let query = Query {
         services: vec!["query_jobs".to_owned(), "database_write".to_owned()],
         order: 2,
-        ..Question::default()
+        ..Query::default()
     };
-    assert!(check(&shipped("scenarios/full-copy/4-node.toml"), &question, 3) > 30);
+    assert!(check(&shipped("scenarios/full-copy/4-node.toml"), &query, 3) > 30);
 }
 
 #[test]
 #[ignore = "minutes of CPU, even in the release profile"]
 fn on_four_full_copies_in_full() {
     let text = shipped("scenarios/full-copy/4-node.toml");
-    assert!(check(&text, &Question::default(), 1) > 250);
+    assert!(check(&text, &Query::default(), 1) > 250);
 }

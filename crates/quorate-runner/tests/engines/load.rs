@@ -11,12 +11,12 @@ use quorate_analysis::analysis::load::CapacityAnalysis;
 use quorate_core::scenario::{NoFiles, Scenario, read};
 use quorate_engine::engine::loss::Loss;
 use quorate_model::protocol::CATALOGUE;
-use quorate_runner::experiment::load::Question;
+use quorate_runner::experiment::load::Query;
 use quorate_runner::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-const QUESTION: Question = Question {
+const QUERY: Query = Query {
     most: 3,
     how: Loss::AtOnce,
     limit: None,
@@ -36,7 +36,7 @@ fn scenario(text: &str) -> Scenario {
 }
 
 fn survey(text: &str) -> CapacityAnalysis {
-    analysis::load::survey(&scenario(text), &NoFiles, &QUESTION).unwrap_or_else(|e| panic!("{e}"))
+    analysis::load::survey(&scenario(text), &NoFiles, &QUERY).unwrap_or_else(|e| panic!("{e}"))
 }
 
 struct NoProgress(AtomicBool);
@@ -417,7 +417,7 @@ fn the_documents_own_scenarios_give_its_table() {
     ] {
         let (scenario, files) = cases::load(path, &[]);
         let survey =
-            analysis::load::survey(&scenario, &files, &QUESTION).unwrap_or_else(|e| panic!("{e}"));
+            analysis::load::survey(&scenario, &files, &QUERY).unwrap_or_else(|e| panic!("{e}"));
         let cpu = [0.25, 1.0 / 3.0, 0.5, 1.0];
         let memory = [0.4, 1.6 / 3.0, 0.8, 1.6];
         for (lost, row) in survey.rows.iter().enumerate() {
@@ -447,10 +447,10 @@ fn a_survey_ends_soon_after_somebody_stops_it() {
     // Millions of losses, of which thousands would be played.
     let many = [("nodes", "24")];
     let (scenario, files) = cases::load("scenarios/full-copy/4-node.toml", &many);
-    let question = Question {
+    let query = Query {
         most: 12,
         how: Loss::InSequence,
-        ..QUESTION
+        ..QUERY
     };
     let stop = AtomicBool::new(false);
     let begun = Instant::now();
@@ -459,7 +459,7 @@ fn a_survey_ends_soon_after_somebody_stops_it() {
             std::thread::sleep(Duration::from_millis(200));
             stop.store(true, Ordering::Relaxed);
         });
-        analysis::load::survey_unless(&scenario, &files, &question, &stop)
+        analysis::load::survey_unless(&scenario, &files, &query, &stop)
     });
     assert!(matches!(found, Err(RunError::Interrupted)));
     assert!(

@@ -20,7 +20,7 @@ use crate::scenario::{Files, Scenario};
 use std::collections::BTreeMap;
 
 /// The parameters of `advise`.
-pub struct Question<'a> {
+pub struct Query<'a> {
     pub design: Variant<'a>,
     /// `design`, already read.
     pub scenario: &'a Scenario,
@@ -82,7 +82,7 @@ pub struct Alternative {
     scenario: Result<Scenario, Rejected>,
 }
 
-impl Question<'_> {
+impl Query<'_> {
     pub fn rank(&self, progress: &dyn ProgressObserver) -> Result<Ranking, AnalysisError> {
         let (scenario, files) = (self.scenario, self.design.files);
         let (config, adaptive) = (self.evaluator.config(), self.adaptive);

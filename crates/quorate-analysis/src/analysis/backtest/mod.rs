@@ -39,7 +39,7 @@ const MAX_YEARS: f64 = 200.0;
 const FEW_OUTAGES: f64 = 10.0;
 
 /// The parameters of a backtest.
-pub struct Question<'a> {
+pub struct Query<'a> {
     pub seed: u64,
     pub replications: Option<u64>,
     /// Names of nodes in the design and in the record.
@@ -63,7 +63,7 @@ pub struct Fitted {
 pub fn run(
     design: Design<'_>,
     history: &History,
-    question: &Question<'_>,
+    query: &Query<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<Backtest, AnalysisError> {
     let (mut scenario, files) = (design.0.clone(), design.1);
@@ -76,7 +76,7 @@ pub fn run(
         let refusal = Diagnostic::error("backtest-period").value("max", MAX_YEARS as u64);
         return Err(AnalysisError::Refused(refusal));
     }
-    let placement = &Placement::new(&scenario, history, question.map, question.by_name)
+    let placement = &Placement::new(&scenario, history, query.map, query.by_name)
         .map_err(AnalysisError::Refused)?;
     let transitions = without_causes::spontaneous_transitions(&scenario, files)?;
     let not_replayed = without_causes::remove(&mut scenario, &transitions);
@@ -87,7 +87,7 @@ pub fn run(
         scenario,
         fleet,
         placement,
-        question,
+        query,
         progress,
     };
     let replayed = replayer.run()?;
@@ -95,7 +95,7 @@ pub fn run(
         schema: 1,
         version: env!("CARGO_PKG_VERSION"),
         scenario: scenario.name.clone(),
-        seed: question.seed,
+        seed: query.seed,
         from: timestamp(history.from_s),
         to: timestamp(history.to_s),
         years: fleet.until.years(),
@@ -121,16 +121,16 @@ pub fn run(
         interrupted: replayed.interrupted,
         diagnostics: replayed.diagnostics,
         assumed: Assumed::of(scenario, Basis::Record),
-        zone: question.zone.clone(),
+        zone: query.zone.clone(),
         settings: Default::default(),
-        shown: question.services.to_vec(),
+        shown: query.services.to_vec(),
         period_s: (history.from_s, history.to_s),
     };
     add_diagnostics(&mut result, history, placement);
-    if let Some(fitted) = &question.fitted {
+    if let Some(fitted) = &query.fitted {
         let request = Request {
-            seed: Some(question.seed),
-            replications: question.replications,
+            seed: Some(query.seed),
+            replications: query.replications,
             horizon_ns: Some(fleet.until.0),
             ..Request::default()
         };

@@ -1,6 +1,6 @@
 //! Replays groups of nodes, and averages what their services did.
 
-use super::Question;
+use super::Query;
 use super::example::{self, is_stuck, total_s};
 use super::fleet::{Donor, Fleet, Random};
 use super::groups::{Average, Groups};
@@ -59,16 +59,16 @@ pub(super) struct Replayer<'a> {
     pub scenario: &'a Scenario,
     pub fleet: &'a Fleet<'a>,
     pub placement: &'a Placement,
-    pub question: &'a Question<'a>,
+    pub query: &'a Query<'a>,
     pub progress: &'a dyn ProgressObserver,
 }
 
 impl<'a> Replayer<'a> {
     /// If interrupted, it averages the complete rounds.
     pub fn run(&self) -> Result<Replayed, AnalysisError> {
-        let mut random = Random::new(self.question.seed, CHOICE);
+        let mut random = Random::new(self.query.seed, CHOICE);
         let wanted = self.runs(&mut random)?;
-        let is_chosen = self.question.replications.is_some();
+        let is_chosen = self.query.replications.is_some();
         let groups = Groups::new(self.fleet, self.placement, wanted, is_chosen, &mut random);
         let mut runs = self.all(&groups)?;
         let interrupted = runs.len() < groups.runs.len();
@@ -102,7 +102,7 @@ impl<'a> Replayer<'a> {
     }
 
     fn outages(&self, free: &[Donor], run: usize) -> Vec<(NodeOutage, usize)> {
-        let mut random = Random::new(self.question.seed, run as u64);
+        let mut random = Random::new(self.query.seed, run as u64);
         self.fleet.outages(&self.placement.group(free), &mut random)
     }
 
@@ -112,7 +112,7 @@ impl<'a> Replayer<'a> {
         outages: &[NodeOutage],
         run: usize,
     ) -> Result<Vec<Vec<Interval>>, RunError> {
-        engine.replay(outages, self.fleet.until, self.question.seed, run as u64)
+        engine.replay(outages, self.fleet.until, self.query.seed, run as u64)
     }
 
     /// The number of runs: as given, or as many as the cost of one allows.
@@ -130,7 +130,7 @@ impl<'a> Replayer<'a> {
         }
         let default = ((EVENTS / events) as usize).clamp(MIN_RUNS, MAX_RUNS);
         let runs = self
-            .question
+            .query
             .replications
             .map_or(default, |runs| runs as usize);
         if runs as f64 * events > MAX_EVENTS {

@@ -4,7 +4,7 @@ use super::cluster::Limit;
 use super::designs::Designs;
 use crate::analysis::load::CapacityAnalysis;
 use crate::experiment::capacity_losses::Trial;
-use crate::experiment::load::Question;
+use crate::experiment::load::Query;
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
 use crate::scenario::Scenario;
@@ -18,7 +18,7 @@ const RESOLUTION: f64 = 1e-3;
 pub fn add_latency_limits(
     analysis: &mut CapacityAnalysis,
     (design, scenario): (Variant<'_>, &Scenario),
-    question: &Question,
+    query: &Query,
     stop: &AtomicBool,
 ) -> Result<(), RunError> {
     if (scenario.behaviours()).all(|(_, demand)| demand.clients.latency.is_none()) {
@@ -26,8 +26,8 @@ pub fn add_latency_limits(
     }
     let trial = Trial {
         files: design.files,
-        how: question.how,
-        seed: question.seed,
+        how: query.how,
+        seed: query.seed,
         stop,
     };
     let designs = Designs::new(design, scenario, trial, analysis.limit)?;

@@ -42,7 +42,7 @@ const MAX_DRAWN_PEAKS: usize = 200;
 const MOMENT: f64 = 1e-6;
 
 /// The parameters of a capacity plan.
-pub struct Question<'a> {
+pub struct Query<'a> {
     pub lost: Lost,
     pub how: Loss,
     pub years: Option<f64>,
@@ -59,24 +59,24 @@ pub struct Question<'a> {
 pub fn plan(
     design: Variant<'_>,
     scenario: &Scenario,
-    question: &Question<'_>,
+    query: &Query<'_>,
     stop: &AtomicBool,
 ) -> Result<CapacityPlan, AnalysisError> {
-    check(scenario, question.lost).map_err(AnalysisError::Refused)?;
+    check(scenario, query.lost).map_err(AnalysisError::Refused)?;
     let trial = Trial {
         files: design.files,
-        how: question.how,
-        seed: question.seed,
+        how: query.how,
+        seed: query.seed,
         stop,
     };
-    let designs = Designs::new(design, scenario, trial, question.limit)?;
+    let designs = Designs::new(design, scenario, trial, query.limit)?;
     let healthy = designs.cluster(&designs.layout_today(), Lost::Nodes(0))?;
     if healthy.outage().is_none() && healthy.ceilings().is_empty() {
         return Err(AnalysisError::Refused(Diagnostic::error(
             "capacity-no-work",
         )));
     }
-    let (inventory, costs) = (Inventory::of(scenario), question.costs);
+    let (inventory, costs) = (Inventory::of(scenario), query.costs);
     let items = Vec::from_iter(
         scenario
             .groups
@@ -89,7 +89,7 @@ pub fn plan(
     let traffic = &scenario.traffic;
     let planning = Planning {
         designs: &designs,
-        question,
+        query,
         trend: Trend::new(traffic.growth.unwrap_or(1.0), &trend::surges(traffic)),
         peak_per_s: peak_per_s(&designs.workload),
         prices: (prices.collect::<Result<_, _>>()).map_err(RunError::Effort)?,
@@ -134,7 +134,7 @@ fn assumed(scenario: &Scenario, spread: Option<&Spread>) -> Assumed {
 
 struct Planning<'a> {
     designs: &'a Designs<'a>,
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
     trend: Trend,
     /// The demand of the busiest hour, without peaks.
     peak_per_s: f64,
@@ -145,18 +145,18 @@ struct Planning<'a> {
 
 impl Planning<'_> {
     fn plan(&self, healthy: &Cluster) -> Result<CapacityPlan, RunError> {
-        let (designs, lost) = (self.designs, self.question.lost);
+        let (designs, lost) = (self.designs, self.query.lost);
         let (today, scenario) = (designs.layout_today(), &designs.today);
         let mut kinds = vec![Lost::Nodes(0), Lost::Nodes(1), Lost::Nodes(2)];
         kinds.retain(|kind| *kind != lost);
         let planned = self.headroom(lost)?;
         let first = planned.shortfall_days;
         let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
-        let years = (self.question.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
+        let years = (self.query.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
         let horizon_days = years * DAYS_PER_YEAR;
         let planner = Planner {
             horizon_days,
-            cover_days: self.question.cover_days,
+            cover_days: self.query.cover_days,
             ..self.planner(lost, &self.trend)
         };
         let schedule = planner.schedule()?;
@@ -198,7 +198,7 @@ impl Planning<'_> {
             years,
             series_end: scenario.traffic.series_end.clone(),
             after_days: trend::days(scenario.traffic.after),
-            limit: self.question.limit,
+            limit: self.query.limit,
             peak_per_s: self.peak_per_s * self.trend.at(0.0),
             growth_per_year: scenario.traffic.growth.map(|factor| factor - 1.0),
             first_shortfall_days: first.filter(|days| *days <= horizon_days),
@@ -211,7 +211,7 @@ impl Planning<'_> {
             capacity: self.capacity(&layouts, &purchases, spread)?,
             purchases,
             unmet_from_days: schedule.end.map(|(days, _)| days),
-            currency: self.question.costs.currency.clone(),
+            currency: self.query.costs.currency.clone(),
             has_assumed_prices: false,
             retry_storms: cautions::retry_storms(healthy, &after, &self.trend),
             inputs: spread.map_or_else(Vec::new, |spread| spread.inputs.clone()),
@@ -339,7 +339,7 @@ impl Planning<'_> {
             let group = self.designs.group(step.knob)?;
             let lead_time_days = match step.knob {
                 Knob::Autoscale(..) => 0.0,
-                _ => self.question.lead_times_days[group],
+                _ => self.query.lead_times_days[group],
             };
             let price = self.price(step);
             let years = (horizon_days - step.day.max(lead_time_days)).max(0.0) / DAYS_PER_YEAR;
@@ -376,7 +376,7 @@ impl Planning<'_> {
         let (Knob::Nodes(group) | Knob::Size(group)) = step.knob else {
             return None;
         };
-        let mut prices = self.question.costs.prices.iter();
+        let mut prices = self.query.costs.prices.iter();
         let (_, price) = prices.find(|(name, _)| *name == self.items[group])?;
         let servers = |all: &Layout| all.level(Knob::Nodes(group)) * all.level(Knob::Size(group));
         let added = (servers(&step.after) - servers(&step.before)) as f64;
@@ -414,7 +414,7 @@ impl Planning<'_> {
         let (mut steps, mut days) = (Vec::<RatePoint>::new(), 0f64);
         for (index, delivery) in std::iter::once(0.0).chain(deliveries).enumerate() {
             days = days.max(delivery);
-            let cluster = self.designs.cluster(layouts[index], self.question.lost)?;
+            let cluster = self.designs.cluster(layouts[index], self.query.lost)?;
             let capacities = (cluster.limits().into_iter()).map(|limit| cluster.capacity(limit));
             let band = |all: &Spread| {
                 all.band(|case| case.peak_per_s * all.capacity(case, index, |_| true))

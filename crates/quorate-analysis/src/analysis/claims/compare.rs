@@ -4,7 +4,7 @@
 //! Reference: R. E. Moore, *Interval Analysis*, 1966 (order relations on intervals).
 
 use super::finding::{About, Comparison, Example, Fact, TimesFound, Truth};
-use super::losses::{Question, script};
+use super::losses::{Query, script};
 use super::values::{has_complement, measures_in};
 use super::{Judge, Replayed};
 use crate::estimate::Estimate;
@@ -263,7 +263,7 @@ impl Judge<'_> {
                 return Ok(None);
             };
             let seed = self.seed(index);
-            return Question {
+            return Query {
                 design: (index, design),
                 asked: Asked::Survives,
                 service,

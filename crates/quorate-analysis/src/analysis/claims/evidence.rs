@@ -145,14 +145,14 @@ impl<'a> Evidence<'a> {
         design: &Design<'_>,
     ) -> Result<&CapacityAnalysis, RunError> {
         if self.surveys[index].is_none() {
-            let question = load::Question {
+            let query = load::Query {
                 most: design.scenario.nodes.len(),
                 how: Loss::AtOnce,
                 limit: None,
                 seed: self.settings.seed_for(design),
             };
             let stop = self.progress.stop();
-            let analysis = survey_unless(&design.scenario, design.files, &question, stop)?;
+            let analysis = survey_unless(&design.scenario, design.files, &query, stop)?;
             self.surveys[index] = Some(analysis);
         }
         self.surveys[index].as_ref().ok_or(RunError::Interrupted)

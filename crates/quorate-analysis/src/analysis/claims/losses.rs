@@ -35,7 +35,7 @@ const MAX_CHOICES: usize = 500;
 const SAMPLED_CHOICES: usize = 64;
 
 /// The test of one service after a loss of nodes.
-pub struct Question<'a> {
+pub struct Query<'a> {
     /// The design, with its index.
     pub design: (usize, &'a Design<'a>),
     /// The property to test.
@@ -81,35 +81,35 @@ fn named(nodes: &[String], count: usize, max: usize) -> Vec<Vec<String>> {
 
 /// Tests each choice of lost nodes; `None` if the question's mutation affects none of them.
 pub fn test(
-    question: &Question<'_>,
+    query: &Query<'_>,
     cache: &mut ReplayCache<'_>,
     how: LossOrder,
     choices: &[Vec<String>],
 ) -> Result<Option<Fact>, RunError> {
-    let results = question.courses(cache, how, choices)?;
+    let results = query.courses(cache, how, choices)?;
     if results.is_empty() {
         return Ok(None);
     }
-    let share = |result: &Replayed| question.share_holding(&result.courses);
+    let share = |result: &Replayed| query.share_holding(&result.courses);
     let shares: Vec<f64> = results.iter().map(share).collect();
     let failing = shares.iter().position(|share| *share == 0.0);
     let unreliable = shares.iter().position(|share| *share < 1.0);
-    let fails = |course: &Course| !question.holds_in(course);
+    let fails = |course: &Course| !query.holds_in(course);
     let shown = &results[failing.or(unreliable).unwrap_or(0)];
     let example = Example {
-        design: question.design.0,
+        design: query.design.0,
         script: shown.script.clone(),
         replication: shown.courses.iter().position(fails).unwrap_or(0) as u64,
-        services: vec![question.name().to_owned()],
+        services: vec![query.name().to_owned()],
     };
     let lost = results.into_iter().map(|result| result.nodes);
     Ok(Some(Fact {
         case: String::new(),
         contrary: false,
-        design: question.design.1.name.clone(),
+        design: query.design.1.name.clone(),
         about: About::Loss(LossFound {
-            asked: question.asked,
-            service: question.name().to_owned(),
+            asked: query.asked,
+            service: query.name().to_owned(),
             how,
             nodes: choices.first().map_or(0, Vec::len),
             choices: lost.zip(shares).collect(),
@@ -130,7 +130,7 @@ struct Replayed {
     courses: Arc<Vec<Course>>,
 }
 
-impl Question<'_> {
+impl Query<'_> {
     fn name(&self) -> &str {
         &self.design.1.scenario.services[self.service].name
     }

@@ -39,7 +39,7 @@ pub use finding::{
 };
 pub use gray::GrayEvidence;
 pub(crate) use gray::is_missing_rule;
-use losses::Question;
+use losses::Query;
 use robustness::{Perturbation, Robustness};
 use std::collections::{BTreeMap, HashMap};
 use std::sync::Arc;
@@ -397,7 +397,7 @@ impl Judge<'_> {
             (None, None) if is_single => &[LossOrder::AtOnce, LossOrder::Stopped],
             (None, None) => &LossOrder::DOWN,
         };
-        let question = Question {
+        let query = Query {
             design: (index, design),
             asked: test.asked,
             service,
@@ -410,7 +410,7 @@ impl Judge<'_> {
         };
         let mut truths = Vec::new();
         for how in ways {
-            if let Some(mut fact) = losses::test(&question, &mut self.replays, *how, &choices)? {
+            if let Some(mut fact) = losses::test(&query, &mut self.replays, *how, &choices)? {
                 if is_sample && fact.truth == Truth::Yes {
                     fact.truth = Truth::Unknown;
                 }

@@ -52,7 +52,7 @@ pub struct ComparedDesign<'a> {
 }
 
 /// The user's criteria for the choice.
-pub struct Question<'a> {
+pub struct Query<'a> {
     /// The services that count. Empty for all.
     pub services: &'a [String],
     /// The service by which all designs are judged.
@@ -66,7 +66,7 @@ pub struct Question<'a> {
 pub fn decide(
     entrants: &[ComparedDesign<'_>],
     outcomes: &[RunOutcome],
-    question: &Question<'_>,
+    query: &Query<'_>,
     stop: &AtomicBool,
 ) -> Option<Decision> {
     let descriptions = Vec::from_iter(entrants.iter().map(|entrant| Some(entrant.description)));
@@ -91,7 +91,7 @@ pub fn decide(
     };
     let mut decision = among(
         (&descriptions, outcomes),
-        question,
+        query,
         &paired,
         &complete,
         &tolerated,
@@ -127,12 +127,12 @@ fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> 
 /// Decides from the results. `complete` adds the other figures of each ranked design.
 fn among(
     (descriptions, outcomes): (&[Option<&Description>], &[RunOutcome]),
-    question: &Question<'_>,
+    query: &Query<'_>,
     paired: &Paired<'_>,
     complete: &dyn Fn(usize, &mut DesignFigures),
     tolerated: &dyn Fn(usize, &str) -> Option<u64>,
 ) -> Option<Decision> {
-    let services = services(outcomes, question.services);
+    let services = services(outcomes, query.services);
     let all = Vec::from_iter(
         services
             .iter()
@@ -141,7 +141,7 @@ fn among(
     all.first()?;
     let named = all
         .iter()
-        .find(|service| Some(service.service) == question.deciding);
+        .find(|service| Some(service.service) == query.deciding);
     let judged = judged(
         named.map_or(&all, std::slice::from_ref),
         descriptions,
@@ -172,11 +172,11 @@ fn among(
     let designs = outcomes.iter().enumerate().map(figures).collect();
     let mut decision = Decision {
         interrupted: outcomes.iter().any(|run| run.interrupted),
-        currency: question.costs.currency.clone(),
-        has_example_prices: question.has_example_prices,
+        currency: query.costs.currency.clone(),
+        has_example_prices: query.has_example_prices,
         ..Decision::open(
             designs,
-            question.downtime_cost_per_hour,
+            query.downtime_cost_per_hour,
             required.iter().any(Required::limits_downtime),
         )
     };

@@ -2,7 +2,7 @@
 //! several commands.
 
 use super::downtime::Paired;
-use super::{Decision, DesignFigures, Question, among};
+use super::{Decision, DesignFigures, Query, among};
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::runner::RunOutcome;
@@ -21,7 +21,7 @@ pub(crate) struct SavedEntrant<'a> {
 pub(crate) fn decide_again(
     entrants: &[SavedEntrant<'_>],
     outcomes: &[RunOutcome],
-    (question, saved): (&Question<'_>, Option<&Decision>),
+    (query, saved): (&Query<'_>, Option<&Decision>),
     paired: &Paired<'_>,
 ) -> Option<Decision> {
     let mut outcomes = outcomes.to_vec();
@@ -49,7 +49,7 @@ pub(crate) fn decide_again(
     };
     let mut decision = among(
         (&descriptions, &outcomes),
-        question,
+        query,
         paired,
         &complete,
         &tolerated,

@@ -38,26 +38,26 @@ use crate::scenario::{Files, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::sync::atomic::Ordering;
-use uncertainty::{Question, Uncertainty};
+use uncertainty::{Query, Uncertainty};
 
 /// Explains the downtime of the service that `subject` selects. If interrupted after the first
 /// stage, it returns what is known by then.
 pub fn run(
-    question: &Question<'_>,
+    query: &Query<'_>,
     source: &Source<'_>,
     subject: &Subject,
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<Explanation, RunError> {
-    let (scenario, files) = (question.design.0, source.around.files);
+    let (scenario, files) = (query.design.0, source.around.files);
     let service = scenario.services[subject.index].name.as_str();
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
 
     progress.about("1 of 3, downtime and root causes");
     let read = objective::read_by_target(scenario, service).with_causes();
-    let mut run = question
+    let mut run = query
         .evaluator
-        .availability_of(&read, question.design, progress)?;
+        .availability_of(&read, query.design, progress)?;
     run.diagnose(run.failed_requests_warning(service));
 
     progress.about("2 of 3, component importance");
@@ -82,7 +82,7 @@ pub fn run(
     explanation.excess_failures = run.excess_failures(service);
     explanation.diagnose(diagnostics);
     if !interrupted {
-        let answered = question.answer(&mut explanation, &run, config.replications, progress);
+        let answered = query.answer(&mut explanation, &run, config.replications, progress);
         explanation.interrupted = unless_interrupted(answered)?.is_none();
     }
     if explanation.interrupted && explanation.forecast.is_none() && !scenario.ranges().is_empty() {

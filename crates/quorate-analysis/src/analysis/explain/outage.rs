@@ -3,7 +3,7 @@
 use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
-use crate::experiment::explain::outage::{OutageDetails, Question, RootEvent, trace};
+use crate::experiment::explain::outage::{OutageDetails, Query, RootEvent, trace};
 use crate::experiment::replay::{RuleLine, Timeline, incidents};
 use crate::runner::ProgressObserver;
 use crate::runner::outcome::SCHEMA;
@@ -15,17 +15,17 @@ use serde_json::{Map, Value};
 pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<OutageReport, AnalysisError> {
-    let traced = trace(scenario, files, question, progress)?;
-    let service = &scenario.services[question.subject.index].name;
+    let traced = trace(scenario, files, query, progress)?;
+    let service = &scenario.services[query.subject.index].name;
     Ok(OutageReport {
         root_cause: Some(traced.root_cause),
-        diagnostics: question.subject.note.iter().cloned().collect(),
+        diagnostics: query.subject.note.iter().cloned().collect(),
         ..OutageReport::new(
             &scenario.name,
-            question.seed,
+            query.seed,
             service,
             traced.details,
             &traced.timeline,

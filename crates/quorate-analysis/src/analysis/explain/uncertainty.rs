@@ -90,14 +90,14 @@ impl Uncertainty {
 }
 
 /// The design, and the target that the user gave.
-pub struct Question<'a> {
+pub struct Query<'a> {
     pub design: Design<'a>,
     pub evaluator: Evaluator,
     pub variant: Variant<'a>,
     pub target: Option<f64>,
 }
 
-impl Question<'_> {
+impl Query<'_> {
     /// Adds the forecast and what follows from it, if the design has ranges.
     pub(super) fn answer(
         &self,

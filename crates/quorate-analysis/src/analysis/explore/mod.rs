@@ -7,7 +7,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::engine::budget;
 use crate::experiment::error::AnalysisError;
 use crate::experiment::explore::{
-    self, AfterReturn, CutSequence, DeadEnd, FurtherCut, Question, ReturnedState, Survival, Window,
+    self, AfterReturn, CutSequence, DeadEnd, FurtherCut, Query, ReturnedState, Survival, Window,
 };
 use crate::model::measure::Condition;
 use crate::runner::outcome::{SCHEMA, in_order};
@@ -96,11 +96,11 @@ diagnosed!(Exploration, notes);
 pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Exploration, RunError> {
     let budget = budget::of_search(scenario.nodes.len());
-    search_within(scenario, files, question, progress, false, budget).map_err(run_error)
+    search_within(scenario, files, query, progress, false, budget).map_err(run_error)
 }
 
 /// Like [`run`], and also searches for absorbing failure states and explores the states after one
@@ -109,33 +109,33 @@ pub fn run(
 pub fn run_further(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Exploration, RunError> {
-    run_within(scenario, files, question, progress, 1.0)
+    run_within(scenario, files, query, progress, 1.0)
 }
 
 /// [`run_further`] with the default work budget multiplied by `factor`.
 pub fn run_within(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
     factor: f64,
 ) -> Result<Exploration, RunError> {
-    search(scenario, files, question, progress, factor).map_err(run_error)
+    search(scenario, files, query, progress, factor).map_err(run_error)
 }
 
 /// Like [`run_within`], but a refusal keeps the name of the option that would avoid it.
 pub fn search(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
     factor: f64,
 ) -> Result<Exploration, AnalysisError> {
     let budget = (factor * budget::of_search(scenario.nodes.len()) as f64) as u64;
-    search_within(scenario, files, question, progress, true, budget)
+    search_within(scenario, files, query, progress, true, budget)
 }
 
 /// The error for callers that take a refusal as a sentence.
@@ -149,12 +149,12 @@ pub fn run_error(error: AnalysisError) -> RunError {
 fn search_within(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
     further: bool,
     budget: u64,
 ) -> Result<Exploration, AnalysisError> {
-    let result = explore::find(scenario, files, question, progress, further, budget)?;
+    let result = explore::find(scenario, files, query, progress, further, budget)?;
     let mut exploration = Exploration {
         schema: SCHEMA,
         version: env!("CARGO_PKG_VERSION"),

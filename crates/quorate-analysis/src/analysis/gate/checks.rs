@@ -1,6 +1,6 @@
 //! Lists the checks of a gate, and says what it leaves unchecked.
 
-use super::Question;
+use super::Query;
 use super::result::{GateCheck, GateCheckKind, GateMeasure, GateMethod, GateVerdict};
 use crate::analysis::load::year::YearLoad;
 use crate::analysis::planning_year;
@@ -14,19 +14,19 @@ use crate::scenario::{Scenario, ServiceSpec};
 pub(super) fn list(
     design: &Scenario,
     baseline: Option<&Scenario>,
-    question: &Question<'_>,
+    query: &Query<'_>,
 ) -> Result<(Vec<GateCheck>, Vec<Diagnostic>), AnalysisError> {
-    let named = question.services;
+    let named = query.services;
     let is_selected = |spec: &&ServiceSpec| named.is_empty() || named.contains(&spec.name);
     let (mut checks, mut notes, mut unchecked) = (Vec::new(), Vec::new(), Vec::new());
     for spec in design.services.iter().filter(is_selected) {
         let before = checks.len();
-        checks.extend(targets(design, spec, question.target));
+        checks.extend(targets(design, spec, query.target));
         if let Some(baseline) = baseline {
             match find(baseline, &spec.name) {
                 Some(old) => {
                     checks.extend(regressions(design, spec, old));
-                    notes.extend(changes((design, spec), (baseline, old), question));
+                    notes.extend(changes((design, spec), (baseline, old), query));
                 }
                 None => notes.push(Diagnostic::note("gate-service-new").service(&spec.name)),
             }
@@ -41,7 +41,7 @@ pub(super) fn list(
         verdict: GateVerdict::Fail,
         ..GateCheck::new(&old.name, GateCheckKind::Presence, measure(old))
     }));
-    let limited = limited_service(design, question);
+    let limited = limited_service(design, query);
     unchecked.retain(|name| Some(*name) != limited && !design.rpo_targets_s.contains_key(*name));
     let is_empty = checks.is_empty() && limited.is_none() && !design.has_recovery_targets();
     if is_empty || (!named.is_empty() && !unchecked.is_empty()) {
@@ -57,10 +57,10 @@ pub(super) fn list(
 }
 
 /// The service under which the utilisation limit is listed, if the scenario states one.
-fn limited_service<'a>(design: &'a Scenario, question: &Question<'_>) -> Option<&'a String> {
+fn limited_service<'a>(design: &'a Scenario, query: &Query<'_>) -> Option<&'a String> {
     planning_year::stated_limit(design)?;
     let served = design.services.iter().filter(|spec| spec.demand.is_some());
-    let named = question.services;
+    let named = query.services;
     served
         .map(|spec| &spec.name)
         .find(|name| named.is_empty() || named.contains(name))
@@ -72,7 +72,7 @@ pub(super) fn add_planning_year(
     checks: &mut Vec<GateCheck>,
     design: &Scenario,
     year: YearLoad,
-    question: &Question<'_>,
+    query: &Query<'_>,
     confidence: f64,
 ) -> Option<Diagnostic> {
     let may_break = |check: &&mut GateCheck| {
@@ -84,7 +84,7 @@ pub(super) fn add_planning_year(
         .iter_mut()
         .filter(may_break)
         .for_each(|check| check.verdict = GateVerdict::Undecided);
-    checks.extend(limited_service(design, question).map(|service| {
+    checks.extend(limited_service(design, query).map(|service| {
         GateCheck {
             verdict: year.status(design.load.limit).into(),
             method: Some(GateMethod::Capacity),
@@ -204,7 +204,7 @@ pub(super) fn adopt_objectives(scenario: &mut Scenario, design: &Scenario) {
 fn changes(
     (design, new): (&Scenario, &ServiceSpec),
     (baseline, old): (&Scenario, &ServiceSpec),
-    question: &Question<'_>,
+    query: &Query<'_>,
 ) -> Vec<Diagnostic> {
     let name = &new.name;
     let is_lowered = design.targets.get(name) < baseline.targets.get(name);
@@ -214,10 +214,7 @@ fn changes(
     });
     let all = [
         (measure(new) != measure(old), "gate-demand-on-one-side"),
-        (
-            is_lowered && question.target.is_none(),
-            "gate-target-lowered",
-        ),
+        (is_lowered && query.target.is_none(), "gate-target-lowered"),
         (is_relaxed, "gate-latency-relaxed"),
     ];
     let applicable = all.into_iter().filter(|(applies, _)| *applies);

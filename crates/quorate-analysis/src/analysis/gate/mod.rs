@@ -54,7 +54,7 @@ const MAX_INVALID: f64 = 0.1;
 const RARE: f64 = 100.0;
 
 /// What a gate checks, and what it may spend.
-pub struct Question<'a> {
+pub struct Query<'a> {
     /// Replaces the availability targets of the scenario.
     pub target: Option<f64>,
     pub tolerance: GateTolerance,
@@ -72,14 +72,14 @@ pub struct Question<'a> {
 pub fn run(
     design: Design<'_>,
     baseline: Option<Design<'_>>,
-    question: &Question<'_>,
+    query: &Query<'_>,
     evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<GateReport, AnalysisError> {
     let config = evaluator.config();
     target(config, 1, u64::MAX)?;
     let (scenario, before) = (design.0, baseline.map(|(scenario, _)| scenario));
-    let (checks, mut diagnostics) = checks::list(scenario, before, question)?;
+    let (checks, mut diagnostics) = checks::list(scenario, before, query)?;
     let designs = Designs::new(
         [design].into_iter().chain(baseline).collect(),
         evaluator.clone(),
@@ -91,17 +91,12 @@ pub fn run(
         .retain(|note| (checks.iter().filter(times)).any(|check| note.concerns(&check.service)));
     diagnostics.extend(cautions);
     let has_target = (checks.iter()).any(|check| check.kind == GateCheckKind::Target);
-    let probability = question.probability.filter(|_| over_ranges && has_target);
-    if question.probability != probability {
+    let probability = query.probability.filter(|_| over_ranges && has_target);
+    if query.probability != probability {
         diagnostics.push(Diagnostic::warning("gate-probability-unused"));
     }
-    let sizes = sample_sizes(
-        config.replications,
-        question,
-        checks.len().max(1),
-        over_ranges,
-    );
-    let confidence = single_confidence(config.confidence, &checks, question, sizes.len());
+    let sizes = sample_sizes(config.replications, query, checks.len().max(1), over_ranges);
+    let confidence = single_confidence(config.confidence, &checks, query, sizes.len());
     let mut search = Search {
         records: Records {
             designs: &designs,
@@ -114,10 +109,10 @@ pub fn run(
             events: 0,
         },
         rule: Rule {
-            tolerance: question.tolerance,
+            tolerance: query.tolerance,
             confidence,
         },
-        question,
+        query,
         probability,
         sizes: &sizes,
         checks,
@@ -131,7 +126,7 @@ pub fn run(
     };
     if let Some(year) = year {
         let (all, confidence) = (&mut search.checks, config.confidence);
-        let outgrown = checks::add_planning_year(all, scenario, year, question, confidence);
+        let outgrown = checks::add_planning_year(all, scenario, year, query, confidence);
         search.diagnostics.splice(0..0, outgrown);
     }
     let recover = |side: Design<'_>| disaster::of((side.0, side.1), config.seed, progress.stop());
@@ -157,7 +152,7 @@ pub fn run(
         baseline: before.map(|design| design.name.clone()),
         verdict: verdicts.min().unwrap_or(GateVerdict::Undecided),
         checks: search.checks,
-        tolerance: before.map(|_| question.tolerance),
+        tolerance: before.map(|_| query.tolerance),
         over_ranges,
         required_probability: probability,
         confidence: config.confidence,
@@ -166,7 +161,7 @@ pub fn run(
         replications: search.runs,
         max_replications: sizes.last().copied().unwrap_or_default(),
         events: search.records.events,
-        max_events: question.max_events,
+        max_events: query.max_events,
         interrupted,
         notes: Vec::new(),
         warnings: Vec::new(),
@@ -180,8 +175,8 @@ pub fn run(
 }
 
 /// The number of runs at each analysis.
-fn sample_sizes(first: u64, question: &Question<'_>, checks: usize, over_ranges: bool) -> Vec<u64> {
-    let (mut first, mut max) = (first, question.max_runs.min(MAX_VALUES / checks as u64));
+fn sample_sizes(first: u64, query: &Query<'_>, checks: usize, over_ranges: bool) -> Vec<u64> {
+    let (mut first, mut max) = (first, query.max_runs.min(MAX_VALUES / checks as u64));
     if over_ranges {
         let whole = |runs: u64| runs.div_ceil(RUNS_PER_CASE).min(MAX_CASES) * RUNS_PER_CASE;
         (first, max) = (whole(first.max(MIN_CASES * RUNS_PER_CASE)), whole(max));
@@ -194,14 +189,12 @@ fn sample_sizes(first: u64, question: &Question<'_>, checks: usize, over_ranges:
 fn single_confidence(
     overall: f64,
     checks: &[GateCheck],
-    question: &Question<'_>,
+    query: &Query<'_>,
     analyses: usize,
 ) -> f64 {
-    let tests = |check| rule::tests(check, &question.tolerance);
+    let tests = |check| rule::tests(check, &query.tolerance);
     // The other engines have analyses of their own.
-    let others = question
-        .states
-        .map_or(0, |_| analyses.max(SOLVED_CASES.len()));
+    let others = query.states.map_or(0, |_| analyses.max(SOLVED_CASES.len()));
     let intervals = checks.iter().map(tests).sum::<usize>() * (analyses + others);
     (1.0 - (1.0 - overall) / intervals.max(1) as f64).min(1.0 - 1e-12)
 }
@@ -210,7 +203,7 @@ fn single_confidence(
 struct Search<'a> {
     records: Records<'a>,
     rule: Rule,
-    question: &'a Question<'a>,
+    query: &'a Query<'a>,
     probability: Option<f64>,
     sizes: &'a [u64],
     checks: Vec<GateCheck>,
@@ -276,7 +269,7 @@ impl<'a> Search<'a> {
     }
 
     fn affords(&self, events: u64) -> bool {
-        (self.question.max_events).is_none_or(|max| self.records.events + events <= max)
+        (self.query.max_events).is_none_or(|max| self.records.events + events <= max)
     }
 
     fn required_probability(&self, check: &GateCheck) -> Option<f64> {
@@ -298,7 +291,7 @@ impl<'a> Search<'a> {
         if let Some(required) = self.required_probability(check) {
             return Ok((!self.by_forecast(check, Some(required))?).then_some(estimates));
         }
-        let Some(states) = self.question.states else {
+        let Some(states) = self.query.states else {
             return Ok(Some(estimates));
         };
         if designs.evaluator.has_ranges() {
@@ -332,7 +325,7 @@ impl<'a> Search<'a> {
         check: &mut GateCheck,
         required: Option<f64>,
     ) -> Result<bool, RunError> {
-        let max = self.question.max_runs;
+        let max = self.query.max_runs;
         let first = self.records.config.replications.min(max);
         let sizes = std::iter::successors(Some(first), |size| {
             Some(HALVING * size).filter(|next| *next <= max)
@@ -422,7 +415,7 @@ impl<'a> Search<'a> {
         }
         self.checks[open.index] = check.clone();
         let is_settled = check.verdict != GateVerdict::Undecided || required.is_some();
-        if is_settled || self.question.states.is_none() {
+        if is_settled || self.query.states.is_none() {
             return Ok(());
         }
         for (side, series) in sides.iter().enumerate() {
@@ -466,7 +459,7 @@ impl<'a> Search<'a> {
         check.verdict == GateVerdict::Undecided
             && check.method == Some(GateMethod::Simulate)
             && self.required_probability(check).is_none()
-            && self.question.states.is_some()
+            && self.query.states.is_some()
             && !designs.needs_load(check)
             && (designs.all.iter()).all(|(scenario, _)| CaseIncidents::suit(scenario, config))
     }

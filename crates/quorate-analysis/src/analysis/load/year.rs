@@ -4,7 +4,7 @@ use super::survey_within;
 use crate::analysis::planning_year::{stated_limit, surge};
 use crate::diagnostic::Diagnostic;
 use crate::experiment::load::state::exceeds;
-use crate::experiment::load::{Question, Reach, Row, ServiceRow};
+use crate::experiment::load::{Query, Reach, Row, ServiceRow};
 use crate::runner::target::TargetStatus;
 use crate::scenario::{Files, Scenario};
 use std::sync::atomic::AtomicBool;
@@ -73,11 +73,8 @@ fn all_up(
         .services
         .iter()
         .find(|spec| spec.demand.is_some())?;
-    let (question, reach) = (Question::at_once(0, None, seed), Reach::at(surge));
-    survey_within(design, &question, reach, stop)
-        .ok()?
-        .rows
-        .pop()
+    let (query, reach) = (Query::at_once(0, None, seed), Reach::at(surge));
+    survey_within(design, &query, reach, stop).ok()?.rows.pop()
 }
 
 /// Compares the busiest hours of the first and the last day.

@@ -7,7 +7,7 @@ use crate::analysis::load::survey_within;
 use crate::analysis::planning_year;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::load::state::{State, exceeds};
-use crate::experiment::load::{self, Question, Reach, Row};
+use crate::experiment::load::{self, Query, Reach, Row};
 use crate::experiment::lost::Lost;
 use crate::runner::saved;
 use serde::{Deserialize, Serialize};
@@ -72,8 +72,8 @@ impl Examiner<'_> {
                 choices,
                 ..Reach::at(planning_year::surge(scenario))
             };
-            let question = Question::at_once(max_lost, limit, self.seed);
-            let analysis = survey_within(self.design(), &question, reach, self.stop).ok()?;
+            let query = Query::at_once(max_lost, limit, self.seed);
+            let analysis = survey_within(self.design(), &query, reach, self.stop).ok()?;
             let hour = |row| BusiestHour::of(row, service, target, analysis.limit);
             analysis.rows.iter().map(hour).collect::<Option<Vec<_>>>()
         };

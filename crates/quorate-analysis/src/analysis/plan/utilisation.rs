@@ -8,7 +8,7 @@ use crate::analysis::load::survey_within;
 use crate::analysis::planning_year;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::load::state::exceeds;
-use crate::experiment::load::{self, Question, Reach, Row};
+use crate::experiment::load::{self, Query, Reach, Row};
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
 
@@ -17,9 +17,9 @@ impl Examiner<'_> {
     /// case the latency objective of the service has to hold too.
     pub fn add_utilisation(&self, measured: &mut Measured, limit: f64, lost: usize) {
         let (service, area) = (&self.targets.service, self.further.peak.area);
-        let question = Question::at_once(lost, Some(limit), self.seed);
+        let query = Query::at_once(lost, Some(limit), self.seed);
         let loss = area.unwrap_or(Lost::Nodes(lost));
-        let survey = |choices| self.after_loss(&question, choices);
+        let survey = |choices| self.after_loss(&query, choices);
         let mut row = survey(load::MAX_CHOICES);
         // A sample can show that the limit is missed, but not that it is met.
         if row
@@ -44,7 +44,7 @@ impl Examiner<'_> {
     }
 
     /// The row of `load` for the loss in question, or why there is none.
-    fn after_loss(&self, question: &Question, choices: usize) -> Result<Row, Diagnostic> {
+    fn after_loss(&self, query: &Query, choices: usize) -> Result<Row, Diagnostic> {
         let scenario = self.scenario;
         if scenario.services.iter().all(|spec| spec.demand.is_none()) {
             return Err(Diagnostic::warning("plan-no-demand"));
@@ -57,9 +57,8 @@ impl Examiner<'_> {
             surge: planning_year::surge(scenario),
             area: self.further.peak.area,
         };
-        let mut survey =
-            survey_within(self.design(), question, reach, self.stop).map_err(failed)?;
-        let lost = question.most;
+        let mut survey = survey_within(self.design(), query, reach, self.stop).map_err(failed)?;
+        let lost = query.most;
         let row = survey
             .rows
             .pop()

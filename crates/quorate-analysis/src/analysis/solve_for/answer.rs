@@ -91,7 +91,7 @@ pub struct Answer {
 }
 
 /// The question of `solve-for`.
-pub struct Question<'a> {
+pub struct Query<'a> {
     pub design: Variant<'a>,
     /// The design as it is.
     pub scenario: &'a Scenario,
@@ -109,7 +109,7 @@ pub struct Question<'a> {
     pub progress: &'a dyn ProgressObserver,
 }
 
-impl Question<'_> {
+impl Query<'_> {
     pub fn answer(&self, variable: &Variable) -> Result<Answer, AnalysisError> {
         let mut answer = Answer::default();
         let sizer = self.sizer();
@@ -445,7 +445,7 @@ impl Question<'_> {
 
     /// A full evaluation is the record, unless that leaves a target for requests open.
     fn evaluate(&self, scenario: &Scenario, precision: Precision) -> Result<RunOutcome, RunError> {
-        let Question {
+        let Query {
             service,
             files,
             allowed,

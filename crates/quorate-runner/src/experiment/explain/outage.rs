@@ -29,7 +29,7 @@ const AFTER: Nanos = Nanos(60 * 1_000_000_000);
 pub const COMPONENT: &str = "component.";
 
 /// Selects one outage of a run.
-pub struct Question {
+pub struct Query {
     #[doc(hidden)]
     pub subject: Subject,
     /// Counted from 1 through the replications of the run.
@@ -49,14 +49,14 @@ pub struct Question {
 pub fn trace(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Reconstruction, AnalysisError> {
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
         let event_loop = &mut EventLoop::new(&model, true, scenario.run.max_events);
-        let (replication, outage) = find(event_loop, scenario, question, progress)?;
-        Ok(reconstruct(event_loop, scenario, question, &replication, &outage)?)
+        let (replication, outage) = find(event_loop, scenario, query, progress)?;
+        Ok(reconstruct(event_loop, scenario, query, &replication, &outage)?)
     })
 }
 
@@ -64,27 +64,27 @@ pub fn trace(
 fn find<const W: usize>(
     event_loop: &mut EventLoop<'_, W>,
     scenario: &Scenario,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<(Replication, Outage), AnalysisError> {
-    let (run, service) = (&scenario.run, question.subject.index);
+    let (run, service) = (&scenario.run, query.subject.index);
     let mut seen = 0;
     for number in 0..run.replications {
         if progress.stop().load(Ordering::Relaxed) {
             return Err(RunError::Interrupted.into());
         }
         let replication = Replication {
-            seed: question.seed,
+            seed: query.seed,
             number,
             warm_up: run.warm_up,
             end: run.warm_up + run.horizon,
         };
         let outages = outage_timeline::outages(event_loop, service, &replication)
             .map_err(|error| RunError::of_replication(number, error))?;
-        let is_counted = |outage: &Outage| outage.ended.since(outage.began) >= question.at_least;
+        let is_counted = |outage: &Outage| outage.ended.since(outage.began) >= query.at_least;
         for outage in outages.into_iter().filter(is_counted) {
             seen += 1;
-            if seen == question.number {
+            if seen == query.number {
                 return Ok((replication, outage));
             }
         }
@@ -95,7 +95,7 @@ fn find<const W: usize>(
             .service(&scenario.services[service].name)
             .value("outages", seen)
             .value("replications", run.replications)
-            .value("outage", question.number)
+            .value("outage", query.number)
             .value("override", longer),
     ))
 }
@@ -103,11 +103,11 @@ fn find<const W: usize>(
 fn reconstruct<const W: usize>(
     event_loop: &mut EventLoop<'_, W>,
     scenario: &Scenario,
-    question: &Question,
+    query: &Query,
     replication: &Replication,
     outage: &Outage,
 ) -> Result<Reconstruction, RunError> {
-    let (model, service) = (event_loop.model(), question.subject.index);
+    let (model, service) = (event_loop.model(), query.subject.index);
     let name = &scenario.services[service].name;
     let failed = |error| RunError::of_replication(replication.number, error);
 
@@ -132,13 +132,13 @@ fn reconstruct<const W: usize>(
         recording,
         (from_s, until_s),
     );
-    let signals = match question.all_signals {
+    let signals = match query.all_signals {
         true => timeline.signals(),
         false => relevant_signals(model, name, &timeline),
     };
 
     let details = OutageDetails {
-        number: question.number,
+        number: query.number,
         replication: replication.number,
         from_s,
         began_s: outage.began.seconds(),

@@ -267,7 +267,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     fn killed(&self, work: u64) -> Result<(bool, Vec<Origin<'m, W>>), RunError> {
         let (explorer, initial) = self.start;
         let visible = self.visible();
-        if self.search.question.order == 0 {
+        if self.search.query.order == 0 {
             return Ok((true, Vec::new()));
         }
         let kill = |(process, node): &(&str, Node)| {

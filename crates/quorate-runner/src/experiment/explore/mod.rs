@@ -52,7 +52,7 @@ const KEPT_STATES: usize = 4;
 
 /// The parameters of an exploration.
 #[derive(Clone, Debug)]
-pub struct Question {
+pub struct Query {
     /// The maximum number of lost nodes. The default is 3, or fewer in a large cluster.
     pub lost: Option<usize>,
     /// The maximum number of faults in a cut sequence; 0 skips the search.
@@ -63,9 +63,9 @@ pub struct Question {
     pub limits: Limits,
 }
 
-impl Default for Question {
+impl Default for Query {
     fn default() -> Self {
-        Question {
+        Query {
             lost: None,
             order: USUAL_ORDER,
             services: Vec::new(),
@@ -79,13 +79,13 @@ impl Default for Question {
 pub fn find(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
     further: bool,
     budget: u64,
 ) -> Result<Findings, AnalysisError> {
     with_width!(scenario, W => {
-        let search = Search::<W>::new(scenario, files, question, progress, budget)?;
+        let search = Search::<W>::new(scenario, files, query, progress, budget)?;
         let mut findings = search.run(further)?;
         // The whole model, as in a replay.
         let model: Model<W> = build::model(&with_working_failovers(scenario), files)?;
@@ -126,7 +126,7 @@ pub fn short_cuts(
     seed: u64,
     progress: &dyn ProgressObserver,
 ) -> Result<ShortCuts, AnalysisError> {
-    let question = Question {
+    let query = Query {
         lost: Some(1),
         order: SHORT_ORDER,
         services: vec![service.to_owned()],
@@ -137,7 +137,7 @@ pub fn short_cuts(
     };
     // The list only supports an answer, so it gets a part of the budget.
     let budget = budget::of_search(scenario.nodes.len()) / 2;
-    with_width!(scenario, W => Search::<W>::new(scenario, files, &question, progress, budget)?.short_cuts())
+    with_width!(scenario, W => Search::<W>::new(scenario, files, &query, progress, budget)?.short_cuts())
 }
 
 /// The cut sequences of one group, and the work spent on them.
@@ -187,7 +187,7 @@ fn groups<const W: usize>(
 
 struct Search<'a, const W: usize> {
     scenario: &'a Scenario,
-    question: &'a Question,
+    query: &'a Query,
     progress: &'a dyn ProgressObserver,
     groups: Vec<Group<W>>,
     /// Maximum number of lost nodes: in simultaneous losses, and in sequential ones.
@@ -201,11 +201,11 @@ impl<'a, const W: usize> Search<'a, W> {
     fn new(
         scenario: &'a Scenario,
         files: &'a dyn Files,
-        question: &'a Question,
+        query: &'a Query,
         progress: &'a dyn ProgressObserver,
         budget: u64,
     ) -> Result<Self, AnalysisError> {
-        let groups = groups(scenario, files, &question.services)?;
+        let groups = groups(scenario, files, &query.services)?;
         if groups.is_empty() {
             return Err(RunError::Explore(format!(
                 "`{}` has no service, so there is nothing to explore; add one, e.g. \
@@ -215,10 +215,10 @@ impl<'a, const W: usize> Search<'a, W> {
             .into());
         }
         let mut left_out = Vec::new();
-        let max_lost = max_lost(scenario.machines(), question.lost, &mut left_out)?;
+        let max_lost = max_lost(scenario.machines(), query.lost, &mut left_out)?;
         Ok(Search {
             scenario,
-            question,
+            query,
             progress,
             groups,
             max_lost,
@@ -230,7 +230,7 @@ impl<'a, const W: usize> Search<'a, W> {
     /// The initial quiescent states of each group.
     fn starts(&self) -> Result<Vec<(Explorer<'_, W>, QuiescentStates<W>)>, AnalysisError> {
         parallel::try_map(&self.groups, |group| {
-            let mut explorer = Explorer::new(&group.model, &group.services, self.question.limits);
+            let mut explorer = Explorer::new(&group.model, &group.services, self.query.limits);
             explorer.heed(self.progress.stop());
             explorer.allow(self.budget);
             let states = explorer
@@ -285,7 +285,7 @@ impl<'a, const W: usize> Search<'a, W> {
         let survivability = losses::rows(&lost.groups, &sets, &names, &services);
         let mut windows = Vec::new();
         for Group { services, model } in &self.groups {
-            let (seed, stop) = (self.question.limits.seed, self.progress.stop());
+            let (seed, stop) = (self.query.limits.seed, self.progress.stop());
             let part = (model, &services[..]);
             windows.extend(windows::windows(
                 part,
@@ -313,13 +313,13 @@ impl<'a, const W: usize> Search<'a, W> {
             return Err(RunError::Interrupted.into());
         }
         let start = self.start(&starts);
-        let sampled = sampled_offsets(&survivability, self.question.limits.draws);
+        let sampled = sampled_offsets(&survivability, self.query.limits.draws);
         Ok(Findings {
             nodes: (self.scenario.nodes[..nodes]
                 .iter()
                 .map(|node| node.name.clone()))
             .collect(),
-            seed: self.question.limits.seed,
+            seed: self.query.limits.seed,
             lost: lost.max_lost.0,
             start,
             survivability,
@@ -361,7 +361,7 @@ impl<'a, const W: usize> Search<'a, W> {
         parallel::try_map(starts, |(explorer, states)| {
             let mut explorer = explorer.clone();
             explorer.keep_rests(KEPT_STATES);
-            let (order, stop) = (self.question.order, self.progress.stop());
+            let (order, stop) = (self.query.order, self.progress.stop());
             let begin = explorer.work();
             explorer.allow(self.budget);
             let cuts = cuts::search(&mut explorer, states, order, MAX_TRIES, stop);
@@ -399,7 +399,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 let named = named.all(of_service, name);
                 all.push((*service, named));
             }
-            notes.extend(left_out::of_cuts(&names, of_group, self.question.order));
+            notes.extend(left_out::of_cuts(&names, of_group, self.query.order));
         }
         all.order_by_key(|(service, _)| *service);
         let distance = all

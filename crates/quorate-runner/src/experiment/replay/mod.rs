@@ -27,7 +27,7 @@ use std::sync::atomic::Ordering;
 const PER_THREAD: usize = 8;
 
 /// The parameters of a replay.
-pub struct Question {
+pub struct Query {
     #[doc(hidden)]
     pub seed: u64,
     /// The numbers of the replications.
@@ -50,13 +50,13 @@ pub fn play(
     scenario: &Scenario,
     files: &dyn Files,
     script: &FaultScript,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<(Vec<Timeline>, Vec<String>), RunError> {
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
-        let timelines = timelines(&model, scenario, script, question, progress)?;
-        Ok((timelines, signals_of_services(&model, &question.services)))
+        let timelines = timelines(&model, scenario, script, query, progress)?;
+        Ok((timelines, signals_of_services(&model, &query.services)))
     })
 }
 
@@ -64,11 +64,11 @@ fn timelines<const W: usize>(
     model: &Model<W>,
     scenario: &Scenario,
     script: &FaultScript,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Timeline>, RunError> {
     let plan = Plan::new(script, model, scenario).map_err(RunError::Scenario)?;
-    let (seed, max_events) = (question.seed, scenario.run.max_events);
+    let (seed, max_events) = (query.seed, scenario.run.max_events);
     let is_stopped = || progress.stop().load(Ordering::Relaxed);
     let simulate = |&number: &u64| {
         if is_stopped() {
@@ -76,12 +76,12 @@ fn timelines<const W: usize>(
         }
         let timeline = timeline_of(model, scenario, &plan, (seed, number), max_events)
             .map_err(|error| RunError::of_replication(number, error))?;
-        Ok::<_, RunError>(Some(match question.data_loss {
+        Ok::<_, RunError>(Some(match query.data_loss {
             true => timeline,
             false => timeline.with_losses(Vec::new()),
         }))
     };
-    let numbers: Vec<u64> = question.replications.clone().collect();
+    let numbers: Vec<u64> = query.replications.clone().collect();
     let mut timelines = Vec::new();
     for batch in numbers.chunks(PER_THREAD * parallel::current_num_threads()) {
         let results = parallel::try_map(batch, simulate)?;

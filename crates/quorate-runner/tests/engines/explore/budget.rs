@@ -8,7 +8,7 @@ use quorate_analysis::report::document::Document;
 use quorate_core::diagnostic::Wording;
 use quorate_core::scenario::{NoFiles, Scenario};
 use quorate_engine::engine::solve::Limits;
-use quorate_runner::experiment::explore::Question;
+use quorate_runner::experiment::explore::Query;
 use quorate_runner::runner::{ProgressObserver, RunConfig, select, solve};
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
@@ -41,13 +41,12 @@ fn independent(count: usize) -> Scenario {
     ))
 }
 
-fn explored(scenario: &Scenario, question: &Question, factor: f64) -> Exploration {
-    analysis::explore::run_within(scenario, &NoFiles, question, &nobody(), factor)
-        .expect("explored")
+fn explored(scenario: &Scenario, query: &Query, factor: f64) -> Exploration {
+    analysis::explore::run_within(scenario, &NoFiles, query, &nobody(), factor).expect("explored")
 }
 
 /// `run` and `explore` answer for a cluster that needs one node, and for one that needs a majority.
-fn answers(profile: &str, count: usize, question: &Question) {
+fn answers(profile: &str, count: usize, query: &Query) {
     for needed in [1, count / 2 + 1] {
         let case = format!("{needed} of {count} under {profile}");
         let scenario = servers(profile, count, needed);
@@ -67,7 +66,7 @@ fn answers(profile: &str, count: usize, question: &Question) {
             text.contains("\nweb ") && !text.split_whitespace().any(is_rounded),
             "{case}: {text}"
         );
-        let found = explored(&scenario, question, 1.0);
+        let found = explored(&scenario, query, 1.0);
         let first = &found.survivability[0];
         assert_eq!((first.lost.len(), first.how), (1, "at once"), "{case}");
         let word = if count > needed { "up" } else { "down" };
@@ -77,16 +76,16 @@ fn answers(profile: &str, count: usize, question: &Question) {
 
 #[test]
 fn a_few_sizes_answer_under_every_profile() {
-    let question = Question {
+    let query = Query {
         lost: Some(1),
         order: 1,
-        ..Question::default()
+        ..Query::default()
     };
     for profile in PROFILES {
-        answers(profile, 1, &question);
+        answers(profile, 1, &query);
     }
-    answers("commodity-server", 17, &question);
-    answers("university-lab", 20, &question);
+    answers("commodity-server", 17, &query);
+    answers("university-lab", 20, &query);
 }
 
 #[test]
@@ -94,7 +93,7 @@ fn a_few_sizes_answer_under_every_profile() {
 fn every_size_answers_under_every_profile() {
     for profile in PROFILES {
         for count in (1..=65).chain([100, 200, 1000]) {
-            answers(profile, count, &Question::default());
+            answers(profile, count, &Query::default());
         }
     }
 }
@@ -104,12 +103,12 @@ fn a_shock_with_a_million_outcomes_is_sampled() {
     let text = "schema = 1\nname = 'shock'\n[[node]]\nname = 's'\ncount = 20\n\
                 [[shock]]\nname = 'surge'\nevery = { dist = 'exponential', mean = '1y' }\n\
                 hits = 0.5\n[service.web]\nup = 'count(node.up) >= 11'\n";
-    let question = Question {
+    let query = Query {
         lost: Some(1),
         order: 1,
-        ..Question::default()
+        ..Query::default()
     };
-    let found = explored(&scenario(text), &question, 1.0);
+    let found = explored(&scenario(text), &query, 1.0);
     assert_eq!(found.survivability.len(), 5 * 20);
     assert!(
         !found.complete && found.left_out[0].contains("surge.shock"),
@@ -125,15 +124,15 @@ fn a_shock_with_a_million_outcomes_is_sampled() {
 #[test]
 fn a_small_budget_drops_large_losses_and_says_so() {
     let scenario = independent(12);
-    let question = Question {
+    let query = Query {
         order: 0,
-        ..Question::default()
+        ..Query::default()
     };
-    let whole = explored(&scenario, &question, 1.0);
+    let whole = explored(&scenario, &query, 1.0);
     assert!(whole.complete && whole.lost == 3, "{:?}", whole.left_out);
     let mut partial_tables = 0;
     for factor in [4e-4, 4e-5, 1e-5, 4e-6] {
-        let part = explored(&scenario, &question, factor);
+        let part = explored(&scenario, &query, factor);
         assert!(
             !part.complete && part.left_out[0].contains("work budget"),
             "{factor}"
@@ -156,7 +155,7 @@ fn a_small_budget_drops_large_losses_and_says_so() {
             let pool = rayon::ThreadPoolBuilder::new().num_threads(threads).build();
             let again = pool
                 .expect("threads")
-                .install(|| explored(&scenario, &question, factor));
+                .install(|| explored(&scenario, &query, factor));
             assert_eq!(again, part);
         }
     }

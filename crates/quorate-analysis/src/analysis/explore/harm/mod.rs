@@ -13,7 +13,7 @@ mod words;
 
 use crate::automaton::Nanos;
 use crate::engine::budget::Meter;
-use crate::experiment::explore::Question;
+use crate::experiment::explore::Query;
 use crate::experiment::harm::{GRACE, START, replayer};
 use crate::experiment::harm::{Harm, Harms, Replayer};
 use crate::experiment::replay::is_selected;
@@ -42,18 +42,18 @@ const REACTION_CHANGES: usize = 12;
 pub fn search(
     scenario: &Scenario,
     files: &dyn Files,
-    question: &Question,
+    query: &Query,
     progress: &dyn ProgressObserver,
     factor: f64,
 ) -> Result<HarmSearch> {
-    let mut search = Search::new(scenario, files, question, progress)?;
+    let mut search = Search::new(scenario, files, query, progress)?;
     let roles = search.plain.roles();
     let nodes = cases::representatives(&roles);
     let cases = cases::singles(scenario, &roles, &nodes, &search.origin);
     let budget = (factor * BUDGET) as u64;
     search.meter.allow(budget);
     let singles = Vec::from_iter(cases.iter().filter_map(|case| search.single(case)));
-    if question.order > 1 {
+    if query.order > 1 {
         search.meter.allow(budget);
         search.pairs(&singles);
     }
@@ -97,7 +97,7 @@ enum Shape {
 struct Search<'a> {
     scenario: &'a Scenario,
     files: &'a dyn Files,
-    question: &'a Question,
+    query: &'a Query,
     progress: &'a dyn ProgressObserver,
     origin: Origin,
     /// The replayer for all scripts without gray failures.
@@ -137,20 +137,20 @@ impl<'a> Search<'a> {
     fn new(
         scenario: &'a Scenario,
         files: &'a dyn Files,
-        question: &'a Question,
+        query: &'a Query,
         progress: &'a dyn ProgressObserver,
     ) -> Result<Self> {
         let mut meter = Meter::default();
         let origin = document::parse("harm.toml", "")?.origin;
-        let plain = replayer(scenario.clone(), files, question.limits.seed, &mut meter)?;
+        let plain = replayer(scenario.clone(), files, query.limits.seed, &mut meter)?;
         let mut harms = |steps: &[Step]| {
             let seen = plain.observe(&unrepaired(steps).script(&origin), 0, &mut meter);
             seen.map(|seen| seen.harms).unwrap_or_default()
         };
         let (baseline, cut_off) = (harms(&[]), harms(&[cases::without_clients(&origin)]));
-        let mut without_clients = services(scenario, question);
+        let mut without_clients = services(scenario, query);
         without_clients.retain(|name| !cut_off.contains_key(&(HarmKind::Outage, name.clone())));
-        let parts = plain.parts(&question.services);
+        let parts = plain.parts(&query.services);
         let replicated = parts.iter().filter(|(_, replicates)| *replicates);
         let untried = |kind| FaultCoverage {
             kind,
@@ -171,7 +171,7 @@ impl<'a> Search<'a> {
             reported: BTreeMap::new(),
             scenario,
             files,
-            question,
+            query,
             progress,
             origin,
             baseline,
@@ -194,7 +194,7 @@ impl<'a> Search<'a> {
         }
         let script = unrepaired(&case.steps).script(&self.origin);
         let scenario = self.scenario.for_script(&script).ok()?;
-        let seed = self.question.limits.seed;
+        let seed = self.query.limits.seed;
         let built = replayer(scenario, self.files, seed, &mut self.meter);
         built.ok().map(Rc::from)
     }
@@ -215,7 +215,7 @@ impl<'a> Search<'a> {
             seen.harms.append(&mut seen.downtimes);
         }
         let is_relevant = |(kind, subject): &Harm| match kind {
-            HarmKind::Outage => is_selected(&self.question.services, subject),
+            HarmKind::Outage => is_selected(&self.query.services, subject),
             _ => self.parts.contains(subject),
         };
         seen.harms
@@ -255,7 +255,7 @@ impl<'a> Search<'a> {
             FaultKind::Path | FaultKind::Isolation | FaultKind::OneWayCut
                 if self.scenario.protocols.is_empty() =>
             {
-                services(self.scenario, self.question)
+                services(self.scenario, self.query)
             }
             _ => Vec::new(),
         }
@@ -270,7 +270,7 @@ impl<'a> Search<'a> {
             ))
         });
         let blind = self.blind_to(case.kind);
-        let is_noticed = blind.len() < services(self.scenario, self.question).len();
+        let is_noticed = blind.len() < services(self.scenario, self.query).len();
         let coverage = &mut self.result.faults[case.kind as usize];
         let Some((harms, without_rule)) = result else {
             coverage.skipped += 1;
@@ -441,9 +441,9 @@ impl<'a> Search<'a> {
 }
 
 /// The names of the selected services.
-fn services(scenario: &Scenario, question: &Question) -> Vec<String> {
+fn services(scenario: &Scenario, query: &Query) -> Vec<String> {
     let names = scenario.services.iter().map(|spec| spec.name.clone());
     names
-        .filter(|name| is_selected(&question.services, name))
+        .filter(|name| is_selected(&query.services, name))
         .collect()
 }

@@ -1,7 +1,7 @@
 //! The designs of a report, and the decision among them.
 
 use super::{Composer, MAX_DESIGNS};
-use crate::analysis::decision::{self, Decision, DesignFigures, Question, SavedEntrant};
+use crate::analysis::decision::{self, Decision, DesignFigures, Query, SavedEntrant};
 use crate::estimate::Estimate;
 use crate::report::page::results::Design;
 use crate::report::page::saved::Pair;
@@ -128,7 +128,7 @@ impl<'a> Designs<'a> {
             figures: design.figures(),
             cost: priced.map_or(design.cost(&costs), |saved| saved.designs[index].cost()),
         };
-        let question = Question {
+        let query = Query {
             services: &self.requested,
             deciding: page.service,
             downtime_cost_per_hour: (saved.filter(|saved| saved.currency == costs.currency))
@@ -140,7 +140,7 @@ impl<'a> Designs<'a> {
         let entrants = Vec::from_iter(self.all.iter().enumerate().map(entrant));
         let paired =
             |a, b, service: &str, by_requests| self.difference([a, b], service, by_requests);
-        decision::decide_again(&entrants, &self.outcomes, (&question, saved), &paired)
+        decision::decide_again(&entrants, &self.outcomes, (&query, saved), &paired)
     }
 
     /// All designs: the recommended one, then the others by their downtime, and static models last.
