@@ -157,11 +157,14 @@ pub mod solve {
         pub use quorate_engine::engine::solve::generate::{GenerateError, Limits, generate};
     }
     pub mod lumping {
-        pub use quorate_engine::engine::solve::lumping::{merged, merged_heeding};
+        pub use quorate_engine::engine::solve::lumping::{
+            merged, merged_cancellable as merged_heeding,
+        };
     }
     pub mod measures {
         pub use quorate_engine::engine::solve::measures::{
-            ServiceAnswer, Shares, TallyAnswer, service, service_heeding, steady, tally,
+            ServiceAnswer, Shares, TallyAnswer, service, service_cancellable as service_heeding,
+            steady, tally,
         };
     }
     pub mod mixing {
@@ -171,8 +174,9 @@ pub mod solve {
     pub mod stationary {
         pub use crate::compat::renamed::engine_solve_stationary::*;
         pub use quorate_engine::engine::solve::stationary::{
-            Components, SteadyState, TransientOccupancy, Visits, long_run, long_run_heeding,
-            on_the_way, states_on_cycles, visits, visits_around,
+            Components, SteadyState, TransientOccupancy, Visits, long_run,
+            long_run_cancellable as long_run_heeding, on_the_way, states_on_cycles, visits,
+            visits_around,
         };
     }
     pub mod stop {
@@ -181,7 +185,7 @@ pub mod solve {
     }
     pub mod transient {
         pub use quorate_engine::engine::solve::transient::{
-            Span, after, span, span_heeding, starts,
+            Span, after, span, span_cancellable as span_heeding, starts,
         };
     }
     pub mod year {

@@ -61,7 +61,7 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
         TraceReplay {
             event_loop: EventLoop::new(model, true, max_events)
                 .without_memory()
-                .heeding(stop),
+                .cancellable(stop),
             failure: timers_for(model, "fate", true),
             boot: timers_for(model, "boot", true),
             luck: luck_timers(model),

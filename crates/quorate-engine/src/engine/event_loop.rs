@@ -52,7 +52,7 @@ pub enum SimulationError {
         /// Names of the timers in the cycle.
         round: String,
     },
-    /// The replication was cancelled; see [`EventLoop::heeding`].
+    /// The replication was cancelled; see [`EventLoop::cancellable`].
     #[error("stopped")]
     Stopped,
 }
@@ -181,9 +181,14 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
-    pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
+    pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
         self.watchdog.heed(stop);
         self
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heeding(self, stop: &'m AtomicBool) -> Self {
+        self.cancellable(stop)
     }
 
     /// Starts a replication in the initial state at time zero.

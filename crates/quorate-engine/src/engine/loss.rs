@@ -61,7 +61,7 @@ pub fn after_with_work<const W: usize>(
 ) -> Result<(State<W>, u64), SimulationError> {
     let mut event_loop = EventLoop::new(model, false, MAX_EVENTS)
         .without_queues()
-        .heeding(stop);
+        .cancellable(stop);
     lose(&mut event_loop, lost, how, seed)?;
     let work = (1 + event_loop.events()) * budget::of_transition(event_loop.state(), 0);
     Ok((event_loop.state().clone(), work))
@@ -103,7 +103,7 @@ impl<'m, const W: usize> Injector<'m, W> {
     pub fn new(model: &'m Model<W>, seed: u64, stop: &'m AtomicBool) -> Self {
         let event_loop = EventLoop::new(model, false, MAX_EVENTS / 10).without_queues();
         Injector {
-            event_loop: event_loop.remembering().heeding(stop),
+            event_loop: event_loop.remembering().cancellable(stop),
             trace: CausalTrace::default(),
             seed,
             work: 0,

@@ -48,9 +48,14 @@ impl<'m, const W: usize> Simulator<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
-    pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
-        self.event_loop = self.event_loop.heeding(stop);
+    pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
+        self.event_loop = self.event_loop.cancellable(stop);
         self
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heeding(self, stop: &'m AtomicBool) -> Self {
+        self.cancellable(stop)
     }
 
     /// Enables root-cause tracing.

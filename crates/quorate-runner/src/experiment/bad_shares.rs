@@ -72,8 +72,9 @@ impl ShareSampler<'_> {
         let RunConfig { seed, horizon, .. } = *self.config;
         let (warm_up, max_events) = (self.config.warm_up, self.config.max_events);
         let stop = self.counter.observer.stop();
-        let pool =
-            Pool::new(|| Simulator::new(&model, seed, warm_up, horizon, max_events).heeding(stop));
+        let pool = Pool::new(|| {
+            Simulator::new(&model, seed, warm_up, horizon, max_events).cancellable(stop)
+        });
         let run = |simulator: &mut Simulator<'_, W>, number: u64| {
             if stop.load(Ordering::Relaxed) {
                 return Err(RunError::Interrupted);

@@ -55,7 +55,7 @@ fn run_with_width<const W: usize>(
     let plan = Plan::new(script, &model, scenario).map_err(RunError::Scenario)?;
     let mut event_loop = EventLoop::new(&model, false, config.max_events)
         .remembering()
-        .heeding(progress.stop());
+        .cancellable(progress.stop());
     let mut seen = vec![(Moments::new(), Vec::new(), 0); model.services().len()];
     let mut events = 0;
     for replication in 0..config.replications {

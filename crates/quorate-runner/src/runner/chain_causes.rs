@@ -49,11 +49,15 @@ impl<const W: usize> Traced<W> {
         let (run, span) = match solution {
             Some(solution) => solution,
             None => {
-                new_run = stationary::long_run_heeding(&self.chain, stop)?;
+                new_run = stationary::long_run_cancellable(&self.chain, stop)?;
                 new_span = match services.iter().any(|(_, over_horizon)| *over_horizon) {
-                    true => {
-                        transient::span_heeding(&self.chain, &new_run, warm_up_s, horizon_s, stop)?
-                    }
+                    true => transient::span_cancellable(
+                        &self.chain,
+                        &new_run,
+                        warm_up_s,
+                        horizon_s,
+                        stop,
+                    )?,
                     false => None,
                 };
                 (&new_run, new_span.as_ref())
@@ -103,7 +107,7 @@ pub(super) fn long_run_causes<const W: usize>(
     let sources = Arc::new(Sources::for_chain(model, scenario));
     let generated = generate_traced(model, Some(sources.clone()), &limits, stop);
     let Generated { chain, trace, .. } = generated.ok()?;
-    let run = stationary::long_run_heeding(&chain, stop).ok()?;
+    let run = stationary::long_run_cancellable(&chain, stop).ok()?;
     let times = trace?.causes((model, &chain), service, steady_state_occupancy(&run), stop);
     Some(Names::new(model, scenario, &sources).causes(&times.ok()?))
 }

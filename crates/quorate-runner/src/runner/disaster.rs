@@ -494,8 +494,8 @@ fn drills<const W: usize>(
     let services = Vec::from_iter((0..model.services().len()).filter(needs_data));
     let systems = Vec::from_iter(services.iter().flat_map(|index| systems_of(&model, *index)));
     let horizon = Nanos::from_seconds(BEFORE_S + data.replace_site_s);
-    let mut simulator =
-        Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events).heeding(stop);
+    let mut simulator = Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events)
+        .cancellable(stop);
     let drill = |trial: u64| {
         let record = simulator.replicate(trial).ok()?;
         let records = || services.iter().map(|index| &record.services[*index]);

@@ -99,8 +99,8 @@ fn simulate<const W: usize>(
             .map(|systems| (!systems.is_empty()).then(Losses::default)),
     );
     let horizon = Nanos::from_seconds(YEARS_PER_RUN * Nanos::SECONDS_PER_YEAR);
-    let mut simulator =
-        Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events).heeding(stop);
+    let mut simulator = Simulator::new(&model, seed, Nanos::ZERO, horizon, scenario.run.max_events)
+        .cancellable(stop);
     let mut events = 0;
     for run in 0..RUNS {
         if events > MAX_EVENTS || by_list.iter().all(Option::is_none) {

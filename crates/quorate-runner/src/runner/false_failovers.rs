@@ -172,7 +172,7 @@ fn count<const W: usize>(
         })
     };
     let mut counters = Vec::from_iter((0..model.services().len()).map(counter));
-    let mut event_loop = EventLoop::new(model, true, scenario.run.max_events).heeding(stop);
+    let mut event_loop = EventLoop::new(model, true, scenario.run.max_events).cancellable(stop);
     let (mut episodes, mut events) = (0, 0);
     for run in 0..config.replications {
         if episodes > ENOUGH_EPISODES && run >= MIN_RUNS || events > MAX_EVENTS {

@@ -290,7 +290,7 @@ fn run_with_width<const W: usize>(
     let simulator = || {
         let (warm_up, horizon) = (config.warm_up, config.horizon);
         Simulator::new(&model, config.seed, warm_up, horizon, config.max_events)
-            .heeding(observer.stop())
+            .cancellable(observer.stop())
     };
     let (plain, tracing) = (
         Pool::new(simulator),

@@ -19,7 +19,7 @@ use super::outcome::{EngineKind, RunOutcome, YearOutcome};
 use super::{ProgressObserver, RunConfig, RunError, approximation_error, year};
 use crate::engine::causes::Sources;
 use crate::engine::solve::generate::{Generated, generate_traced};
-use crate::engine::solve::lumping::merged_heeding;
+use crate::engine::solve::lumping::merged_cancellable;
 use crate::engine::solve::measures::{self, ServiceAnswer, TallyAnswer};
 use crate::engine::solve::transient::{self, Span};
 use crate::engine::solve::{Chain, Limits, check_exact, stationary};
@@ -315,7 +315,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             chain: chain.clone(),
         });
         let states = chain.len();
-        let chain = merged_heeding(chain, stop)?;
+        let chain = merged_cancellable(chain, stop)?;
         Ok(Lumped {
             model,
             chain,
@@ -343,7 +343,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         let is_lumped = chain.len() < states;
         let chain = self.with_short_horizon(chain, limits, &mut approximations)?;
         let stop = self.observer.stop();
-        let run = stationary::long_run_heeding(&chain, stop)?;
+        let run = stationary::long_run_cancellable(&chain, stop)?;
         // A coarse chain may be truncated further; it only serves the error estimate.
         let worst = self.worst_truncation(&model, &chain, &run, measures);
         if let Some(cut) = worst.filter(|cut| cut.is_useless() && !limits.coarse) {
@@ -352,7 +352,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         }
         let (warm_up, horizon) = (self.config.warm_up, self.config.horizon);
         let (warm_up_s, horizon_s) = (warm_up.seconds(), horizon.seconds());
-        let mut span = transient::span_heeding(&chain, &run, warm_up_s, horizon_s, stop)?;
+        let mut span = transient::span_cancellable(&chain, &run, warm_up_s, horizon_s, stop)?;
         let is_followed = span.is_some();
         if !is_followed {
             span = self.span_with_absorption(&chain, &run, measures)?;
@@ -432,8 +432,9 @@ impl<'a, const W: usize> Solver<'a, W> {
                 let causes = model.services()[measure].blame.causes().len();
                 let total = self.config.warm_up + self.config.horizon;
                 let total_s = total.seconds();
-                let answer =
-                    measures::service_heeding(chain, run, span, measure, causes, total_s, stop)?;
+                let answer = measures::service_cancellable(
+                    chain, run, span, measure, causes, total_s, stop,
+                )?;
                 solved.services.push((measure, answer));
                 if (0..chain.len()).any(|state| chain.look(state, measure).is_down()) {
                     solved.can_fail.push(measure);

@@ -185,9 +185,14 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a batch with [`NotBiased::Stopped`].
-    pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
+    pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
         self.stop = Some(stop);
         self
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heeding(self, stop: &'m AtomicBool) -> Self {
+        self.cancellable(stop)
     }
 
     fn check_cancelled(&self) -> Result<(), NotBiased> {

@@ -186,9 +186,14 @@ impl<'m, const W: usize> Splitter<'m, W> {
     }
 
     /// Sets the cancellation flag.
-    pub fn heeding(mut self, stop: &'m AtomicBool) -> Self {
+    pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
         self.watchdog.heed(stop);
         self
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heeding(self, stop: &'m AtomicBool) -> Self {
+        self.cancellable(stop)
     }
 
     /// Enables root-cause tracing for the requested services.

@@ -24,11 +24,11 @@ const WORK_FACTOR: usize = 40;
 /// Returns the lumped chain, or the chain itself if nothing can be lumped. The first state of each
 /// block represents it.
 pub fn merged(chain: Chain) -> Chain {
-    merged_heeding(chain, &NEVER_CANCELLED).expect("never cancelled")
+    merged_cancellable(chain, &NEVER_CANCELLED).expect("never cancelled")
 }
 
 /// Cancellable form of [`merged`].
-pub fn merged_heeding(chain: Chain, stop: &AtomicBool) -> Result<Chain, Stopped> {
+pub fn merged_cancellable(chain: Chain, stop: &AtomicBool) -> Result<Chain, Stopped> {
     let mut partition = Partition::by_rewards(&chain);
     if partition.blocks() < chain.len() && partition.refine(&chain, stop)? {
         return Ok(partition.quotient(&chain));

@@ -70,12 +70,12 @@ pub fn service(
     causes: usize,
     total_s: f64,
 ) -> ServiceAnswer {
-    let answer = service_heeding(chain, run, span, service, causes, total_s, &NEVER_CANCELLED);
+    let answer = service_cancellable(chain, run, span, service, causes, total_s, &NEVER_CANCELLED);
     answer.expect("never cancelled")
 }
 
 /// Cancellable form of [`service`].
-pub fn service_heeding(
+pub fn service_cancellable(
     chain: &Chain,
     run: &SteadyState,
     span: Option<&Span>,

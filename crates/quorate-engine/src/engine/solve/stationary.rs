@@ -48,11 +48,11 @@ pub struct SteadyState {
 /// Steady state reached from the initial distribution. Each closed class is weighted by its
 /// absorption probability.
 pub fn long_run(chain: &Chain) -> SteadyState {
-    long_run_heeding(chain, &NEVER_CANCELLED).expect("never cancelled")
+    long_run_cancellable(chain, &NEVER_CANCELLED).expect("never cancelled")
 }
 
 /// Cancellable form of [`long_run`].
-pub fn long_run_heeding(chain: &Chain, stop: &AtomicBool) -> Result<SteadyState, Stopped> {
+pub fn long_run_cancellable(chain: &Chain, stop: &AtomicBool) -> Result<SteadyState, Stopped> {
     let rows: Vec<Vec<(u32, f64)>> = (0..chain.len()).map(|i| chain.next(i).to_vec()).collect();
     let parts = Components::of(&rows);
     let weights = parts.absorption_heeding(&rows, &chain.start, stop)?;

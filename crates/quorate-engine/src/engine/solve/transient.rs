@@ -40,11 +40,11 @@ pub struct Span {
 /// Solves the interval of `length_s` seconds after a warm-up of `warm_up_s` seconds. `run` is the
 /// chain's steady state. Returns `None` if that would take too long.
 pub fn span(chain: &Chain, run: &SteadyState, warm_up_s: f64, length_s: f64) -> Option<Span> {
-    span_heeding(chain, run, warm_up_s, length_s, &NEVER_CANCELLED).expect("never cancelled")
+    span_cancellable(chain, run, warm_up_s, length_s, &NEVER_CANCELLED).expect("never cancelled")
 }
 
 /// Cancellable form of [`span`].
-pub fn span_heeding(
+pub fn span_cancellable(
     chain: &Chain,
     run: &SteadyState,
     warm_up_s: f64,
@@ -124,14 +124,14 @@ pub fn starts(
         }
     };
     if warm_up_s > 0.0 {
-        let Some(warm_up) = span_heeding(&at, run, 0.0, warm_up_s, stop)? else {
+        let Some(warm_up) = span_cancellable(&at, run, 0.0, warm_up_s, stop)? else {
             return Ok(None);
         };
         at.start = listed(&warm_up.at_end);
     }
     for passed in 0..count {
         add(&at.start, 1.0);
-        let Some(span) = span_heeding(&at, run, 0.0, length_s, stop)? else {
+        let Some(span) = span_cancellable(&at, run, 0.0, length_s, stop)? else {
             return Ok(None);
         };
         let next = listed(&span.at_end);

@@ -289,7 +289,7 @@ impl<const W: usize> ServiceModel<W> {
             horizon,
             config.max_events,
         )
-        .heeding(progress.stop())
+        .cancellable(progress.stop())
     }
 
     /// Simulates one replication up to `horizon`, on the baseline's random numbers.

@@ -100,7 +100,7 @@ fn run_with_width<const W: usize>(
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };
     let pool =
-        Pool::new(|| EventLoop::new(&model, true, config.max_events).heeding(progress.stop()));
+        Pool::new(|| EventLoop::new(&model, true, config.max_events).cancellable(progress.stop()));
     let simulate = |number: u64| {
         if progress.stop().load(Ordering::Relaxed) {
             return Ok(None);

@@ -55,7 +55,7 @@ impl<'a> IncidentBaseline<'a> {
             self.config,
             false,
         )
-        .heeding(self.progress.stop());
+        .cancellable(self.progress.stop());
         let mut each_s = Vec::new();
         for replication in 0..REPLICATIONS {
             let totals = sampler.replicate(replication, &self.allocation);

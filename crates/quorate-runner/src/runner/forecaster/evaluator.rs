@@ -242,7 +242,7 @@ impl PointEvaluator<'_> {
             horizon,
             max_events.min(self.config.max_events),
         )
-        .heeding(self.observer.stop())
+        .cancellable(self.observer.stop())
     }
 
     fn sample<const W: usize>(
@@ -329,7 +329,7 @@ impl PointEvaluator<'_> {
         };
         let mut sampler = incidents::sampler((part, model, sources), &config, true)
             .measuring(incidents::mask(part, &self.services))
-            .heeding(self.observer.stop());
+            .cancellable(self.observer.stop());
         if !sampler.begin(first - rounds * u64::from(*has_trial))? {
             return Ok(None);
         }

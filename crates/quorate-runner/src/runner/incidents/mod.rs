@@ -133,7 +133,7 @@ impl Incidents<'_> {
         let pool = Pool::new(|| {
             sampler(design, config, traces)
                 .measuring(measured)
-                .heeding(stop)
+                .cancellable(stop)
         });
         let (done, observer) = (AtomicU64::new(0), self.observer);
         let replicate = |first: u64, count: u64, allocation: &Allocation| {
@@ -202,7 +202,7 @@ impl Incidents<'_> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
             let mut sampler = sampler((self.scenario, &model, &sources), self.config, true)
-                .heeding(self.observer.stop());
+                .cancellable(self.observer.stop());
             checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
         })
     }

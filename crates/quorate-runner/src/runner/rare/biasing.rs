@@ -122,7 +122,7 @@ fn simulate<const W: usize>(
         }
     };
     let stop = observer.stop();
-    let new = || Ok(ImportanceSampler::new(model, service, config.seed)?.heeding(stop));
+    let new = || Ok(ImportanceSampler::new(model, service, config.seed)?.cancellable(stop));
     let mut sum = Sum::new(new().map_err(refuse)?.states(), config.confidence);
     let (wanted, limit) = match config.relative_error {
         Some(wanted) => (wanted, MAX_BATCHES.0),

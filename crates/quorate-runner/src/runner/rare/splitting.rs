@@ -200,7 +200,7 @@ impl<'a, const W: usize> Runner<'a, W> {
                     ..*self.config
                 },
             )
-            .heeding(self.observer.stop())
+            .cancellable(self.observer.stop())
             .tune()
             .map_err(|error| failed("the pilot run", error))?
         } else {
@@ -238,7 +238,8 @@ impl<'a, const W: usize> Runner<'a, W> {
             max_events: allowed,
             ..*self.config
         };
-        let mut splitter = splitter(model, levels.clone(), &config).heeding(self.observer.stop());
+        let mut splitter =
+            splitter(model, levels.clone(), &config).cancellable(self.observer.stop());
         let trials =
             TRIALS.map(|replication| splitter.replicate(replication).map(|totals| totals.events));
         match trials.sum::<Result<u64, _>>() {
@@ -298,7 +299,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         let batch = Batch::new(self.observer);
         let (sources, traces) = (&self.sources, self.scenario.traces_causes);
         let pool = Pool::new(|| {
-            let splitter = splitter(model, levels.clone(), config).heeding(stop);
+            let splitter = splitter(model, levels.clone(), config).cancellable(stop);
             match traces {
                 true => splitter.tracing(sources.clone()),
                 false => splitter,

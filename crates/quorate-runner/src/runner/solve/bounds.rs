@@ -7,7 +7,7 @@
 use super::{SolveError, Solver};
 use crate::diagnostic::Diagnostic;
 use crate::engine::solve::generate::generate_traced;
-use crate::engine::solve::lumping::merged_heeding;
+use crate::engine::solve::lumping::merged_cancellable;
 use crate::engine::solve::stationary::{self, SteadyState};
 use crate::engine::solve::transient::Span;
 use crate::engine::solve::{Chain, Limits, exceeds_limits};
@@ -60,8 +60,9 @@ impl<const W: usize> Solver<'_, W> {
                 bytes: limits.most_bytes() / part,
                 ..*limits
             };
-            let chain = merged_heeding(generate_traced(model, None, &pilot, stop)?.chain, stop)?;
-            let run = stationary::long_run_heeding(&chain, stop)?;
+            let chain =
+                merged_cancellable(generate_traced(model, None, &pilot, stop)?.chain, stop)?;
+            let run = stationary::long_run_cancellable(&chain, stop)?;
             pilots.extend(self.worst_truncation(model, &chain, &run, measures));
         }
         let [first, second] = pilots[..] else {

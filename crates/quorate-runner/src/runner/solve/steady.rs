@@ -38,7 +38,7 @@ impl<const W: usize> Solver<'_, W> {
             let model = self.model(needed)?;
             let Generated { chain, trace, .. } =
                 generate_traced(&model, Some(sources.clone()), self.limits, stop)?;
-            let run = stationary::long_run_heeding(&chain, stop)?;
+            let run = stationary::long_run_cancellable(&chain, stop)?;
             let worst = self.worst_truncation(&model, &chain, &run, &services);
             if let Some(cut) = worst.filter(|cut| cut.is_useless()) {
                 return Err(self.too_large(needed, &cut, chain.len() > self.limits.states));
