@@ -1,8 +1,8 @@
 //! The released paths below `quorate::protocol`.
 
 pub use quorate_model::protocol::{
-    About, CATALOGUE, Meanings, Missing, Protocol, ProtocolContext as Site, Resolver, SOMEBODY,
-    about, build,
+    About, CATALOGUE, Meanings, Missing, OPERATOR_WAIT as SOMEBODY, Protocol,
+    ProtocolContext as Site, Resolver, about, build,
 };
 pub mod by_node {
     pub use quorate_model::protocol::by_node::{numbers, numbers_or};

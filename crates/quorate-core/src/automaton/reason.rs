@@ -134,9 +134,14 @@ impl<'a, const W: usize> Reason<'a, W> {
     }
 
     /// Marks it as needing an operator: nothing in the model clears it, not even a repair.
-    pub fn until_somebody_acts(mut self) -> Self {
+    pub fn needs_operator(mut self) -> Self {
         self.needs_somebody = true;
         self
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn until_somebody_acts(self) -> Self {
+        self.needs_operator()
     }
 
     /// The rule says nothing about services that depend on none of these signals.

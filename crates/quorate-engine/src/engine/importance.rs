@@ -134,7 +134,7 @@ impl ComponentTimes {
 mod tests {
     use super::*;
     use crate::model::build;
-    use crate::protocol::{CATALOGUE, SOMEBODY};
+    use crate::protocol::{CATALOGUE, OPERATOR_WAIT};
     use crate::scenario::{NoFiles, read};
 
     const DAY_NS: u64 = 86_400_000_000_000;
@@ -168,7 +168,7 @@ mod tests {
         let in_vain = |timer: Timer| {
             let purpose = &streams[timer.0 as usize].purpose;
             // The start-limit timer represents a manual start.
-            purpose == SOMEBODY || purpose.ends_with(".start_limit")
+            purpose == OPERATOR_WAIT || purpose.ends_with(".start_limit")
         };
         (
             days(&|timer| timer.is_some_and(in_vain)),

@@ -144,7 +144,7 @@ impl<const W: usize> Units<W> {
             ] {
                 if let Some(node) = nodes.first() {
                     let reason = Reason::keyed(key, nodes).about(&unit.name);
-                    result.push((reason.until_somebody_acts(), unit.limits[node.index()]));
+                    result.push((reason.needs_operator(), unit.limits[node.index()]));
                 }
             }
         }

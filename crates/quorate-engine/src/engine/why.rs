@@ -10,7 +10,7 @@
 use super::units::Units;
 use crate::automaton::{NodeSet, Reason, SetId, State, Timer};
 use crate::model::Model;
-use crate::protocol::SOMEBODY;
+use crate::protocol::OPERATOR_WAIT;
 use crate::scenario::vms::VMS;
 use crate::sort::Sort;
 use crate::world::gray::faults::GRAY_FAULTS;
@@ -88,7 +88,7 @@ impl<const W: usize> RuleFinder<W> {
         }
         let mut somebody = vec![None; upstream.len()];
         for (index, stream) in model.registry().timer_streams().iter().enumerate() {
-            if stream.purpose == SOMEBODY {
+            if stream.purpose == OPERATOR_WAIT {
                 let timer = Timer(index as u32);
                 somebody[model.registry().timer_info(timer).owner.0 as usize] = Some(timer);
             }

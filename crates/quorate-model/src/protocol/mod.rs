@@ -291,8 +291,8 @@ impl Missing {
 
 /// The purpose of a timer that never runs. Timers identify what a service waits for, and this one
 /// represents the operator that a rule of the protocol needs
-/// ([`Reason::until_somebody_acts`](crate::automaton::Reason::until_somebody_acts)).
-pub const SOMEBODY: &str = "somebody";
+/// ([`Reason::needs_operator`](crate::automaton::Reason::needs_operator)).
+pub const OPERATOR_WAIT: &str = "somebody";
 
 impl ProtocolContext<'_> {
     /// The network as a failure detector sees it whose heartbeats run between the members and
@@ -329,9 +329,14 @@ impl ProtocolContext<'_> {
             .map(|entry| entry.1)
     }
 
-    /// Registers the [`SOMEBODY`] timer, for a protocol with rules that wait for an operator.
+    /// Registers the [`OPERATOR_WAIT`] timer, for a protocol with rules that wait for an operator.
+    pub fn may_need_operator<const W: usize>(&self, registry: &mut Registry<W>) {
+        registry.timer(self.name, OPERATOR_WAIT, TimerClass::Reaction);
+    }
+
+    #[doc(hidden)] // The released name.
     pub fn may_need_somebody<const W: usize>(&self, registry: &mut Registry<W>) {
-        registry.timer(self.name, SOMEBODY, TimerClass::Reaction);
+        self.may_need_operator(registry)
     }
 
     /// Like [`fixed_nodes`](Self::fixed_nodes), but an empty parameter means `default`.

@@ -103,7 +103,7 @@ impl<const W: usize> Resync<W> {
                 .error("alive", "`alive` is not set, so no node can hold a replica")
                 .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
         }
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         Ok(Resync {
             name: name.to_owned(),
             members,
@@ -231,9 +231,7 @@ impl<const W: usize> Automaton<W> for Resync<W> {
     /// Why no copy is current.
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         if !step.get(self.signals.lost).is_empty() {
-            return vec![
-                Reason::keyed("resync.no_current_copy", self.members).until_somebody_acts(),
-            ];
+            return vec![Reason::keyed("resync.no_current_copy", self.members).needs_operator()];
         }
         let last = step.get(self.vars.last);
         if !step.get(self.signals.current).is_empty() || last.is_empty() {

@@ -7,7 +7,7 @@ use crate::automaton::{Timer, TimerClass};
 use crate::data::words::{self, Text};
 use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
 use crate::model::Model;
-use crate::protocol::SOMEBODY;
+use crate::protocol::OPERATOR_WAIT;
 use crate::runner::saved::{self, Word};
 use crate::runner::waits::Rule;
 use crate::scenario::Scenario;
@@ -111,8 +111,8 @@ impl Names {
         let mut rules = BTreeMap::new();
         for &timer in sources.rows() {
             let rule = Rule::of(model, scenario, words, timer);
-            let is_repair =
-                registry.timer_info(timer).class == TimerClass::Chance || rule.timer == SOMEBODY;
+            let is_repair = registry.timer_info(timer).class == TimerClass::Chance
+                || rule.timer == OPERATOR_WAIT;
             rules.insert(timer, (rule, is_repair));
         }
         Names {

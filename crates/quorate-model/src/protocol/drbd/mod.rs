@@ -249,7 +249,7 @@ impl<const W: usize> Drbd<W> {
                 .help("name the nodes that are promoted, e.g. primary = \"crm.DRBD.promoted\""));
         }
         let settings = Settings::read(ctx, registry)?;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let mut position = vec![usize::MAX; registry.nodes()];
         for (index, node) in ctx.nodes.iter().enumerate() {
             position[node.index()] = index;

@@ -20,7 +20,7 @@ impl<const W: usize> Drbd<W> {
             Reason::keyed("drbd.peer_not_fenced", up & step.get(self.vars.unfenced)),
             Reason::keyed("drbd.no_current_copy", stale),
             Reason::keyed("drbd.waiting_for_peers", waiting),
-            Reason::keyed("drbd.split_brain", step.get(self.signals.split)).until_somebody_acts(),
+            Reason::keyed("drbd.split_brain", step.get(self.signals.split)).needs_operator(),
         ];
         let reasons = reasons
             .into_iter()

@@ -18,7 +18,7 @@ impl<const W: usize> FailoverManager<W> {
             let waiting = db.why_commits_wait(self.quorum(primary, step), step);
             let stopped = step.get(self.signals.disconnected).when(waiting.is_some());
             let stopped = reason_for("failover_manager.retries_exhausted", stopped);
-            let stopped = stopped.map(Reason::until_somebody_acts);
+            let stopped = stopped.map(Reason::needs_operator);
             return stopped.into_iter().chain(waiting).collect();
         }
         if !self.waits.promote.nodes(step).is_empty() {
@@ -41,7 +41,7 @@ impl<const W: usize> FailoverManager<W> {
         if live.contains(primary) && settings.restart != Restart::Told {
             if !settings.makes_writable {
                 let reason = Reason::keyed("failover_manager.primary_read_only", primary_set);
-                return vec![reason.until_somebody_acts()];
+                return vec![reason.needs_operator()];
             }
             if let Err(blocked) = self.check_block(primary, step) {
                 return vec![blocked];

@@ -318,7 +318,7 @@ impl<const W: usize> Galera<W> {
             .collect();
         order.extend(voters);
         let settings = Settings::new(ctx, registry, &order)?;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let channel = gray::channel(ctx, data | voters, registry)?;
         Ok(Galera {
             name: ctx.name.to_owned(),

@@ -114,6 +114,6 @@ impl<const W: usize> Galera<W> {
             true => Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()]),
             false => Reason::keyed("galera.safe_to_bootstrap", safe),
         };
-        reason.until_somebody_acts()
+        reason.needs_operator()
     }
 }

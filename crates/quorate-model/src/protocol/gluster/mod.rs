@@ -236,7 +236,7 @@ impl<const W: usize> Gluster<W> {
         }
         let position = positions_of(&ctx.nodes, registry.nodes());
         let settings = Settings::new(ctx, registry, ctx.nodes.len())?;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let timers = AllTimers::register(name, registry);
         let mounts = Vec::from_iter(clients);
         let links = PairTimers::register(name, "link_of", &mounts, &ctx.nodes, registry);

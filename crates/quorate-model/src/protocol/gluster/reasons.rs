@@ -29,7 +29,7 @@ impl<const W: usize> Gluster<W> {
             reasons.push(
                 Reason::keyed("gluster.split_brain", split)
                     .with([split.len()])
-                    .until_somebody_acts(),
+                    .needs_operator(),
             );
         }
         reasons

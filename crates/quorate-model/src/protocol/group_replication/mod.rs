@@ -197,7 +197,7 @@ impl<const W: usize> GroupReplication<W> {
         let weights = by_node::numbers_or(ctx, registry, "member_weight", &ctx.nodes, 100, 50)?;
         let mut by_weight = ctx.nodes.clone();
         by_weight.order_by(|a, b| weights[b.index()].cmp(&weights[a.index()]));
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let servers = Daemons::of(&ctx.through(gray::channel(ctx, registry)?), "process")?;
         Ok(GroupReplication {
             name: name.to_owned(),
@@ -463,7 +463,7 @@ impl<const W: usize> GroupReplication<W> {
             return None;
         }
         if step.get(self.vars.recovered).is_empty() {
-            return Some(Reason::keyed("group_replication.no_group", live).until_somebody_acts());
+            return Some(Reason::keyed("group_replication.no_group", live).needs_operator());
         }
         let size = step.get(self.signals.view).len();
         let max_votes = (active & live)
@@ -473,7 +473,7 @@ impl<const W: usize> GroupReplication<W> {
         let reason =
             Reason::keyed("group_replication.no_majority", active & live).with([max_votes, size]);
         (2 * max_votes <= size).then_some(if 2 * active.len() <= size {
-            reason.until_somebody_acts()
+            reason.needs_operator()
         } else {
             reason
         })

@@ -265,7 +265,7 @@ impl<const W: usize> MariadbReplication<W> {
     /// Reads the parameters, and registers signals, variables and timers.
     pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
         let (params, name, members) = (ctx.parameters, ctx.name, ctx.members());
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let two_way = params.word("topology", &[("two-way", true), ("chain", false)])?;
         let mut streams: Vec<(Node, Node)> = ctx
             .nodes

@@ -22,14 +22,14 @@ impl<const W: usize> MariadbReplication<W> {
                 "mariadb_replication.stopped_by_conflict",
                 step.get(self.signals.stopped) - step.get(self.vars.gave_up),
             )
-            .until_somebody_acts(),
+            .needs_operator(),
             Reason::keyed("mariadb_replication.gave_up", step.get(self.vars.gave_up))
-                .until_somebody_acts(),
+                .needs_operator(),
             Reason::keyed(
                 "mariadb_replication.diverged",
                 step.get(self.signals.diverged),
             )
-            .until_somebody_acts(),
+            .needs_operator(),
         ];
         reasons
             .into_iter()

@@ -418,8 +418,7 @@ impl<const W: usize> Automaton<W> for Mongodb<W> {
             ("mongodb.removed", step.get(self.signals.removed)),
         ] {
             all.extend(
-                (is_led && !nodes.is_empty())
-                    .then(|| Reason::keyed(key, nodes).until_somebody_acts()),
+                (is_led && !nodes.is_empty()).then(|| Reason::keyed(key, nodes).needs_operator()),
             );
         }
         all

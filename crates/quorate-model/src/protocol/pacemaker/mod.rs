@@ -222,7 +222,7 @@ impl<const W: usize> Pacemaker<W> {
                 .error("resource_stickiness", format!("`{name}` has no resources"))
                 .help(format!("add [protocol.{name}.resource.NAME]")));
         }
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let primitives = resources
             .iter()
             .map(|resource| resource.primitive(registry.nodes()))

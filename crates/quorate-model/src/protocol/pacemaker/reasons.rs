@@ -54,7 +54,7 @@ impl<const W: usize> Pacemaker<W> {
             if !blocked.is_empty() {
                 let reason =
                     Reason::keyed("pacemaker.resource_blocked", blocked).about(&resource.name);
-                reasons.push(reason.until_somebody_acts());
+                reasons.push(reason.needs_operator());
             }
             let banned = step.get(signals.banned);
             let runs = step.get(vars.running) | step.get(vars.starting);
@@ -62,7 +62,7 @@ impl<const W: usize> Pacemaker<W> {
                 let reason =
                     Reason::keyed("pacemaker.resource_banned", banned).about(&resource.name);
                 reasons.push(match resource.failure_timeout.0 {
-                    0 => reason.until_somebody_acts(),
+                    0 => reason.needs_operator(),
                     _ => reason,
                 });
             }

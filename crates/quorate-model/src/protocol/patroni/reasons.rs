@@ -9,7 +9,7 @@ impl<const W: usize> Patroni<W> {
         let main = self.main(step);
         if main.is_empty() {
             let reason = Reason::keyed("patroni.no_primary_cluster", self.agents.members);
-            return vec![reason.until_somebody_acts()];
+            return vec![reason.needs_operator()];
         }
         let mut reasons = Vec::from_iter(self.explain_cluster(main, step));
         let ready = step.get(self.signals.standby_leader);
@@ -55,7 +55,7 @@ impl<const W: usize> Patroni<W> {
             return Some(Reason::keyed("patroni.no_store", live).follows());
         }
         if !self.acting(step).intersects(cluster) {
-            return Some(Reason::keyed("patroni.paused", live).until_somebody_acts());
+            return Some(Reason::keyed("patroni.paused", live).needs_operator());
         }
         let running = self.acting(step) & self.readable(step) & cluster;
         let is_stuck = key.is_empty() && !self.contenders(step).intersects(cluster);

@@ -411,9 +411,9 @@ impl<const W: usize> Proxmox<W> {
         let quorate = step.get(self.membership.quorate) & step.get(self.answering);
         let keyed = |key| Reason::keyed(key, home);
         let reason = if !step.get(hosted.signals.failed).is_empty() {
-            keyed("proxmox.error_state").until_somebody_acts()
+            keyed("proxmox.error_state").needs_operator()
         } else if alive.intersects(step.get(hosted.vars.hung)) {
-            keyed("proxmox.guest_hangs").until_somebody_acts()
+            keyed("proxmox.guest_hangs").needs_operator()
         } else if !alive.is_empty() {
             (!alive.intersects(hosted.needs.value(step))).then(|| keyed("proxmox.no_storage"))?
         } else if quorate.is_empty() {

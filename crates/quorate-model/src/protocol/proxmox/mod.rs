@@ -225,7 +225,7 @@ impl<const W: usize> Proxmox<W> {
         for guest in hosted::names(ctx, "guest", Signals::MEANINGS, vms.is_some())? {
             guests.push(Guest::new(ctx, guest, registry)?);
         }
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         Ok(Proxmox {
             name: name.to_owned(),
             cluster: cluster.to_owned(),

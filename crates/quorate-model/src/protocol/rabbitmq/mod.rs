@@ -182,7 +182,7 @@ impl<const W: usize> Rabbitmq<W> {
             one_try.times(tries)
         };
         let nodes = Daemons::of(ctx, "process")?;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         Ok(Rabbitmq {
             name: name.to_owned(),
             nodes,
@@ -304,7 +304,7 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
         add(waiting, unable.with([self.boot.seconds()]));
         add(
             halted,
-            Reason::keyed("rabbitmq.halted", halted).until_somebody_acts(),
+            Reason::keyed("rabbitmq.halted", halted).needs_operator(),
         );
         let paused = step.get(signals.paused) - step.get(vars.restarting);
         let partial = paused & step.get(vars.wants_all);
@@ -320,7 +320,7 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
         add(isolated, pausing);
         let split = match self.autoheals {
             true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
-            false => Reason::keyed("rabbitmq.split_brain", partitioned).until_somebody_acts(),
+            false => Reason::keyed("rabbitmq.split_brain", partitioned).needs_operator(),
         };
         add(
             partitioned,

@@ -226,7 +226,7 @@ impl<const W: usize> Slurm<W> {
         let (name, members) = (ctx.name, ctx.members());
         let compute_nodes = ctx.nodes_or("compute", members, registry)?;
         let settings = Settings::read(ctx, registry)?;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         let process = ctx.process("process")?;
         let slurmd = optional_process(ctx, "slurmd")?;
         let slurmdbd = optional_process(ctx, "slurmdbd")?;

@@ -12,11 +12,10 @@ impl<const W: usize> Slurm<W> {
         let barred = step.get(self.signals.down) & step.get(self.vars.barred);
         let reasons = [
             Reason::keyed("slurm.controller_hangs", stuck(step.get(self.signals.hung)))
-                .until_somebody_acts(),
+                .needs_operator(),
             Reason::keyed("slurm.heartbeat_still_moves", resigned & readable),
             Reason::keyed("slurm.state_unreadable", resigned - readable),
-            Reason::keyed("slurm.node_down", barred & self.slurmd_works(step))
-                .until_somebody_acts(),
+            Reason::keyed("slurm.node_down", barred & self.slurmd_works(step)).needs_operator(),
         ];
         reasons
             .into_iter()

@@ -124,7 +124,7 @@ impl<const W: usize> Streaming<W> {
         registry: &mut Registry<W>,
     ) -> Result<Self> {
         let params = ctx.parameters;
-        ctx.may_need_somebody(registry);
+        ctx.may_need_operator(registry);
         Ok(Streaming {
             servers,
             signals: Signals::register(ctx.name, servers.members, registry),
