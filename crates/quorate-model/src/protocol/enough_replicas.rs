@@ -39,7 +39,7 @@ impl EnoughReplicas {
     }
 
     /// Adds a master to the set that refuses writes, or removes it.
-    pub fn tend<const W: usize>(
+    pub fn reconcile<const W: usize>(
         &self,
         master: Node,
         replicas: Connected,
@@ -55,6 +55,17 @@ impl EnoughReplicas {
         } else if !step.has(refusing, master) && !step.is_armed(timer) {
             step.arm(timer, self.lag);
         }
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn tend<const W: usize>(
+        &self,
+        master: Node,
+        replicas: Connected,
+        (refusing, timer): (SetId, Timer),
+        step: &mut Step<'_, W>,
+    ) {
+        self.reconcile(master, replicas, (refusing, timer), step)
     }
 }
 
@@ -129,6 +140,6 @@ impl GoodReplicas {
             silent: silent.len(),
         };
         self.enough
-            .tend(master, replicas, (refusing, lag_timer), step);
+            .reconcile(master, replicas, (refusing, lag_timer), step);
     }
 }

@@ -51,7 +51,7 @@ impl<const W: usize> FailoverManager<W> {
     pub(super) fn update_streams(&self, step: &mut Step<'_, W>) {
         let (db, live) = (&self.db, self.live(step));
         let Some(reconnect) = self.reconnect else {
-            return db.tend(live, step);
+            return db.reconcile(live, step);
         };
         let stopped = self.signals.disconnected;
         let idle = step.get(reconnect.retrying) | step.get(stopped);

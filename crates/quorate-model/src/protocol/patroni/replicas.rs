@@ -30,7 +30,7 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn update_streams(&self, step: &mut Step<'_, W>) {
         let running = self.running(step);
         if !self.has_relays {
-            return self.db.tend(running, step);
+            return self.db.reconcile(running, step);
         }
         let links = |primary: Node, followers: NodeSet<W>, step: &Step<'_, W>| {
             let source = |node: Node, step: &Step<'_, W>| {

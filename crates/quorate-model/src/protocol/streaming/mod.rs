@@ -341,7 +341,7 @@ impl<const W: usize> Streaming<W> {
     }
 
     /// Brings the streams up to date, where the servers on `live` run.
-    pub fn tend(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub fn reconcile(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
         self.reconcile_with(
             live,
             &|primary, all, step| all & self.servers.reach(primary, step),
@@ -349,7 +349,12 @@ impl<const W: usize> Streaming<W> {
         );
     }
 
-    /// Like [`Self::tend`]; `links` says which of a primary's running followers get its log.
+    #[doc(hidden)] // The released name.
+    pub fn tend(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
+        self.reconcile(live, step)
+    }
+
+    /// Like [`Self::reconcile`]; `links` says which of a primary's running followers get its log.
     pub(crate) fn reconcile_with(
         &self,
         live: NodeSet<W>,
