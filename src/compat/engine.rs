@@ -64,7 +64,7 @@ pub mod explore {
     }
     pub mod rescue {
         pub use quorate_engine::engine::explore::rescue::{
-            Remedy, may_work, mended, recovers, remedy, works,
+            Remedy, after_repairs as mended, may_work, recovers, remedy, works,
         };
     }
     pub mod survive {

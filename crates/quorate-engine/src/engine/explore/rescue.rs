@@ -45,7 +45,7 @@ pub fn recovers<const W: usize>(
     from: &QuiescentStates<W>,
 ) -> Result<Vec<bool>, ExploreError> {
     let mut recovered = vec![false; explorer.services().len()];
-    mended(explorer, healthy, from, |states| {
+    after_repairs(explorer, healthy, from, |states| {
         for (index, done) in recovered.iter_mut().enumerate() {
             *done |= may_work(states, index);
         }
@@ -57,7 +57,7 @@ pub fn recovers<const W: usize>(
 /// Applies the scenario's repairs and operator actions one at a time, until none helps or `enough`
 /// holds. Random timers that are also armed in the `healthy` cluster count as failures and are
 /// skipped, except for periodic checks by operators.
-pub fn mended<const W: usize>(
+pub fn after_repairs<const W: usize>(
     explorer: &mut Explorer<'_, W>,
     healthy: &QuiescentStates<W>,
     from: &QuiescentStates<W>,

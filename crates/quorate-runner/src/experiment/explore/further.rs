@@ -11,7 +11,7 @@ use super::{GroupCuts, Search, unless_stopped};
 use crate::automaton::{Command, KillTarget, Node, NodeSet, ProcessCommand, SetId};
 use crate::diagnostic::Diagnostic;
 use crate::engine::explore::cuts::{self, Cuts, Sequence, Stage};
-use crate::engine::explore::rescue::{mended, works};
+use crate::engine::explore::rescue::{after_repairs, works};
 use crate::engine::explore::survive::{self, Left, LossOrder};
 use crate::engine::explore::{Act, Explorer, QuiescentStates};
 use crate::model::Model;
@@ -226,7 +226,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let stays = |origin: &Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             let is_initial = |states: &QuiescentStates<W>| states.look_like(initial, &visible);
-            let states = unless_stopped(mended(explorer, initial, &origin.rests, is_initial))?;
+            let states =
+                unless_stopped(after_repairs(explorer, initial, &origin.rests, is_initial))?;
             Ok::<_, RunError>(states.is_some_and(|states| !is_initial(&states)))
         };
         let mut stays = parallel::try_map(&origins, stays)?.into_iter();
