@@ -20,7 +20,7 @@ use quorate_analysis::analysis::plan::tiers::{Space, search};
 use quorate_analysis::analysis::plan::{Further, Planned, Targets};
 use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
 use quorate_analysis::analysis::uncertain::{ServiceForecaster, unless_interrupted};
-use quorate_analysis::report::text::plan::Making;
+use quorate_analysis::report::text::plan::Provenance;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_core::scenario::safety::{self, DataRisk};
 use quorate_runner::experiment::loss_scope::LossScope;
@@ -271,7 +271,7 @@ pub fn plan(
         downtime_cost,
     };
     let mut planned = search(space, (&targets, further), &config, adaptive, progress)?;
-    let making = Making {
+    let making = Provenance {
         scenario: &scenario.name,
         seed: config.seed,
         replications: config.replications,

@@ -33,7 +33,9 @@ pub mod files {
         pub use crate::render::schema::schema;
     }
     pub mod sweep {
-        pub use quorate_analysis::report::files::sweep::{Columns, Making, Row, remembered};
+        pub use quorate_analysis::report::files::sweep::{
+            Columns, Provenance as Making, Row, remembered,
+        };
     }
     pub mod trace {
         pub use quorate_analysis::report::files::trace::{
@@ -128,7 +130,7 @@ pub mod text {
         #[cfg(feature = "pictures")]
         pub use quorate_analysis::report::text::plan::front;
         pub use quorate_analysis::report::text::plan::{
-            DesignReport, Making, Meaning, PlanReport, TargetReport, Verdict, csv,
+            DesignReport, Meaning, PlanReport, Provenance as Making, TargetReport, Verdict, csv,
         };
     }
     pub use crate::compat::renderers::planned;

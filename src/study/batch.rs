@@ -8,7 +8,7 @@ use super::record;
 use super::remarks::Remarks;
 use super::store::Plan;
 use super::twins::Twins;
-use quorate_analysis::report::files::sweep::{Columns, Making, Row};
+use quorate_analysis::report::files::sweep::{Columns, Provenance, Row};
 use quorate_analysis::report::files::sweep_extras::{Extra, Extras};
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::error::Result as ScenarioResult;
@@ -277,9 +277,9 @@ impl Batch<'_> {
             .map_err(|error| Failure::Scenario(error.at_point(&self.points.name(index))))
     }
 
-    fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Making {
+    fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Provenance {
         let effort = self.request.effort(scenario, u64::MAX);
-        let mut making = Making {
+        let mut making = Provenance {
             fingerprint: format!("{:016x}", fingerprints.meaning),
             engine: self.request.engine.in_results(),
             generator: streams::GENERATOR,
@@ -303,7 +303,7 @@ impl Batch<'_> {
         let Some(script) = self.script(index) else {
             return making;
         };
-        Making {
+        Provenance {
             engine: "replay",
             horizon_years: script.faults.until.years(),
             warm_up_s: 0.0,

@@ -16,7 +16,7 @@ use quorate_analysis::analysis::decision::candidate::Terms;
 use quorate_analysis::analysis::decision::survey::Survey;
 use quorate_analysis::report::files::lock::{Lock, NoLock};
 use quorate_analysis::report::files::replace::{prepare, replace_with};
-use quorate_analysis::report::files::sweep::{Columns, Making, Row};
+use quorate_analysis::report::files::sweep::{Columns, Provenance, Row};
 use quorate_analysis::report::files::sweep_extras::Extras;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
@@ -37,7 +37,7 @@ const SAVE_PAUSE_FACTOR: u32 = 20;
 /// The identity and settings of a point, which stored rows must match.
 pub struct Plan {
     /// The fingerprint, engine, seed and sample size.
-    pub making: Making,
+    pub making: Provenance,
     /// The services that get rows, in order.
     pub services: Arc<[String]>,
     pub(super) remarks: Arc<Remarks>,
@@ -58,7 +58,7 @@ pub struct Plan {
 
 impl Plan {
     /// The plan of the point with these values.
-    pub fn new(making: Making, values: &[String], services: Vec<String>) -> Plan {
+    pub fn new(making: Provenance, values: &[String], services: Vec<String>) -> Plan {
         Plan {
             key: key(&making.fingerprint, values.iter().map(String::as_str)),
             values_key: key("", values.iter().map(String::as_str)),

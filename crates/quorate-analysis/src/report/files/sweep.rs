@@ -37,7 +37,7 @@ const PROVENANCE: [&str; 12] = [
 ];
 /// All that a point's numbers depend on, known before it is computed.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Making {
+pub struct Provenance {
     /// Hash of the scenario with its overrides.
     pub fingerprint: String,
     /// The engine.
@@ -193,8 +193,8 @@ impl Columns {
     }
 
     /// The rows of a finished point.
-    pub fn rows(&self, values: &[String], making: &Making, run: &RunOutcome) -> Vec<Row> {
-        let made = Making {
+    pub fn rows(&self, values: &[String], making: &Provenance, run: &RunOutcome) -> Vec<Row> {
+        let made = Provenance {
             fingerprint: making.fingerprint.clone(),
             engine: run.engine,
             generator: run.generator,
@@ -221,7 +221,12 @@ impl Columns {
     }
 
     /// The rows of a point with a fault script.
-    pub fn scripted_rows(&self, values: &[String], making: &Making, run: &Scripted) -> Vec<Row> {
+    pub fn scripted_rows(
+        &self,
+        values: &[String],
+        making: &Provenance,
+        run: &Scripted,
+    ) -> Vec<Row> {
         let head = head(
             (&run.scenario, run.profile.as_deref()),
             values,
@@ -366,7 +371,7 @@ impl Columns {
 fn head(
     (scenario, profile): (&str, Option<&str>),
     values: &[String],
-    made: &Making,
+    made: &Provenance,
     events: u64,
 ) -> Vec<String> {
     let mut cells = vec![scenario.to_owned(), profile.unwrap_or_default().to_owned()];
@@ -553,7 +558,7 @@ impl Row {
     }
 
     /// Whether a computation with these inputs would reproduce the row.
-    pub fn is_made_by(&self, making: &Making) -> bool {
+    pub fn is_made_by(&self, making: &Provenance) -> bool {
         let rel_err = making.rel_err.map(number).unwrap_or_default();
         let replications: u64 = self.made("replications").parse().unwrap_or(0);
         let enough = match making.rel_err {

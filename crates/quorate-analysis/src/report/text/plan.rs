@@ -260,7 +260,7 @@ impl Verdict {
 }
 
 /// The run parameters that a report records.
-pub struct Making<'a> {
+pub struct Provenance<'a> {
     /// The name of the scenario.
     pub scenario: &'a str,
     /// The seed of all streams.
@@ -275,7 +275,7 @@ pub struct Making<'a> {
 
 impl PlanReport {
     /// A report of what was tried.
-    pub fn new(planned: &Planned, targets: &Targets, making: &Making<'_>) -> PlanReport {
+    pub fn new(planned: &Planned, targets: &Targets, making: &Provenance<'_>) -> PlanReport {
         let mut designs: Vec<DesignReport> = planned.tried.iter().map(DesignReport::of).collect();
         designs.order_by(|a, b| {
             let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
