@@ -246,9 +246,7 @@ pub use quorate_analysis::report::text::claims::{
 pub use quorate_analysis::report::text::plan::{
     DesignReport, Meaning as TargetMeaning, PlanReport, TargetReport, Verdict as DesignVerdict,
 };
-pub use quorate_analysis::report::text::solve_for::{
-    SolveForReport, TriedReport, Turned as VariedSetting,
-};
+pub use quorate_analysis::report::text::solve_for::{SolveForReport, TriedReport, VariedSetting};
 pub use quorate_analysis::report::text::target::LatencyGoal;
 pub use quorate_core::scenario::safety::DataRisk;
 pub use quorate_runner::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery};

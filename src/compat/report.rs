@@ -151,7 +151,7 @@ pub mod text {
     pub mod solve_for {
         pub use crate::compat::renderers::solve_for::*;
         pub use quorate_analysis::report::text::solve_for::{
-            About, SolveForReport, TriedReport, Turned, csv,
+            About, SolveForReport, TriedReport, VariedSetting as Turned, csv,
         };
     }
     pub use crate::compat::renderers::sweep;

@@ -71,7 +71,7 @@ pub struct SolveForReport {
     /// The factor on the present value, or the count that is needed.
     pub at: Option<Estimate>,
     /// The settings that were varied.
-    pub turned: Vec<Turned>,
+    pub turned: Vec<VariedSetting>,
     /// The unavailability with these settings as they are written here.
     pub unavailability: Option<Estimate>,
     /// The share of requests that fail with them, where the service has a demand.
@@ -159,7 +159,7 @@ impl<'de> Deserialize<'de> for SolveForReport {
 
 /// A setting that was varied.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Turned {
+pub struct VariedSetting {
     /// Its override path.
     pub path: String,
     /// Its current value.
@@ -191,7 +191,7 @@ impl SolveForReport {
             set.find(|(of, _)| of == path)
                 .map(|(_, value)| value.clone())
         };
-        let turned = about.settings.iter().map(|(path, now)| Turned {
+        let turned = about.settings.iter().map(|(path, now)| VariedSetting {
             path: path.clone(),
             now: now.clone(),
             then: then(path),
