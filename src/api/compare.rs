@@ -25,7 +25,7 @@ use quorate_runner::runner::description::Description;
 use quorate_runner::runner::evaluator::{Evaluator, Purpose};
 use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::main_service;
-use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::share::SplitProgress;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::PathBuf;
@@ -178,7 +178,7 @@ pub fn compare(
     let named = scenarios.iter().zip(designs);
     let named = Vec::from_iter(named.map(|(scenario, design)| (scenario, design.files() as _)));
     let evaluator = Evaluator::new(&request, &named, Purpose::Compared)?;
-    let shares = Shares::new(progress, 0, designs.len());
+    let shares = SplitProgress::new(progress, 0, designs.len());
     let mut outcomes: Vec<RunOutcome> = Vec::new();
     for (design, diagnostics) in named.iter().zip(diagnostics) {
         let share = shares.begin(&design.0.name);

@@ -28,7 +28,7 @@ use quorate_runner::runner::description::Description;
 use quorate_runner::runner::disaster;
 use quorate_runner::runner::evaluator::{Allowance, HALVING, Purpose};
 use quorate_runner::runner::inventory::Inventory;
-use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::share::SplitProgress;
 use quorate_runner::runner::{RunError, RunOutcome, parallel};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize};
@@ -390,7 +390,7 @@ fn confirm(
         },
         Inventory::of(base.scenario()).sizes(),
     );
-    let stages = Shares::new(progress, 1, 1);
+    let stages = SplitProgress::new(progress, 1, 1);
     let mut unchanged = planned
         .tried
         .iter_mut()
@@ -427,7 +427,7 @@ fn add_forecasts(
     progress: &dyn Progress,
 ) -> Result<(), Error> {
     let target = &report.target;
-    let shares = Shares::new(progress, 0, wanted.len());
+    let shares = SplitProgress::new(progress, 0, wanted.len());
     let forecasts = parallel::try_map(wanted, |(_, central)| {
         let (design, share) = ((&central.scenario, &central.run), shares.begin("forecasts"));
         forecaster.against(target.availability, design, &share)

@@ -126,7 +126,7 @@ pub mod select {
     };
 }
 pub mod share {
-    pub use quorate_runner::runner::share::{Share, Shares};
+    pub use quorate_runner::runner::share::{SplitProgress as Shares, SubProgress as Share};
 }
 pub mod solve {
     pub use crate::compat::renamed::runner_solve::*;

@@ -7,7 +7,7 @@ use super::{Host, record, remarks};
 use quorate_analysis::report::files::sweep::Row;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_runner::runner::request::EngineName;
-use quorate_runner::runner::share::Shares;
+use quorate_runner::runner::share::SplitProgress;
 use quorate_runner::runner::{Failure, RunOutcome, parallel};
 use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
@@ -58,7 +58,7 @@ impl Batch<'_> {
             EngineName::Solve => (1, MAX_PARALLEL_CHAINS.min(threads)),
             _ => (threads, MAX_POINTS_PER_THREAD * threads),
         };
-        let shares = Shares::new(host, 0, missing.len());
+        let shares = SplitProgress::new(host, 0, missing.len());
         let (mut size, mut rest) = (min_size, &missing[..]);
         let mut chunk = Vec::new().into_iter();
         let mut result = Ok(());

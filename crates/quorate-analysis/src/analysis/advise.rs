@@ -20,7 +20,7 @@ pub use crate::runner::evaluator::savings::Saving;
 use crate::runner::evaluator::savings::{MINUTES, Savings};
 use crate::runner::evaluator::{Design, Evaluator};
 use crate::runner::main_service::least_available;
-use crate::runner::share::Shares;
+use crate::runner::share::SplitProgress;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
 use crate::scenario::snapshot::Snapshot;
 use crate::scenario::{Files, Scenario};
@@ -134,7 +134,7 @@ pub fn search_from(
     (config, adaptive): (&RunConfig, bool),
     progress: &dyn ProgressObserver,
 ) -> Result<Advice, RunError> {
-    let shares = Shares::new(progress, 0, candidates.len()).of_at_least(config.replications);
+    let shares = SplitProgress::new(progress, 0, candidates.len()).of_at_least(config.replications);
     let ranked = service.map_or_else(|| worst(&record), str::to_owned);
     let savings = Savings::new(
         design,

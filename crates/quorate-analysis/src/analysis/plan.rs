@@ -32,7 +32,7 @@ use crate::estimate::Estimate;
 use crate::runner::evaluator::Allowance;
 use crate::runner::evaluator::variants::{Difference, Evaluation, Stopping, Variants};
 use crate::runner::part::{Read, told};
-use crate::runner::share::Shares;
+use crate::runner::share::SplitProgress;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, paired};
 use crate::scenario::{Files, Scenario};
 pub use assessed::{Assessed, Measured, TargetKind, Unknown};
@@ -268,9 +268,9 @@ impl<'a> Search<'a> {
         self.progress.stop().load(Ordering::Relaxed)
     }
 
-    fn shares(&self) -> Shares<'a> {
+    fn shares(&self) -> SplitProgress<'a> {
         let done = self.tried.len();
-        Shares::new(self.progress, done, self.expected.max(done + 1))
+        SplitProgress::new(self.progress, done, self.expected.max(done + 1))
     }
 
     /// The lowest total cost so far of a design that meets the targets.

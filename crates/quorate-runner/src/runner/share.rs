@@ -8,17 +8,17 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 const STEPS: u64 = 1000;
 
 /// The combined progress of several runs, which may be concurrent.
-pub struct Shares<'a> {
+pub struct SplitProgress<'a> {
     whole: &'a dyn ProgressObserver,
     steps: AtomicU64,
     of: u64,
     length: u64,
 }
 
-impl<'a> Shares<'a> {
+impl<'a> SplitProgress<'a> {
     /// Progress of `of` runs, of which `done` are complete.
-    pub fn new(whole: &'a dyn ProgressObserver, done: usize, of: usize) -> Shares<'a> {
-        Shares {
+    pub fn new(whole: &'a dyn ProgressObserver, done: usize, of: usize) -> SplitProgress<'a> {
+        SplitProgress {
             whole,
             steps: AtomicU64::new(done as u64 * STEPS),
             of: of as u64 * STEPS,
@@ -28,15 +28,15 @@ impl<'a> Shares<'a> {
 
     /// Measures each run against at least this many replications, for runs that may continue after
     /// an interim analysis.
-    pub fn of_at_least(mut self, replications: u64) -> Shares<'a> {
+    pub fn of_at_least(mut self, replications: u64) -> SplitProgress<'a> {
         self.length = replications.max(1);
         self
     }
 
     /// Starts a run with this description.
-    pub fn begin(&self, what: &str) -> Share<'_> {
+    pub fn begin(&self, what: &str) -> SubProgress<'_> {
         self.whole.about(what);
-        Share {
+        SubProgress {
             all: self,
             what: what.to_owned(),
             steps: AtomicU64::new(0),
@@ -45,8 +45,8 @@ impl<'a> Shares<'a> {
 
     /// Like [`Self::begin`], for extra work that names its stages but adds no progress.
     #[doc(hidden)]
-    pub fn aside(&self, what: &str) -> Share<'_> {
-        Share {
+    pub fn aside(&self, what: &str) -> SubProgress<'_> {
+        SubProgress {
             all: self,
             what: what.to_owned(),
             steps: AtomicU64::new(STEPS),
@@ -55,13 +55,13 @@ impl<'a> Shares<'a> {
 }
 
 /// Reports the progress of one run as part of the whole, which never decreases.
-pub struct Share<'a> {
-    all: &'a Shares<'a>,
+pub struct SubProgress<'a> {
+    all: &'a SplitProgress<'a>,
     what: String,
     steps: AtomicU64,
 }
 
-impl Share<'_> {
+impl SubProgress<'_> {
     /// Marks the run as complete.
     pub fn end(&self) {
         self.reach(STEPS);
@@ -74,7 +74,7 @@ impl Share<'_> {
     }
 }
 
-impl ProgressObserver for Share<'_> {
+impl ProgressObserver for SubProgress<'_> {
     fn progress(&self, done: u64, of: u64) {
         // The first replications of a long run round down to no progress.
         if done > 0 {
@@ -124,7 +124,7 @@ mod tests {
     #[test]
     fn runs_side_by_side_add_up_and_never_go_back() {
         let seen = Seen(Mutex::default(), AtomicBool::new(false));
-        let all = Shares::new(&seen, 1, 4);
+        let all = SplitProgress::new(&seen, 1, 4);
         let (second, third) = (all.begin("a change"), all.begin("another"));
         second.progress(25, 50);
         third.progress(50, 50);
@@ -136,7 +136,7 @@ mod tests {
     #[test]
     fn an_interim_analysis_counts_as_part_of_its_run() {
         let seen = Seen(Mutex::default(), AtomicBool::new(false));
-        let all = Shares::new(&seen, 0, 2).of_at_least(500);
+        let all = SplitProgress::new(&seen, 0, 2).of_at_least(500);
         let first = all.begin("a change");
         first.progress(50, 50);
         first.progress(200, 500);

@@ -5,7 +5,7 @@ use super::{Advice, MINUTES, Tried};
 use crate::analysis::uncertain::{DesignForecast, ServiceForecaster, unless_interrupted};
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::{BreakEven, Forecast};
-use crate::runner::share::Shares;
+use crate::runner::share::SplitProgress;
 use crate::runner::{ProgressObserver, RunError, parallel};
 use crate::scenario::Scenario;
 use crate::sort::{Sort, sort_numbers};
@@ -86,7 +86,7 @@ pub(super) fn forecast(
         return Ok(OverRanges::default());
     };
     let chosen = leading_changes(advice, forecaster.service, changed);
-    let shares = Shares::new(progress, 0, chosen.len());
+    let shares = SplitProgress::new(progress, 0, chosen.len());
     let changes = unless_interrupted(parallel::try_map(&chosen, |(tried, changed)| {
         let share = shares.begin(&format!("{}, forecast", tried.id));
         let after = forecaster.paired(changed, &before, &share)?;

@@ -11,7 +11,7 @@ use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::record::MONTHS;
 use crate::estimate::{Estimate, Moments, rare_total};
 use crate::runner::evaluator::{Design, Evaluator};
-use crate::runner::share::Shares;
+use crate::runner::share::SplitProgress;
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, parallel};
 use serde::{Deserialize, Serialize};
 
@@ -60,7 +60,7 @@ pub(super) fn add(
     let (config, replications) = (evaluator.config(), record.replications / DIVISOR);
     // A power of two of Sobol points covers the inputs evenly.
     let points = 1 << replications.clamp(POINTS.0, POINTS.1).ilog2();
-    let shares = Shares::new(progress, 0, points);
+    let shares = SplitProgress::new(progress, 0, points);
     let simulate = |point: usize| {
         let mut scenario = evaluator.plausible(design, point)?;
         (scenario.counts_data_loss, scenario.traces_causes) = (false, false);

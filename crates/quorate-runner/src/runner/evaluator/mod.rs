@@ -18,7 +18,7 @@ use super::forecaster::{Baseline, Forecaster, ServiceForecast};
 use super::part::Read;
 use super::request::{Preset, Request};
 use super::select::{self, Budget, Effort, Engine, EngineChoice};
-use super::share::Shares;
+use super::share::SplitProgress;
 use super::{
     ProgressObserver, RunConfig, RunError, RunOutcome, disaster, failover, main_service, paired,
     precision,
@@ -200,7 +200,7 @@ impl Evaluator {
         {
             return Ok(self.described(run, design.0));
         }
-        let stages = Shares::new(observer, 0, 2);
+        let stages = SplitProgress::new(observer, 0, 2);
         let first = stages.begin("central values");
         let mut record = self.central((design.0, design.1), &first)?;
         first.end();
