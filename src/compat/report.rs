@@ -120,9 +120,11 @@ pub mod text {
         pub use quorate_analysis::report::text::load::csv;
     }
     pub mod numbers {
+        pub use quorate_analysis::report::text::numbers::intervals::{
+            TwoLines, availability, duration, nines, plain, quantiles, signed_duration,
+        };
         pub use quorate_analysis::report::text::numbers::{
-            TwoLines, availability, counted, duration, grouped, length, nines, percent, plain,
-            quantiles, signed_duration, significant, trimmed_percent, yearly, years,
+            counted, grouped, length, percent, significant, trimmed_percent, yearly, years,
         };
     }
     pub mod plan {

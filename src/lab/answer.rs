@@ -208,7 +208,7 @@ impl Solver<'_> {
         replications: u64,
     ) -> Result<Replay, RunError> {
         let files = self.design.files();
-        let question = replay::Question {
+        let question = replay::Query {
             seed: scenario.run.seed,
             replications: 0..replications,
             services: self.services.clone(),

@@ -2,7 +2,8 @@
 
 use super::import_summary as import;
 use crate::render::audit::{AuditReport, FindingReport, grouped};
-use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_analysis::report::text::numbers;
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_import::configuration::audit::Severity;
 use quorate_import::configuration::audit::model_rules::AVAILABILITY;
@@ -79,7 +80,7 @@ fn most_downtime(groups: &[Group<'_>], wording: Wording) -> Option<Diagnostic> {
         return Some(message("summary-audit-nothing-significant"));
     };
     let seconds = cost.minutes_per_year.scaled(60.0);
-    let interval = digits::duration_interval(&seconds, wording.language());
+    let interval = numbers::duration_interval(&seconds, wording.language());
     let downtime = match interval.is_empty() {
         true => message("summary-audit-downtime-exact"),
         false => message("summary-audit-downtime").value("interval", interval),
@@ -89,7 +90,7 @@ fn most_downtime(groups: &[Group<'_>], wording: Wording) -> Option<Diagnostic> {
         .value("service", &cost.service);
     Some(sentence.value(
         "downtime",
-        downtime.value("time", digits::duration(&seconds)),
+        downtime.value("time", numbers::duration(&seconds)),
     ))
 }
 
@@ -152,14 +153,14 @@ fn severity(finding: &FindingReport) -> Diagnostic {
 fn downtime(finding: &FindingReport, wording: Wording) -> String {
     match &finding.cost {
         Some(cost) if cost.is_significant() => {
-            digits::duration(&cost.minutes_per_year.scaled(60.0))
+            numbers::duration(&cost.minutes_per_year.scaled(60.0))
         }
         _ if finding.about_data => message("summary-audit-data-risk").text(wording),
         Some(cost) if cost.minutes_per_year.high > 0.0 => {
             let mut at_most = cost.minutes_per_year.scaled(60.0);
             // An estimate of zero is shown as its upper bound.
             (at_most.estimate, at_most.low) = (0.0, 0.0);
-            digits::duration(&at_most)
+            numbers::duration(&at_most)
         }
         Some(_) => message("summary-audit-no-downtime").text(wording),
         None => "?".to_owned(),

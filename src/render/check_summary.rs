@@ -1,7 +1,8 @@
 //! The summary of a check: whether the scenario is valid, and what deserves a look.
 
 use crate::render::check::Check;
-use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_analysis::report::text::numbers;
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 
 const MAX_LINES: usize = 30;
@@ -48,7 +49,7 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         message("column-central-value"),
     ];
     let rows = check.ranges.iter().map(|input| {
-        let range = digits::range(&input.between[0], &input.between[1], wording.language());
+        let range = numbers::range(&input.between[0], &input.between[1], wording.language());
         vec![input.input.clone(), range, input.central.clone()]
     });
     summary.table(SummaryTable {

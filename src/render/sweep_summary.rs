@@ -4,12 +4,12 @@ use crate::render::sweep_table::SweepTable;
 use quorate_analysis::analysis::decision::survey::Survey;
 use quorate_analysis::report::files::sweep::Row;
 use quorate_analysis::report::settings;
-use quorate_analysis::report::text::digits::money;
 use quorate_analysis::report::text::forecast::rough;
+use quorate_analysis::report::text::numbers::{self, money};
 use quorate_analysis::report::text::summary::design::{self, marked, shortened};
 use quorate_analysis::report::text::summary::scores::{Measure, Scores, Setting, key};
 use quorate_analysis::report::text::summary::timeline::{Labels, at_most};
-use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone, digits};
+use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_analysis::report::text::survey;
 use quorate_analysis::report::text::sweep::distinct_labels;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
@@ -110,7 +110,7 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
     if scores.hides_failed_requests {
         summary.caution(&message("sweep-ranked-by-requests"));
     }
-    if digits::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
+    if numbers::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
         summary.caution(&message("sweep-best-is-bound"));
     }
     warn_of_points(&mut summary, scores);
@@ -351,14 +351,14 @@ fn table(
         let cell = |_, setting: &Setting| setting.forecast.map_or("-".to_owned(), range);
         full.push(column(titled(message("column-forecast-range")), &cell));
     }
-    if measure.seconds(&digits::exact(0.0)).is_some() {
+    if measure.seconds(&numbers::exact(0.0)).is_some() {
         let title = design::interval_header(measure.of(sample).confidence);
         full.push(column(titled(title), &|_, setting| {
             interval(measure, &setting.worst.0, language)
         }));
     }
     if measure.is_unavailability() {
-        let cell = |_, setting: &Setting| digits::availability(&setting.worst.0);
+        let cell = |_, setting: &Setting| numbers::availability(&setting.worst.0);
         full.push(column(titled(message("column-availability")), &cell));
     }
     full.retain(|column| column[1..].iter().any(|cell| !cell.is_empty()));
@@ -413,7 +413,7 @@ fn table(
 fn recovery(setting: &Setting, summary: &Summary) -> String {
     let (times, is_met) = setting.recovery;
     let times = times
-        .map(|time| time.map_or("?".to_owned(), |seconds| digits::duration(&rough(seconds))))
+        .map(|time| time.map_or("?".to_owned(), |seconds| numbers::duration(&rough(seconds))))
         .join(" / ");
     match is_met {
         None => times,
@@ -431,7 +431,7 @@ fn without_demand(labels: Vec<String>, language: Language) -> Option<Diagnostic>
 fn interval(measure: Measure, value: &Estimate, language: Language) -> String {
     let seconds = measure.seconds(value);
     seconds.map_or(String::new(), |seconds| {
-        digits::duration_interval(&seconds, language)
+        numbers::duration_interval(&seconds, language)
     })
 }
 
@@ -512,7 +512,7 @@ pub(crate) fn reproduced(
     let name = measure.name_among(lacking.len(), table.rows.len());
     let legend = without_demand(lacking, wording.language());
     let mut header = vec![message("column-service"), name];
-    if measure.seconds(&digits::exact(0.0)).is_some() {
+    if measure.seconds(&numbers::exact(0.0)).is_some() {
         header.push(design::interval_header(measure.of(first).confidence));
     }
     let row = |row: &Row| {

@@ -1,7 +1,7 @@
 //! Nines and downtime as texts, rounded as in the summary of a run.
 
-use quorate_analysis::report::text::digits;
 use quorate_analysis::report::text::forecast::{self, Spread};
+use quorate_analysis::report::text::numbers;
 use quorate_core::data::words::Text;
 use quorate_core::diagnostic::Language;
 use quorate_runner::runner::outcome::ServiceOutcome;
@@ -41,21 +41,21 @@ pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -
 
 fn sampled(service: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
     let (share, time) = (&service.unavailability, &service.downtime_s_per_year);
-    let times = match digits::is_bound(time) {
+    let times = match numbers::is_bound(time) {
         true => String::new(),
-        false => digits::duration_interval(time, language),
+        false => numbers::duration_interval(time, language),
     };
     let nines = if times.is_empty() {
         String::new()
     } else if share.low > 0.0 {
         let max = (10.0 * share.low.log10().abs()).ceil() / 10.0;
-        digits::range(&forecast::nines(share.high), &format!("{max:.1}"), language)
+        numbers::range(&forecast::nines(share.high), &format!("{max:.1}"), language)
     } else {
         format!("> {}", forecast::nines(share.high))
     };
     (
-        [digits::nines(share), nines],
-        [digits::duration(time), times],
+        [numbers::nines(share), nines],
+        [numbers::duration(time), times],
     )
 }
 

@@ -7,7 +7,7 @@ use crate::diagnostic::{Wording, message};
 use crate::engine::record::LOST_LEVELS;
 use crate::report::document::{Details, Document};
 use crate::report::text::details::downtime_causes::{add_conditions, add_risks, add_root_causes};
-use crate::report::text::digits;
+use crate::report::text::numbers;
 use crate::runner::outcome::ServiceOutcome;
 use serde::Serialize;
 use serde_json::Value;
@@ -66,7 +66,7 @@ fn causes(design: &str, service: &ServiceOutcome, wording: Wording) -> Document 
     document.heading(
         message("details-causes-title")
             .value("design", design)
-            .value("downtime", digits::duration(&downtime_s)),
+            .value("downtime", numbers::duration(&downtime_s)),
     );
     // Earlier releases saved no causes over the ranges, and the first saved only failed conditions.
     if service.expected.is_none() && service.forecast.is_some() {

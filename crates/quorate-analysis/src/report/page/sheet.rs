@@ -6,7 +6,7 @@ use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::decision::sentences;
-use crate::report::text::{digits, numbers};
+use crate::report::text::numbers;
 use crate::runner::description::Nodes;
 use serde::Serialize;
 use serde_json::{Map, Value, json};
@@ -177,11 +177,11 @@ impl Words {
     }
 
     pub fn duration(self, seconds: &Estimate) -> String {
-        self.with_unit(digits::duration(seconds))
+        self.with_unit(numbers::duration(seconds))
     }
 
     pub fn duration_interval(self, seconds: &Estimate) -> String {
-        self.with_unit(digits::duration_interval(seconds, self.language()))
+        self.with_unit(numbers::duration_interval(seconds, self.language()))
     }
 
     /// The downtime per year of an unavailability.
@@ -192,8 +192,10 @@ impl Words {
     /// A time that is an input, such as an MTBF.
     pub fn time(self, seconds: f64) -> String {
         match seconds / Nanos::SECONDS_PER_YEAR {
-            years if years >= 0.995 => self.with_unit(format!("{} y", digits::exact_number(years))),
-            _ => self.duration(&digits::exact(seconds)),
+            years if years >= 0.995 => {
+                self.with_unit(format!("{} y", numbers::exact_number(years)))
+            }
+            _ => self.duration(&numbers::exact(seconds)),
         }
     }
 
@@ -228,5 +230,5 @@ pub fn target(share: f64) -> String {
 
 pub fn money(value: f64, currency: &str) -> String {
     let sign = if value < 0.0 { "\u{2212}" } else { "" };
-    format!("{sign}{}", digits::money_in(value.abs(), currency))
+    format!("{sign}{}", numbers::money_in(value.abs(), currency))
 }

@@ -5,7 +5,8 @@ use crate::analysis::decision::{Decision, DesignFigures};
 use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::text::decision::{DecisionText, sentences, table};
-use crate::report::text::{digits, forecast};
+use crate::report::text::forecast;
+use crate::report::text::numbers;
 
 /// The name of its files.
 pub const NAME: &str = "decision";
@@ -21,7 +22,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let confidence = designs.get(1)?.downtime_s_per_year?.confidence;
     let has = |has: fn(&DesignFigures) -> bool| designs.iter().any(|design| has(design));
     let price = decision.downtime_cost_per_hour;
-    let price = price.map(|price| digits::money_in(price, &decision.currency));
+    let price = price.map(|price| numbers::money_in(price, &decision.currency));
     let panel = |code: &str, unit, limit: Option<f64>, reading: Reader| {
         let title = text!(code, language, price);
         let readings = Vec::from_iter(designs.iter().map(|design| reading(design, language)));
@@ -76,7 +77,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
         },
     ];
     let money = |value: Option<f64>| {
-        let format = |amount| digits::money_in(amount, &decision.currency);
+        let format = |amount| numbers::money_in(amount, &decision.currency);
         plain(value, format, text!("decision-unknown", language))
     };
     let title = match decision.has_example_prices {
@@ -92,7 +93,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
             money(
                 design
                     .total_cost_per_year
-                    .map(|total| digits::rounded(total, 3)),
+                    .map(|total| numbers::rounded(total, 3)),
             )
         };
         panels.push(panel("figure-total-cost", Unit::Number, None, &total));
@@ -134,12 +135,12 @@ fn downtime(design: &DesignFigures, language: Language) -> Reading {
         return missing(&text!("decision-unknown", language));
     };
     match design.downtime_range_s {
-        Some([low, high]) if !digits::is_bound(&time) => Reading {
+        Some([low, high]) if !numbers::is_bound(&time) => Reading {
             bar: Some((low, high)),
             value: Some(time.estimate),
-            ..missing(&language.times(&digits::duration(&forecast::rough(time.estimate))))
+            ..missing(&language.times(&numbers::duration(&forecast::rough(time.estimate))))
         },
-        _ => estimate(&time, language.times(&digits::duration(&time))),
+        _ => estimate(&time, language.times(&numbers::duration(&time))),
     }
 }
 
@@ -148,17 +149,17 @@ fn failed_requests(design: &DesignFigures, language: Language) -> Reading {
         return missing(&text!("decision-unknown", language));
     };
     let text = match design.downtime_range_s {
-        Some(_) if !digits::is_bound(&share) => forecast::percent(share.estimate),
-        _ => digits::percent(&share),
+        Some(_) if !numbers::is_bound(&share) => forecast::percent(share.estimate),
+        _ => numbers::percentage(&share),
     };
     estimate(&share, text)
 }
 
 fn estimate(value: &Estimate, text: String) -> Reading {
-    let is_bound = digits::is_bound(value);
+    let is_bound = numbers::is_bound(value);
     Reading {
         text,
-        value: Some(digits::shown_value(value)),
+        value: Some(numbers::shown_value(value)),
         bar: (!is_bound).then_some((value.low, value.high)),
         is_bound,
     }
@@ -178,10 +179,10 @@ fn utilisation(design: &DesignFigures, language: Language) -> Reading {
     } else {
         text!("figure-no-demand", language)
     };
-    plain(design.utilisation_one_lost, digits::utilisation, absent)
+    plain(design.utilisation_one_lost, numbers::utilisation, absent)
 }
 
 fn load_factor(design: &DesignFigures, language: Language) -> Reading {
     let absent = text!("figure-no-survivor", language);
-    plain(design.load_factor_one_lost, digits::factor, absent)
+    plain(design.load_factor_one_lost, numbers::factor, absent)
 }

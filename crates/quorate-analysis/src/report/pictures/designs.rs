@@ -14,9 +14,8 @@ use crate::report::pictures::plot::{
 use crate::report::ranking::Experienced;
 use crate::report::text::comparison::is_claim;
 use crate::report::text::decision::{DecisionText, table::failover_time};
-use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::runner::RunOutcome;
 use crate::runner::causes::RootCause;
 use crate::runner::outcome::ServiceOutcome;
@@ -240,8 +239,8 @@ fn attribution(figures: &Figures) -> Option<Chart> {
         caption.add(text!("figure-seed", language, seed = designs[0].seed));
     }
     let bases = rows(designs).map(|(design, _, service)| Basis {
-        downtime: language.times(&digits::duration(&service.expected_s_per_year())),
-        is_bound: digits::is_bound(&service.expected_s_per_year()),
+        downtime: language.times(&numbers::duration(&service.expected_s_per_year())),
+        is_bound: numbers::is_bound(&service.expected_s_per_year()),
         outages: (design.engine == "simulate"
             && service.outages_after_fault.is_some()
             && service.expected.is_none())

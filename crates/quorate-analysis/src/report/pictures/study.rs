@@ -11,7 +11,7 @@ use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
 use crate::report::pictures::plot::{Chart, Dot, Unit};
 use crate::report::settings;
-use crate::report::text::digits;
+use crate::report::text::numbers;
 use crate::scenario::study::{
     FAULTS, FigureKind, FigureSpec, OPTIONAL_MEASURES, PROFILE, RECOMMENDED, SCENARIO, Study, axis,
 };
@@ -109,7 +109,7 @@ impl Sample {
         let [y, low, high] = self.band.map(f64::from);
         // A forecast may be wide without being a bound.
         let is_bound =
-            self.band == self.interval && high.is_finite() && digits::is_bound(&self.estimate());
+            self.band == self.interval && high.is_finite() && numbers::is_bound(&self.estimate());
         // An end that is not known is open.
         let (low, high) = (low.max(0.0), high.min(f64::INFINITY));
         let is_bound = is_bound || (is_nines(measure) && y == 0.0);

@@ -8,8 +8,8 @@ use crate::report::pictures::plot::{
     Caption, Chart, Heat, LinePoint, Lines, Runs, ServiceLine, Swept, confidence_interval,
 };
 use crate::report::settings;
-use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::study::axis::{self, unquoted};
 use crate::scenario::units;
@@ -188,7 +188,7 @@ fn by_service(
 /// Where tables show only the upper end of an interval, the estimate becomes 0: plots draw that as
 /// a bound.
 pub(super) fn resolved(mut share: Estimate) -> Estimate {
-    if digits::is_bound(&share) {
+    if numbers::is_bound(&share) {
         share.estimate = 0.0;
     }
     share

@@ -1,12 +1,12 @@
 //! Phrases about a backtest that its summary and details share, and its CSV.
 
-use super::numbers::grouped;
 use crate::analysis::backtest::{
     Backtest, BacktestMethod, BacktestOutage, BacktestRun, BacktestVerdict,
 };
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
+use crate::report::text::numbers::grouped;
 
 /// The names that fit in a table cell.
 const NAMED: usize = 5;

@@ -1,8 +1,6 @@
 //! The phrases and the schedule that the summary of a capacity plan shares with its details, and its CSV.
 
-use super::digits::{self, whole};
 use super::forecast;
-use super::numbers::trimmed_percent;
 use crate::analysis::capacity::result::{
     Bottleneck, CapacityPlan, DayRange, Expansion, ExpansionKind, Headroom, LimitedResource,
     Purchase, ShortfallReason,
@@ -11,6 +9,7 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
+use crate::report::text::numbers::{self, trimmed_percent, whole};
 use crate::sort::sort_numbers;
 use serde_json::Value;
 
@@ -127,11 +126,11 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
         (ShortfallReason::NoGrowth, _) => message("capacity-verdict-no-growth"),
         (_, None) => message("capacity-verdict-lasts").value("years", plan.years),
         _ if is_at_limit(row) => {
-            message("capacity-verdict-at-limit").value("demand", digits::amount(plan.peak_per_s))
+            message("capacity-verdict-at-limit").value("demand", numbers::amount(plan.peak_per_s))
         }
         (_, Some(0.0)) => message("capacity-verdict-short")
-            .value("capacity", row.capacity_per_s.map(digits::amount))
-            .value("demand", digits::amount(plan.peak_per_s)),
+            .value("capacity", row.capacity_per_s.map(numbers::amount))
+            .value("demand", numbers::amount(plan.peak_per_s)),
         (_, Some(days)) if day_zero(plan).is_some() => {
             message("capacity-verdict-runs-out-on").value("days", day(days))
         }
@@ -317,7 +316,7 @@ pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
         (message("capacity-objective").value("percent", trimmed_percent(objective.share)))
             .value("under", objective.under_s)
     }));
-    (basis.value("demand", digits::amount(plan.peak_per_s))).value("limits", limits)
+    (basis.value("demand", numbers::amount(plan.peak_per_s))).value("limits", limits)
 }
 
 /// One row for each purchase.

@@ -2,10 +2,10 @@
 //!
 //! The designs ran on the same random numbers, see [`crate::runner::paired`].
 
-use super::digits;
 use super::forecast::{self, Spread};
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
+use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::paired::{failed_share, unavailability};
@@ -85,7 +85,7 @@ impl Odds {
         let Spread { low, median, high } = self.forecast;
         (
             text(median),
-            digits::range(&text(high), &text(low), language),
+            numbers::range(&text(high), &text(low), language),
         )
     }
 }

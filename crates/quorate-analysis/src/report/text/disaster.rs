@@ -1,8 +1,9 @@
 //! Disaster recovery in words: a sentence for each data set, and a table of its causes.
 
-use super::{digits, forecast, numbers};
+use super::forecast;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::document::Document;
+use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::disaster::cause_name;
 use crate::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery, Objective};
@@ -15,7 +16,7 @@ const MIN_SHOWN: f64 = 1e-9;
 
 /// A probability, to two digits.
 pub(crate) fn probability(share: f64) -> String {
-    let percent = |share| digits::exact_percent(digits::rounded(share, 2));
+    let percent = |share| numbers::exact_percent(numbers::rounded(share, 2));
     match share > 0.0 && share < MIN_SHOWN {
         true => format!("< {}", percent(MIN_SHOWN)),
         false => percent(share),
@@ -33,9 +34,9 @@ pub(crate) fn objective_name(objective: Objective) -> Diagnostic {
 fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> String {
     match objective.of(cause) {
         Some(seconds) if cause.cause == DisasterKind::Failover => {
-            digits::duration(&forecast::rough(seconds))
+            numbers::duration(&forecast::rough(seconds))
         }
-        Some(seconds) => digits::exact_duration(seconds),
+        Some(seconds) => numbers::exact_duration(seconds),
         None if cause.cause == DisasterKind::Failover && objective == Objective::Rto => {
             NONE.to_owned()
         }
@@ -79,7 +80,7 @@ pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Di
             };
             Some(
                 (text.value("objective", objective_name(objective)))
-                    .value("limit", digits::exact_duration(target_s)),
+                    .value("limit", numbers::exact_duration(target_s)),
             )
         });
     let all = [sentence].into_iter().chain(open);
@@ -112,7 +113,7 @@ pub(super) fn add_table(document: &mut Document, designs: &[RunOutcome]) {
                     value(cause, Objective::Rto, wording),
                     cause
                         .mean_loss_s
-                        .map_or(NONE.to_owned(), digits::exact_duration),
+                        .map_or(NONE.to_owned(), numbers::exact_duration),
                     probability(cause.permanent_loss),
                 ]
             }));

@@ -1,6 +1,5 @@
 //! The phrases and the table that the summary of a fit shares with its details, and its CSV.
 
-use super::digits::range;
 use super::forecast::number;
 use crate::analysis::fit::{Bounds, Fit, Fitted, RecurringFit};
 use crate::automaton::Nanos;
@@ -8,6 +7,7 @@ use crate::diagnostic::Wording;
 use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::document::Document;
+use crate::report::text::numbers::range;
 use std::fmt::{self, Write};
 
 const HOUR_S: f64 = 3600.0;

@@ -1,12 +1,11 @@
 //! The phrases and the table that the summary of a fitted demand shares with its details, and its CSV.
 
-use super::digits::range;
-use super::numbers::grouped;
 use crate::analysis::fit::{Bounds, Ranged};
 use crate::analysis::fit_demand::DemandFit;
 use crate::diagnostic::numbers::length;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::document::Document;
+use crate::report::text::numbers::{grouped, range};
 use crate::scenario::range::rounded;
 use std::fmt;
 

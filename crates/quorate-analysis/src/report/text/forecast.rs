@@ -1,10 +1,10 @@
 //! Forecasts, probabilities and uncertain inputs as short texts, with at most two digits.
 
-use super::digits::{self, range};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::ranking::{ClaimStatus, Experienced};
+use crate::report::text::numbers::{self, range};
 use crate::runner::forecast::{BreakEven, FORECAST_CONFIDENCE, Forecast, InputShare};
 use crate::runner::outcome::ServiceOutcome;
 use crate::sort::sort_numbers;
@@ -94,18 +94,18 @@ pub fn rough(value: f64) -> Estimate {
     Estimate {
         low: value - 1e-4 * value.abs(),
         high: value + 1e-4 * value.abs(),
-        ..digits::exact(value)
+        ..numbers::exact(value)
     }
 }
 
 /// An unavailability as downtime per year: `19 s`.
 pub fn downtime(unavailability: f64) -> String {
-    digits::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
+    numbers::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
 }
 
 /// The mean of a forecast as downtime per year, with the digits that its interval supports.
 pub fn mean_downtime(forecast: &Forecast) -> String {
-    digits::duration(
+    numbers::duration(
         &forecast
             .expected(FORECAST_CONFIDENCE)
             .scaled(Nanos::SECONDS_PER_YEAR),
@@ -114,7 +114,7 @@ pub fn mean_downtime(forecast: &Forecast) -> String {
 
 /// The mean of a forecast in percent.
 pub(crate) fn mean_percent(forecast: &Forecast) -> String {
-    digits::percent(&forecast.expected(FORECAST_CONFIDENCE))
+    numbers::percentage(&forecast.expected(FORECAST_CONFIDENCE))
 }
 
 /// The share of an input in the variance, with its sampling error: `26 to 35%`.
@@ -132,7 +132,7 @@ pub(crate) fn input_share(input: &InputShare, language: Language) -> String {
 
 /// The downtime by which every command judges a design: `1.1 h of expected downtime per year`.
 pub(crate) fn expected_downtime(share: Estimate, has_ranges: bool) -> Diagnostic {
-    let time = digits::duration(&share.scaled(Nanos::SECONDS_PER_YEAR));
+    let time = numbers::duration(&share.scaled(Nanos::SECONDS_PER_YEAR));
     message("expected-downtime")
         .value("time", time)
         .value("expected", has_ranges)
@@ -140,17 +140,17 @@ pub(crate) fn expected_downtime(share: Estimate, has_ranges: bool) -> Diagnostic
 
 /// An unavailability as an availability, rounded down: `99.9984%`.
 pub(crate) fn availability(unavailability: f64) -> String {
-    digits::availability(&rough(unavailability))
+    numbers::availability(&rough(unavailability))
 }
 
 /// An unavailability as nines, rounded down: `4.7`.
 pub fn nines(unavailability: f64) -> String {
-    digits::nines(&rough(unavailability))
+    numbers::nines(&rough(unavailability))
 }
 
 /// A share in percent: `0.012%`.
 pub fn percent(share: f64) -> String {
-    digits::percent(&rough(share))
+    numbers::percentage(&rough(share))
 }
 
 /// A non-negative number: `3.4`, `1,200`.
@@ -161,7 +161,7 @@ pub(crate) fn number(value: f64) -> String {
     } else {
         value
     };
-    digits::number(&rough(value))
+    numbers::number(&rough(value))
 }
 
 /// A share of the plausible cases, for a table: `73%`, `> 99%`, `< 1%`. A sample of cases never

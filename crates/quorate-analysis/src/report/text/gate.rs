@@ -2,8 +2,7 @@
 //! and JUnit share.
 
 use super::decision::sentences;
-use super::numbers::trimmed_percent;
-use super::{digits, forecast, target};
+use super::{forecast, target};
 use crate::analysis::gate::result::{
     GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateVerdict,
 };
@@ -12,6 +11,7 @@ use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::document::{Details, Document};
 use crate::report::files::junit::{self, Case, Outcome};
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::sort::Sort;
 
 /// Stands for a figure that does not exist.
@@ -322,15 +322,15 @@ impl<'a> Words<'a> {
         let has_intervals = methods.iter().any(is_sampled);
         let mut legend = Vec::new();
         if let Some(tolerance) = report.tolerance {
-            let downtime = digits::exact(tolerance.downtime_s_per_year);
+            let downtime = numbers::exact(tolerance.downtime_s_per_year);
             let text = match (tolerance.relative > 0.0, downtime.estimate > 0.0) {
                 (_, false) => message("gate-tolerance-relative"),
                 (false, true) => message("gate-tolerance-downtime"),
                 (true, true) => message("gate-tolerance-both"),
             };
-            let percent = digits::exact_number(100.0 * tolerance.relative);
+            let percent = numbers::exact_number(100.0 * tolerance.relative);
             legend
-                .push((text.value("percent", percent)).value("time", digits::duration(&downtime)));
+                .push((text.value("percent", percent)).value("time", numbers::duration(&downtime)));
         }
         if report.over_ranges && has_intervals {
             legend.push(match report.required_probability {
@@ -397,7 +397,7 @@ impl<'a> Words<'a> {
             (Regression, Requests) => message("gate-check-failed"),
             (Regression, Latency) => message("gate-check-slow"),
         };
-        let time = digits::exact_duration(check.latency_s.unwrap_or_default());
+        let time = numbers::exact_duration(check.latency_s.unwrap_or_default());
         name.value("time", time)
     }
 
@@ -407,10 +407,10 @@ impl<'a> Words<'a> {
             return NONE.to_owned();
         };
         if check.measure == GateMeasure::Utilisation {
-            return digits::utilisation(value.estimate);
+            return numbers::utilisation(value.estimate);
         }
         if check.method == Some(GateMethod::Recovery) {
-            return digits::duration(&value);
+            return numbers::duration(&value);
         }
         if let Some(share) = check.target_probability {
             let cell = forecast::probability_cell;
@@ -419,8 +419,8 @@ impl<'a> Words<'a> {
         }
         if let (GateCheckKind::Target, Some(goal)) = (check.kind, check.target) {
             let shown = match check.verdict {
-                GateVerdict::Pass => target::not_below(digits::availability(&value), &value, goal),
-                _ => digits::availability(&value),
+                GateVerdict::Pass => target::not_below(numbers::availability(&value), &value, goal),
+                _ => numbers::availability(&value),
             };
             let reversed = Estimate {
                 low: value.high,
@@ -431,10 +431,10 @@ impl<'a> Words<'a> {
             return self.with_interval(shown, &reversed, in_full, &forecast::availability);
         }
         let shown = match check.measure {
-            GateMeasure::Time => digits::duration(&value.scaled(Nanos::SECONDS_PER_YEAR)),
-            _ => digits::percent(&value),
+            GateMeasure::Time => numbers::duration(&value.scaled(Nanos::SECONDS_PER_YEAR)),
+            _ => numbers::percentage(&value),
         };
-        let in_full = in_full && !digits::is_bound(&value);
+        let in_full = in_full && !numbers::is_bound(&value);
         self.with_interval(shown, &value, in_full, &|end| size(check, end))
     }
 
@@ -447,7 +447,7 @@ impl<'a> Words<'a> {
             Some(change) => {
                 let shown = match check.measure {
                     GateMeasure::Time => {
-                        digits::signed_duration(&change.scaled(Nanos::SECONDS_PER_YEAR))
+                        numbers::signed_duration(&change.scaled(Nanos::SECONDS_PER_YEAR))
                     }
                     _ => signed(check, change.estimate),
                 };
@@ -468,19 +468,19 @@ impl<'a> Words<'a> {
                 self.text(&text.value("percent", trimmed_percent(goal)))
             }
             (_, _, Some(limit)) if check.measure == GateMeasure::Utilisation => {
-                digits::utilisation(limit)
+                numbers::utilisation(limit)
             }
             (_, _, Some(limit)) if check.method == Some(GateMethod::Recovery) => {
-                digits::exact_duration(limit)
+                numbers::exact_duration(limit)
             }
             (_, _, Some(limit)) => match self.report.tolerance.zip(check.baseline) {
                 // A fraction of a baseline that was hardly seen is not a known amount.
                 Some((tolerance, baseline))
-                    if digits::is_bound(&baseline)
+                    if numbers::is_bound(&baseline)
                         && tolerance.relative > 0.0
                         && limit <= tolerance.relative * baseline.estimate =>
                 {
-                    let percent = digits::exact_number(100.0 * tolerance.relative);
+                    let percent = numbers::exact_number(100.0 * tolerance.relative);
                     self.text(&message("gate-cell-relative").value("percent", percent))
                 }
                 _ => signed(check, limit),
@@ -498,7 +498,7 @@ impl<'a> Words<'a> {
     ) -> String {
         let (low, high) = (end(value.low), end(value.high));
         match in_full && low != high {
-            true => format!("{shown} ({})", digits::range(&low, &high, self.language)),
+            true => format!("{shown} ({})", numbers::range(&low, &high, self.language)),
             false => shown,
         }
     }

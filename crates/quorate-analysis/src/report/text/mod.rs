@@ -10,8 +10,6 @@ pub mod claims;
 pub mod comparison;
 pub mod decision;
 pub mod details;
-#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
-pub mod digits;
 mod disaster;
 pub mod explain;
 pub mod explore;
@@ -28,6 +26,7 @@ pub mod layout;
 pub mod load;
 #[cfg(feature = "history")]
 pub mod measured;
+#[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub mod numbers;
 pub mod plan;
 pub mod protocols;

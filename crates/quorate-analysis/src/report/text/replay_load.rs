@@ -1,9 +1,8 @@
 //! The load during a replay, as lines of a timeline and as CSV.
 
-use super::digits;
-use super::numbers::{length, significant};
 use crate::diagnostic::{Diagnostic, message};
 use crate::experiment::replay::{Event, Sample, Timeline, is_selected};
+use crate::report::text::numbers::{self, length, significant};
 use crate::sort::Sort;
 
 /// The load of a service at a notable instant.
@@ -65,9 +64,9 @@ pub(crate) fn sentence(service: &str, sample: &Sample) -> Diagnostic {
             "utilisation",
             format!("{}%", significant(100.0 * sample.utilisation, 2)),
         )
-        .value("queue", digits::whole(sample.queue))
-        .value("goodput", digits::amount(sample.goodput_per_s))
-        .value("requests", digits::amount(sample.requests_per_s))
+        .value("queue", numbers::whole(sample.queue))
+        .value("goodput", numbers::amount(sample.goodput_per_s))
+        .value("requests", numbers::amount(sample.requests_per_s))
 }
 
 /// All samples of a timeline.

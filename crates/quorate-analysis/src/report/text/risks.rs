@@ -1,8 +1,8 @@
 //! The risk table as rows of text, which multiply and add up as printed.
 
-use super::digits;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
+use crate::report::text::numbers;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::main_cause::whole_percent;
 use crate::scenario::rate_sources::RateBasis;
@@ -36,7 +36,7 @@ pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<St
             frequency(risk.per_year),
             time(risk.downtime_s_each),
             time(risk.downtime_s_per_year.estimate),
-            digits::duration_interval(&risk.downtime_s_per_year, language),
+            numbers::duration_interval(&risk.downtime_s_per_year, language),
             message(basis(risk.rate_basis)).text(wording),
         ]
     };
@@ -59,9 +59,9 @@ pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<St
 /// The sum of the table.
 #[cfg(feature = "terminal")]
 pub(crate) fn total(downtime: &Estimate, wording: Wording) -> Diagnostic {
-    (message("risk-total").value("downtime", digits::duration(downtime))).value(
+    (message("risk-total").value("downtime", numbers::duration(downtime))).value(
         "interval",
-        digits::duration_interval(downtime, wording.language()),
+        numbers::duration_interval(downtime, wording.language()),
     )
 }
 
@@ -87,10 +87,10 @@ fn frequency(per_year: f64) -> String {
 
 /// With enough digits to check the arithmetic.
 fn time(seconds: f64) -> String {
-    digits::duration(&Estimate {
+    numbers::duration(&Estimate {
         low: 0.997 * seconds,
         high: 1.003 * seconds,
-        ..digits::exact(seconds)
+        ..numbers::exact(seconds)
     })
 }
 

@@ -11,8 +11,8 @@ use crate::estimate::Estimate;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
+use crate::report::text::numbers::{self, intervals};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
-use crate::report::text::{digits, numbers};
 use crate::runner::description::Description;
 use crate::runner::outcome::SCHEMA;
 use crate::runner::saved::{self, Word};
@@ -390,7 +390,7 @@ pub(crate) fn rate(value: f64) -> String {
         10.0,
         libm::log10(value.max(f64::MIN_POSITIVE)).floor() - 2.0,
     );
-    digits::exact_number((value / unit + 1e-6).floor() * unit)
+    numbers::exact_number((value / unit + 1e-6).floor() * unit)
 }
 
 /// When growth reaches the highest demand. `date` is that day, if the caller has a calendar. Days
@@ -431,7 +431,7 @@ fn why_not(solved: &Solved, about: &About<'_>) -> Diagnostic {
         Diagnostic::warning("solve-for-intervals-too-wide")
     } else {
         Diagnostic::note("solve-for-not-reached")
-            .value("best", numbers::availability(&best.unavailability).0)
+            .value("best", intervals::availability(&best.unavailability).0)
     };
     reason.service(about.service).value("what", about.what)
 }

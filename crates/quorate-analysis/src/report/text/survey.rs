@@ -2,12 +2,13 @@
 
 use super::summary::SummaryTable;
 use super::summary::design::marked;
-use super::{decision, digits, forecast};
+use super::{decision, forecast};
 use crate::analysis::decision::DesignFigures;
 use crate::analysis::decision::candidate::Choice;
 use crate::analysis::decision::survey::{Input, Survey};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::settings;
+use crate::report::text::numbers;
 use crate::scenario::size::Size;
 use crate::scenario::study::axis;
 use crate::scenario::units;
@@ -64,7 +65,7 @@ pub(crate) fn coordinate(input: &Input, at: f64, language: Language) -> String {
         _ if input.is_availability => forecast::availability(1.0 - at),
         value if value.ends_with('%') => forecast::percent(at),
         value if units::mean_s(value).is_ok() => {
-            language.times(&digits::duration(&forecast::rough(at)))
+            language.times(&numbers::duration(&forecast::rough(at)))
         }
         _ => forecast::number(at),
     }
@@ -159,12 +160,12 @@ fn cases(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
             .iter()
             .find(|(size, _)| Some(*size) == choice.design)
             .map(|(_, winner)| winner);
-        let availability = winner.and_then(|winner| Some(digits::availability(&winner.share()?)));
+        let availability = winner.and_then(|winner| Some(numbers::availability(&winner.share()?)));
         let cost = winner.map(|winner| {
             let total = winner
                 .total_cost()
-                .map(|cost| digits::supported(cost.estimate, cost.half_width()));
-            digits::money_in(
+                .map(|cost| numbers::supported(cost.estimate, cost.half_width()));
+            numbers::money_in(
                 total.unwrap_or(winner.terms.cost.per_year),
                 &survey.currency,
             )

@@ -2,7 +2,7 @@
 
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
-use crate::report::text::numbers;
+use crate::report::text::numbers::intervals;
 use crate::runner::outcome::ServiceOutcome;
 use crate::scenario::study::is_time;
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,12 +14,12 @@ const MAX_CHARS: usize = 24;
 pub fn measured(measure: &str, value: &Estimate) -> (String, String) {
     match measure {
         _ if !value.estimate.is_finite() => ("-".to_owned(), String::new()),
-        "request_availability" => numbers::availability(&value.complement()),
+        "request_availability" => intervals::availability(&value.complement()),
         _ if is_time(measure) && value.estimate == 0.0 && value.high == 0.0 => {
             ("0 s".to_owned(), String::new())
         }
-        _ if is_time(measure) => numbers::duration(value),
-        _ => numbers::plain(value),
+        _ if is_time(measure) => intervals::duration(value),
+        _ => intervals::plain(value),
     }
 }
 

@@ -3,8 +3,8 @@
 use crate::analysis::latency_target::LatencyTarget;
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
-use crate::report::text::numbers;
-use crate::report::text::{digits, forecast};
+use crate::report::text::forecast;
+use crate::report::text::numbers::{self, intervals};
 use serde::{Deserialize, Serialize};
 
 /// The CSV columns of the requests that miss a latency objective.
@@ -58,14 +58,14 @@ impl LatencyTarget {
 
     /// A message with the limit as its `time`.
     pub(crate) fn about(&self, code: &str) -> Diagnostic {
-        message(code).value("time", digits::exact_duration(self.under_s))
+        message(code).value("time", numbers::exact_duration(self.under_s))
     }
 }
 
 /// A computed latency with the two digits that a queueing model supports, or a dash.
 pub(crate) fn latency(seconds: Option<f64>) -> String {
     match seconds {
-        Some(seconds) if seconds.is_finite() => digits::duration(&forecast::rough(seconds)),
+        Some(seconds) if seconds.is_finite() => numbers::duration(&forecast::rough(seconds)),
         Some(_) => "\u{221e}".to_owned(),
         None => "-".to_owned(),
     }
@@ -73,8 +73,8 @@ pub(crate) fn latency(seconds: Option<f64>) -> String {
 
 /// An availability that meets a target, with enough digits to show that.
 pub(crate) fn availability(down: &Estimate, target: f64) -> String {
-    let (value, interval) = numbers::availability(down);
-    numbers::one_line((not_below(value, down, target), interval))
+    let (value, interval) = intervals::availability(down);
+    intervals::one_line((not_below(value, down, target), interval))
 }
 
 /// `shown`, or the availability with as many digits as the target if `shown` is rounded below it.

@@ -8,8 +8,8 @@ use crate::report::page::results::Design;
 use crate::report::page::sheet::{Cell, Table, Tone, money, target};
 use crate::report::page::uncertain;
 use crate::report::ranking::ClaimStatus;
-use crate::report::text::digits;
 use crate::report::text::forecast::{self, Spread};
+use crate::report::text::numbers;
 use crate::report::text::summary::claim::Claim;
 use crate::sort::Sort;
 
@@ -74,8 +74,8 @@ impl<'a> Designs<'a> {
                     cell => cell.note(""),
                 },
                 Cell::new(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
-                Cell::new(digits::availability(&down)),
-                words.cell(digits::frequency(&outcome.outages_per_year)),
+                Cell::new(numbers::availability(&down)),
+                words.cell(numbers::frequency(&outcome.outages_per_year)),
             ])
         };
         let confidence = design.run.outcome.confidence;
@@ -119,7 +119,7 @@ impl<'a> Designs<'a> {
                 Cell::new(availability),
                 Cell::new(words.downtime(&down))
                     .note(words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR))),
-                words.cell(digits::frequency(&outcome.outages_per_year)),
+                words.cell(numbers::frequency(&outcome.outages_per_year)),
             ])
         };
         let confidence = design.run.outcome.confidence;
@@ -191,7 +191,7 @@ impl<'a> Designs<'a> {
         let (words, failed) = (page.words, self.failed_requests(page, design, service));
         let Some(forecast) = outcome.forecast.as_ref().map(Spread::from) else {
             let cell = Cell::new(words.downtime(&down));
-            return cell.note(failed.unwrap_or(digits::availability(&down)));
+            return cell.note(failed.unwrap_or(numbers::availability(&down)));
         };
         let interval = words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR));
         let central = match interval.is_empty() || self.shown.len() > MAX_WITH_INTERVALS {
@@ -213,7 +213,7 @@ impl<'a> Designs<'a> {
         let outcome = design.service(service)?;
         let share = match &outcome.request_forecast {
             Some(forecast) => Spread::from(forecast).percent(page.words.language()),
-            None => digits::percent(&outcome.load.as_ref()?.failed_share),
+            None => numbers::percentage(&outcome.load.as_ref()?.failed_share),
         };
         Some(
             page.words

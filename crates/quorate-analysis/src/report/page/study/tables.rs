@@ -6,8 +6,8 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::report::page::sheet::{Cell, Table, Tone, Words, money, quoted, target};
 use crate::report::page::uncertain;
 use crate::report::settings;
-use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
 use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, is_time};
 
 /// With more settings than this, they share one column.
@@ -38,10 +38,10 @@ impl Writer<'_> {
 
     pub fn value(&self, point: &Point) -> String {
         match self.findings.measure {
-            _ if self.findings.is_availability() => digits::availability(&point.value),
-            "up_at_end" => digits::percent(&point.value),
+            _ if self.findings.is_availability() => numbers::availability(&point.value),
+            "up_at_end" => numbers::percentage(&point.value),
             measure if is_time(measure) => self.words.duration(&point.value),
-            _ => digits::number(&point.value),
+            _ => numbers::number(&point.value),
         }
     }
 
@@ -65,7 +65,7 @@ impl Writer<'_> {
 
     fn interval(&self, point: &Point) -> String {
         let (value, measure) = (&point.value, self.findings.measure);
-        let nines = |share: f64| digits::nines(&digits::exact(share));
+        let nines = |share: f64| numbers::nines(&numbers::exact(share));
         let [low, high] = match measure {
             _ if !(value.high - value.low).is_normal() => return String::new(),
             _ if self.findings.is_availability() && value.low <= 0.0 => {
@@ -74,8 +74,8 @@ impl Writer<'_> {
             }
             _ if self.findings.is_availability() => [value.high, value.low].map(nines),
             _ if is_time(measure) => return self.words.duration_interval(value),
-            "up_at_end" => [value.low, value.high].map(digits::exact_percent),
-            _ => [value.low, value.high].map(digits::exact_number),
+            "up_at_end" => [value.low, value.high].map(numbers::exact_percent),
+            _ => [value.low, value.high].map(numbers::exact_number),
         };
         let range = message("study-page-range").value("low", &low);
         match low == high {
@@ -171,7 +171,7 @@ impl Writer<'_> {
             }
             let nines = findings
                 .is_availability()
-                .then(|| digits::nines(&point.value));
+                .then(|| numbers::nines(&point.value));
             let numbers = [
                 self.cost(point),
                 self.forecast(point),
@@ -179,12 +179,12 @@ impl Writer<'_> {
                 nines,
             ];
             cells.extend(numbers.into_iter().flatten().map(Cell::new));
-            let is_wide = digits::is_bound(&point.value);
+            let is_wide = numbers::is_bound(&point.value);
             let tone = if is_wide { Tone::Open } else { Tone::Plain };
             cells.push(Cell::new(self.interval(point)).tone(tone));
             cells
         };
-        let has_bounds = points.iter().any(|point| digits::is_bound(&point.value));
+        let has_bounds = points.iter().any(|point| numbers::is_bound(&point.value));
         let legend = has_bounds.then(|| words.sentence(message("study-page-bounds")));
         Table {
             title: words.text(title.value("service", quoted(&service.name))),

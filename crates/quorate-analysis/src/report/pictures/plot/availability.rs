@@ -14,8 +14,8 @@ use super::rows::{Rows, Slot};
 use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
-use crate::report::text::digits;
 use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
 
 /// Estimated unavailability of one service in one design.
 #[derive(Clone, Debug, PartialEq)]
@@ -108,10 +108,10 @@ impl AvailabilityRow {
         }
         let estimate = duration::estimate(self.unavailability, self.low, self.high);
         let lost = match meaning.is_by_requests {
-            true => fails(digits::percent(&estimate)),
+            true => fails(numbers::percentage(&estimate)),
             false => language.times(&duration::yearly(estimate)),
         };
-        [digits::availability(&estimate), lost]
+        [numbers::availability(&estimate), lost]
     }
 }
 

@@ -1,8 +1,8 @@
 //! The two lines above a chart.
 
 use super::duration::SECONDS_PER_YEAR;
-use crate::diagnostic::{Language, numbers};
-use crate::report::text::numbers::trimmed_percent;
+use crate::diagnostic::Language;
+use crate::report::text::numbers::{self, trimmed_percent};
 
 /// The two lines above a chart.
 #[derive(Clone, Debug, PartialEq, Eq)]

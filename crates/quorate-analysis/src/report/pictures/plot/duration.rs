@@ -1,7 +1,7 @@
 //! Durations in one unit, with two or three significant digits.
 
 use crate::estimate::Estimate;
-use crate::report::text::digits;
+use crate::report::text::numbers;
 
 /// Seconds in the year that "downtime per year" is counted in: 365.25 days, 8,766 hours.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 86_400.0;
@@ -34,7 +34,7 @@ pub(super) fn rough(seconds: f64) -> String {
 /// An estimate of downtime per year from one of the unavailability, with the digits that its
 /// interval supports.
 pub(super) fn yearly(unavailability: Estimate) -> String {
-    digits::duration(&unavailability.scaled(SECONDS_PER_YEAR))
+    numbers::duration(&unavailability.scaled(SECONDS_PER_YEAR))
 }
 
 /// An estimate whose confidence level the chart states elsewhere.

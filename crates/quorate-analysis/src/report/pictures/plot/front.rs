@@ -11,9 +11,8 @@ use super::scale::{Scale, Unit};
 use super::scene::{Label, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
-use crate::report::text::digits;
 use crate::report::text::forecast::{Spread, probability_cell};
-use crate::report::text::numbers::{grouped, trimmed_percent};
+use crate::report::text::numbers::{self, grouped, trimmed_percent};
 
 /// Half the width of the bar of a forecast, in pixels.
 const HALF_BAR: f64 = 8.0;
@@ -161,7 +160,7 @@ impl Front {
         let estimate = duration::estimate(point.unavailability, point.low, point.high);
         let (availability, downtime) = match forecast {
             Some((range, _)) => (range.availability(language), range.downtime(language)),
-            None => (digits::availability(&estimate), duration::yearly(estimate)),
+            None => (numbers::availability(&estimate), duration::yearly(estimate)),
         };
         let cost = format!("{} {}", money(point.cost), self.currency);
         let (name, downtime) = (&point.name, language.times(&downtime));

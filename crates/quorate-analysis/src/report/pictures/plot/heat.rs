@@ -14,7 +14,7 @@ use super::scale::{self, Unit};
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
 use crate::diagnostic::Language;
-use crate::report::text::digits;
+use crate::report::text::numbers;
 
 /// Least width in pixels of the colour bar with its labels.
 const BAR: f64 = 76.0;
@@ -316,17 +316,17 @@ impl Measure {
     fn cell(&self, point: &LinePoint) -> Cell {
         let value = point.estimate();
         // The colour is that of the estimate, so the text is no bound either.
-        let value = match digits::is_bound(&value) {
-            true => digits::exact(digits::rounded(value.estimate, 1)),
+        let value = match numbers::is_bound(&value) {
+            true => numbers::exact(numbers::rounded(value.estimate, 1)),
             false => value,
         };
         Cell {
             share: Some(self.axis.place(point.unavailability, (0.0, 1.0))),
             number: match self.unit {
                 _ if point.unavailability == 0.0 => "0".to_owned(),
-                Unit::Seconds => digits::duration(&value),
-                Unit::Share => digits::percent(&value),
-                _ => digits::number(&value),
+                Unit::Seconds => numbers::duration(&value),
+                Unit::Share => numbers::percentage(&value),
+                _ => numbers::number(&value),
             },
             detail: String::new(),
         }

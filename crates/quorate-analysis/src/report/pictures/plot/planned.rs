@@ -13,7 +13,7 @@ use super::scene::{Label, Scene};
 use super::style::Style;
 use super::time_axis::TimeAxis;
 use crate::diagnostic::Language;
-use crate::report::text::digits;
+use crate::report::text::numbers;
 
 /// An estimate in seconds per year, with its interval; all 0 where nothing was seen.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -58,7 +58,7 @@ impl Downtime {
     fn text(&self, language: Language) -> String {
         let estimate = duration::estimate(self.estimate, self.low, self.high);
         match self.seen() || self.high > 0.0 {
-            true => language.times(&digits::duration(&estimate)),
+            true => language.times(&numbers::duration(&estimate)),
             false => text!("figure-none", language),
         }
     }

@@ -10,8 +10,8 @@ use crate::report::pictures::plot::{
 };
 use crate::report::pictures::sweep::{band, caption, interval, resolved, scale, swept, with_basis};
 use crate::report::settings;
-use crate::report::text::numbers::{grouped, significant};
-use crate::report::text::{digits, forecast};
+use crate::report::text::forecast;
+use crate::report::text::numbers::{self, grouped, significant};
 use crate::scenario::study::{FigureKind, FigureSpec, FigureStyle, axis};
 use crate::sort::Sort;
 
@@ -239,11 +239,11 @@ impl View<'_> {
             Unit::Nines => text!(
                 "figure-in-nines",
                 language,
-                nines = digits::nines(&estimate)
+                nines = numbers::nines(&estimate)
             ),
-            Unit::Seconds => language.times(&digits::duration(&estimate)),
-            Unit::Share => digits::percent(&estimate),
-            _ => digits::number(&estimate),
+            Unit::Seconds => language.times(&numbers::duration(&estimate)),
+            Unit::Share => numbers::percentage(&estimate),
+            _ => numbers::number(&estimate),
         }
     }
 
@@ -305,7 +305,7 @@ impl View<'_> {
                 if from == to {
                     from
                 } else {
-                    digits::range(&from, &to, all.language)
+                    numbers::range(&from, &to, all.language)
                 },
             ));
         }

@@ -4,8 +4,8 @@ use super::{MINUTES, Meaning};
 use crate::analysis::advise::over_ranges::{ChangeForecast, Helps, SavingRange};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::settings;
-use crate::report::text::digits::range;
 use crate::report::text::forecast::{self, Spread};
+use crate::report::text::numbers::range;
 use crate::runner::forecast::{BreakEven, Forecast};
 
 /// A forecast as downtime per year, or as the share of requests that fail.

@@ -5,8 +5,7 @@ use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::causes;
-use crate::report::text::digits::trimmed;
-use crate::report::text::numbers;
+use crate::report::text::numbers::{self, intervals, trimmed};
 use crate::scenario::claims::language::{
     Compared, CourseTime, Dimension, Lengths, LoadQuantity, OfService, Part, Quantity, Relation,
     Value,
@@ -156,7 +155,7 @@ impl Style {
     fn value(self, measured: &Measured, needs_interval: bool) -> String {
         let value = &measured.value;
         let (text, low, high) = if measured.is_availability && !value.estimate.is_nan() {
-            let (text, interval) = numbers::availability(&value.complement());
+            let (text, interval) = intervals::availability(&value.complement());
             let (low, high) = interval.split_once("..").unwrap_or_default();
             (text, format!("{low}%"), format!("{high}%"))
         } else {

@@ -6,8 +6,9 @@ use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::changes;
+use crate::report::text::forecast;
 use crate::report::text::layout::listed;
-use crate::report::text::{digits, forecast};
+use crate::report::text::numbers;
 use crate::sort::Sort;
 
 /// The risks that get a sentence.
@@ -62,14 +63,14 @@ fn with_savings(
     let saved_s = other.judged_s() - design.judged_s();
     let time = (saved_s > 0.0).then(|| {
         message("decision-saved-downtime")
-            .value("time", digits::duration(&forecast::rough(saved_s)))
+            .value("time", numbers::duration(&forecast::rough(saved_s)))
     });
     let costs = other
         .cost_per_year
         .zip(design.cost_per_year)
         .filter(|(other, cost)| other > cost);
     let money = costs.map(|(other, cost)| {
-        message("decision-named").value("name", digits::money_in(other - cost, &decision.currency))
+        message("decision-named").value("name", numbers::money_in(other - cost, &decision.currency))
     });
     let savings = match Vec::from_iter(time.into_iter().chain(money)) {
         none if none.is_empty() => message("decision-saves-nothing"),
@@ -159,14 +160,14 @@ fn mean_exceeds_rpo(design: &DesignFigures) -> bool {
 fn with_loss(sentence: Diagnostic, design: &DesignFigures) -> Option<Diagnostic> {
     let events = design
         .lost_writes_per_year
-        .filter(|events| events.estimate > 0.0 && !digits::is_bound(events))?;
+        .filter(|events| events.estimate > 0.0 && !numbers::is_bound(events))?;
     let amount = design
         .lost_writes()
-        .map_or("?".to_owned(), digits::mean_loss);
+        .map_or("?".to_owned(), numbers::mean_loss);
     Some(
         sentence
             .value("design", name(design))
-            .value("frequency", digits::frequency(&events))
+            .value("frequency", numbers::frequency(&events))
             .value("amount", amount),
     )
 }

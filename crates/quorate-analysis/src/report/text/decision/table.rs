@@ -10,10 +10,10 @@ use crate::analysis::decision::{
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
+use crate::report::text::disaster;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
-use crate::report::text::numbers::trimmed_percent;
-use crate::report::text::{digits, disaster};
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use std::collections::BTreeSet;
 
@@ -37,7 +37,7 @@ pub(super) fn break_even(step: &Step, language: Language) -> Option<String> {
     let [low, high] =
         [saved.high, saved.low].map(|end| forecast::number(price * saved.estimate / end));
     Some(match saved.relative_half_width() > PRECISE_PRICE {
-        true => digits::range(&low, &high, language),
+        true => numbers::range(&low, &high, language),
         false => forecast::number(price),
     })
 }
@@ -83,7 +83,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
         DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
         DecisionRule::Value => (message("decision-rule-value").value("targets", has_targets))
             .value("share", MATERIAL_SHARE)
-            .value("time", digits::exact_duration(MATERIAL_S)),
+            .value("time", numbers::exact_duration(MATERIAL_S)),
     };
     let is_ideal =
         |design: &&DesignFigures| !design.is_ranked && design.downtime_s_per_year.is_some();
@@ -250,9 +250,9 @@ impl Table<'_> {
         let times = Vec::from_iter(designs().filter_map(|design| design.downtime_s_per_year));
         let shares = Vec::from_iter(designs().filter_map(|design| design.failed_share));
         let downtime =
-            |design: &DesignFigures| Some(digits::among(design.downtime_s_per_year?, &times));
+            |design: &DesignFigures| Some(numbers::among(design.downtime_s_per_year?, &times));
         self.add(Decisive, [title, brief], |design| {
-            Some(digits::duration(&downtime(design)?))
+            Some(numbers::duration(&downtime(design)?))
         });
         if self.has_ranges {
             self.add(Detail, both(message("decision-range")), |design| {
@@ -265,12 +265,12 @@ impl Table<'_> {
             let title =
                 message("column-interval").value("level", trimmed_percent(first.confidence));
             self.add(Detail, both(title), |design| {
-                let interval = digits::duration_interval(&design.downtime_s_per_year?, language);
+                let interval = numbers::duration_interval(&design.downtime_s_per_year?, language);
                 Some(interval).filter(|text| !text.is_empty())
             });
         }
         self.add(Decisive, both(message("column-availability")), |design| {
-            Some(digits::availability(
+            Some(numbers::availability(
                 &downtime(design)?.scaled(1.0 / Nanos::SECONDS_PER_YEAR),
             ))
         });
@@ -279,7 +279,7 @@ impl Table<'_> {
             message("column-failed-requests"),
         ];
         self.add(Decisive, titles, |design| {
-            Some(digits::percent(&digits::among(
+            Some(numbers::percentage(&numbers::among(
                 design.failed_share?,
                 &shares,
             )))
@@ -336,7 +336,7 @@ impl Table<'_> {
                     .failures_tolerated
                     .map(|_| message("decision-none").text(wording)),
                 Some(seconds) => {
-                    (seconds > 0.0).then(|| digits::duration(&forecast::rough(seconds)))
+                    (seconds > 0.0).then(|| numbers::duration(&forecast::rough(seconds)))
                 }
             }
         });
@@ -368,7 +368,7 @@ impl Table<'_> {
             design
                 .utilisation_in_planning_year
                 .filter(|_| is_shown)
-                .map(digits::utilisation)
+                .map(numbers::utilisation)
         });
         self.add(
             Plain,
@@ -376,7 +376,7 @@ impl Table<'_> {
                 message("decision-load-factor"),
                 message("decision-load-factor-brief"),
             ],
-            |design| design.load_factor_one_lost.map(digits::factor),
+            |design| design.load_factor_one_lost.map(numbers::factor),
         );
     }
 
@@ -435,7 +435,7 @@ impl Table<'_> {
         let weight = if decides { Safety } else { Minor };
         self.add(weight, both(title), |design| {
             let text = match design.lost_writes_per_year? {
-                per_year if per_year.estimate > 0.0 => digits::brief_frequency(&per_year),
+                per_year if per_year.estimate > 0.0 => numbers::brief_frequency(&per_year),
                 _ => message("decision-none-seen"),
             };
             Some(text.text(wording))
@@ -445,8 +445,8 @@ impl Table<'_> {
             if events.estimate == 0.0 {
                 return Some(message("decision-unseen").text(wording));
             }
-            let is_bound = digits::is_bound(&events) || events.estimate < 0.001;
-            let times = match digits::shown_value(&events) {
+            let is_bound = numbers::is_bound(&events) || events.estimate < 0.001;
+            let times = match numbers::shown_value(&events) {
                 rare @ ..0.01 if is_bound => format!("{:.3}", (rare * 1e3).ceil() / 1e3),
                 rare @ ..0.01 => format!("{rare:.3}"),
                 times => forecast::number(times),
@@ -458,7 +458,7 @@ impl Table<'_> {
             design
                 .lost_writes()
                 .filter(|lost| lost.data_loss_events.estimate > 0.0)
-                .map(digits::mean_loss)
+                .map(numbers::mean_loss)
         });
         let title = message("decision-targets");
         self.add(Decisive, both(title), |design| {
@@ -473,7 +473,7 @@ impl Table<'_> {
 
     fn add_costs(&mut self) {
         let (decision, wording) = (self.decision, self.wording);
-        let money = |amount: f64| digits::money_in(amount, &decision.currency);
+        let money = |amount: f64| numbers::money_in(amount, &decision.currency);
         let brief = message("decision-cost-brief").value("example", decision.has_example_prices);
         let title = message("decision-cost").value("example", decision.has_example_prices);
         self.add(Decisive, [title, brief], |design| {
@@ -494,7 +494,10 @@ impl Table<'_> {
                 decision.downtime_cost_per_hour?,
                 design.failed_share.or(yearly)?.half_width(),
             );
-            Some(money(digits::supported(design.total_cost_per_year?, error)))
+            Some(money(numbers::supported(
+                design.total_cost_per_year?,
+                error,
+            )))
         });
         let titles = [
             message("decision-break-even"),
@@ -505,8 +508,8 @@ impl Table<'_> {
             // A cell has no room for a range.
             let price = step.break_even_per_hour.map(|price| {
                 match step.saved_s_per_year.relative_half_width() > PRECISE_PRICE {
-                    true => format!("~{}", money(digits::rounded(price, 1))),
-                    false => money(digits::rounded(price, 2)),
+                    true => format!("~{}", money(numbers::rounded(price, 1))),
+                    false => money(numbers::rounded(price, 2)),
                 }
             });
             let otherwise = match step.saved_s_per_year.estimate > 0.0 {
@@ -521,12 +524,12 @@ impl Table<'_> {
         let language = self.wording.language();
         let all = Vec::from_iter(other.downtime_s_per_year.iter().flatten().copied());
         let cell =
-            |downtime: &Option<Estimate>| match downtime.map(|time| digits::among(time, &all)) {
+            |downtime: &Option<Estimate>| match downtime.map(|time| numbers::among(time, &all)) {
                 None => NONE.to_owned(),
                 Some(time) if other.is_by_requests => {
-                    digits::percent(&time.scaled(1.0 / Nanos::SECONDS_PER_YEAR))
+                    numbers::percentage(&time.scaled(1.0 / Nanos::SECONDS_PER_YEAR))
                 }
-                Some(time) => digits::duration(&time),
+                Some(time) => numbers::duration(&time),
             };
         let title = match other.is_by_requests {
             true => message("compare-row-requests"),
@@ -569,8 +572,8 @@ pub(super) fn with_resource(share: f64, design: &DesignFigures) -> Diagnostic {
     match design.busiest_resource.as_deref() {
         Some(resource) => message("decision-of-resource")
             .value("memory", resource == "memory")
-            .value("share", digits::utilisation(share)),
-        None => message("decision-named").value("name", digits::utilisation(share)),
+            .value("share", numbers::utilisation(share)),
+        None => message("decision-named").value("name", numbers::utilisation(share)),
     }
 }
 
@@ -585,7 +588,7 @@ pub(crate) fn failover_time(times: Option<FailoverTime>, wording: Wording) -> St
     let Some(times) = times else {
         return message("decision-unknown").text(wording);
     };
-    let time = |seconds: f64| digits::duration(&forecast::rough(seconds));
+    let time = |seconds: f64| numbers::duration(&forecast::rough(seconds));
     match (times.p50, times.p99) {
         (None, _) => message("decision-no-failover").text(wording),
         (_, Some(0.0)) => message("decision-instant").text(wording),

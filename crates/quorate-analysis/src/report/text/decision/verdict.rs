@@ -7,8 +7,9 @@ use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::experiment::load::state::exceeds;
 use crate::report::changes;
+use crate::report::text::forecast;
 use crate::report::text::layout::listed;
-use crate::report::text::{digits, forecast};
+use crate::report::text::numbers;
 use crate::sort::Sort;
 
 /// Downtimes that differ by less than this fraction count as equal.
@@ -128,10 +129,10 @@ fn remedy(decision: &Decision, language: Language) -> Option<Diagnostic> {
     Some(
         sentence
             .value("change", changes::title(&remedy.id, &remedy.set, language)?)
-            .value("saved", digits::duration(&remedy.saved_s_per_year?))
+            .value("saved", numbers::duration(&remedy.saved_s_per_year?))
             .value(
                 "cost",
-                digits::money_in(remedy.cost_per_year, &decision.currency),
+                numbers::money_in(remedy.cost_per_year, &decision.currency),
             ),
     )
 }
@@ -260,7 +261,7 @@ fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnos
                 Some(tier) => message("decision-tier-overloaded").value("tier", tier),
                 None => message("decision-overloaded-one-lost").value("design", name(design)),
             };
-            Some(sentence.value("share", digits::utilisation(share)))
+            Some(sentence.value("share", numbers::utilisation(share)))
         });
     let relief = subject
         .filter(|design| design.is_overloaded())
@@ -270,7 +271,7 @@ fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnos
                 Some(tier) => message("decision-relieve-tier").value("tier", tier),
                 None => message("decision-relieve"),
             };
-            Some(sentence.value("share", digits::utilisation(share)))
+            Some(sentence.value("share", numbers::utilisation(share)))
         });
     always.into_iter().chain(after_loss).chain(relief).collect()
 }

@@ -4,8 +4,9 @@ use super::at_central_values;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, message};
 use crate::report::document::{Details, Document, cells, headings};
 use crate::report::text::advise::{AdviceReport, ChangeReport, over_ranges};
+use crate::report::text::numbers::{self, intervals};
+use crate::report::text::summary;
 use crate::report::text::target::Meaning;
-use crate::report::text::{digits, numbers, summary};
 use crate::report::{causes, changes};
 
 impl Details for AdviceReport {
@@ -65,7 +66,7 @@ fn add_baseline(document: &mut Document, report: &AdviceReport) {
             Meaning::Time => message("details-advise-by-time"),
             Meaning::Requests => message("details-advise-by-requests"),
         };
-        document.sentence(sentence.value("share", numbers::availability(failed).0));
+        document.sentence(sentence.value("share", intervals::availability(failed).0));
     }
 }
 
@@ -110,7 +111,7 @@ fn add_savings(document: &mut Document, report: &AdviceReport) {
         } else {
             change
                 .failed_share
-                .map(|failed| numbers::availability(&failed).0)
+                .map(|failed| intervals::availability(&failed).0)
         };
         cells![
             format!(
@@ -121,8 +122,8 @@ fn add_savings(document: &mut Document, report: &AdviceReport) {
             remaining,
             change
                 .gain
-                .map(|minutes| numbers::signed_duration(&minutes.scaled(60.0))),
-            change.cost_per_year.map_or("?".to_owned(), digits::money),
+                .map(|minutes| intervals::signed_duration(&minutes.scaled(60.0))),
+            change.cost_per_year.map_or("?".to_owned(), numbers::money),
             change
                 .cost_per_minute
                 .map(|cost| numbers::significant(cost, 2))
@@ -181,7 +182,7 @@ fn add_side_effects(document: &mut Document, change: &ChangeReport, ranked_by: M
         document.line(
             message("details-advise-more-fail")
                 .value("id", id)
-                .value("share", numbers::availability(failed).0),
+                .value("share", intervals::availability(failed).0),
         );
     }
     if let Some(risk) = changes::risk(id, document.language())

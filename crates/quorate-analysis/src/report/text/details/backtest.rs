@@ -4,8 +4,9 @@ use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestRun};
 use crate::diagnostic::message;
 use crate::report::document::{Details, Document, cells, headings};
 use crate::report::text::backtest::{causes, members, method, verdict};
+use crate::report::text::forecast;
 use crate::report::text::forecast::Spread;
-use crate::report::text::{digits, forecast, numbers};
+use crate::report::text::numbers;
 use crate::sort::Sort;
 
 /// The outages of one service that fit on a page.
@@ -71,17 +72,17 @@ fn add_services(document: &mut Document, result: &Backtest) {
     let rows = result.ranked().into_iter().map(|(name, service)| {
         let downtime = &service.downtime_s_per_year;
         let interval =
-            (!digits::is_bound(downtime)).then(|| digits::duration_interval(downtime, language));
+            (!numbers::is_bound(downtime)).then(|| numbers::duration_interval(downtime, language));
         let mut row = cells![
             name,
-            (digits::duration(downtime), interval.unwrap_or_default()),
-            digits::availability(&service.unavailability),
-            digits::number(&service.outages_per_year)
+            (numbers::duration(downtime), interval.unwrap_or_default()),
+            numbers::availability(&service.unavailability),
+            numbers::number(&service.outages_per_year)
         ];
         row.extend(
-            has_planned.then(|| digits::duration(&service.planned_downtime_s_per_year).into()),
+            has_planned.then(|| numbers::duration(&service.planned_downtime_s_per_year).into()),
         );
-        row.push(digits::percent(&service.share_without_downtime).into());
+        row.push(numbers::percentage(&service.share_without_downtime).into());
         if let Some(outcome) = service.verdict {
             let range = service.forecast.as_ref().map(|range| {
                 (
@@ -105,7 +106,7 @@ fn add_outages(document: &mut Document, result: &Backtest, service: &str, run: &
         .value("service", service)
         .value("which", which)
         .value("count", run.outage_count)
-        .value("total", digits::exact_duration(run.downtime_s));
+        .value("total", numbers::exact_duration(run.downtime_s));
     let mut outages = run.longest(MAX_OUTAGES);
     if outages.len() < run.outage_count {
         title = message("details-backtest-longest")
@@ -116,7 +117,7 @@ fn add_outages(document: &mut Document, result: &Backtest, service: &str, run: &
     let rows = outages.into_iter().map(|outage| {
         cells![
             result.zone.date_and_time(outage.start_s),
-            digits::exact_duration(outage.duration_s),
+            numbers::exact_duration(outage.duration_s),
             message("details-backtest-causes")
                 .value("is_planned", outage.planned)
                 .value("causes", causes(outage))

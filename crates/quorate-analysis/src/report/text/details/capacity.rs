@@ -5,7 +5,7 @@ use crate::analysis::capacity::result::{CapacityPlan, LimitedResource};
 use crate::diagnostic::message;
 use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::capacity as text;
-use crate::report::text::{digits, numbers};
+use crate::report::text::numbers;
 
 impl Details for CapacityPlan {
     fn add_to(&self, document: &mut Document) {
@@ -55,7 +55,7 @@ impl Details for CapacityPlan {
 }
 
 fn day(days: Option<f64>) -> Option<String> {
-    days.map(|days| digits::whole(text::day(days)))
+    days.map(|days| numbers::whole(text::day(days)))
 }
 
 /// A row for each tier and latency objective after each loss.

@@ -7,8 +7,9 @@ use crate::report::document::Document;
 use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::comparison::{Comparison, is_claim};
 use crate::report::text::decision::sentences;
+use crate::report::text::forecast;
 use crate::report::text::forecast::Spread;
-use crate::report::text::{forecast, numbers};
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::causes::{RootCause, UNKNOWN};
 use crate::runner::outcome::CauseShare;
@@ -95,14 +96,17 @@ fn claim_result(service: &ServiceOutcome, claim: f64, language: Language) -> Dia
             .value("high", downtime.high),
         status => message("details-claim-decided")
             .value("is_met", status == ClaimStatus::Holds)
-            .value("reached", numbers::availability(&judged.share).0),
+            .value("reached", intervals::availability(&judged.share).0),
     };
     if !judged.is_by_requests {
         return result;
     }
     message("details-claim-by-requests")
         .value("result", result)
-        .value("by_time", numbers::availability(&service.unavailability).0)
+        .value(
+            "by_time",
+            intervals::availability(&service.unavailability).0,
+        )
 }
 
 /// The least available service of a design, with its root causes.
@@ -162,10 +166,13 @@ pub fn static_models(designs: &[RunOutcome]) -> impl Iterator<Item = Diagnostic>
                     .value("name", name)
                     .value(
                         "predicted",
-                        numbers::duration(&model.service(name)?.downtime_s_per_year).0,
+                        intervals::duration(&model.service(name)?.downtime_s_per_year).0,
                     )
                     .value("best", &best.scenario)
-                    .value("reached", numbers::duration(&result.downtime_s_per_year).0),
+                    .value(
+                        "reached",
+                        intervals::duration(&result.downtime_s_per_year).0,
+                    ),
             )
         })
 }
@@ -213,7 +220,7 @@ fn regression(
             .value("after", downtime_s(after))
             .value("before", downtime_s(before))
             .value("excess", excess.estimate)
-            .value("interval", numbers::signed_duration(&excess).1)
+            .value("interval", intervals::signed_duration(&excess).1)
             .services(worse.iter().map(|entry| &entry.service)),
     ];
     if let Some(root) = grown_root_cause(before, after) {

@@ -4,7 +4,7 @@ use super::row_label;
 use crate::diagnostic::message;
 use crate::estimate::Estimate;
 use crate::report::document::{Cell, Document, cells, headings};
-use crate::report::text::numbers;
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::data_loss::DataLossOutcome;
 
@@ -45,18 +45,18 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
 }
 
 /// How often, how much in a year, RPO and RTO.
-pub fn figures(loss: &DataLossOutcome) -> [numbers::TwoLines; 4] {
+pub fn figures(loss: &DataLossOutcome) -> [intervals::TwoLines; 4] {
     [
-        numbers::plain(&loss.per_year.data_loss_events),
+        intervals::plain(&loss.per_year.data_loss_events),
         lost(&loss.per_year.lost_seconds),
-        numbers::quantiles(loss.rpo_s.as_ref()),
-        numbers::quantiles(loss.rto_s.as_ref()),
+        intervals::quantiles(loss.rpo_s.as_ref()),
+        intervals::quantiles(loss.rto_s.as_ref()),
     ]
 }
 
 /// The interval allows for one loss of hours beside many of milliseconds: then each end has its unit.
-fn lost(seconds: &Estimate) -> numbers::TwoLines {
-    let (value, interval) = numbers::duration(seconds);
+fn lost(seconds: &Estimate) -> intervals::TwoLines {
+    let (value, interval) = intervals::duration(seconds);
     match seconds.high > 100.0 * seconds.estimate {
         true => (
             value,

@@ -8,7 +8,8 @@ use crate::estimate::Estimate;
 use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::settings;
 use crate::report::text::explain::uncertainty;
-use crate::report::text::{digits, forecast, numbers};
+use crate::report::text::forecast;
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::causes::wait_text;
 
 /// The characters of a setting's value that fit in half a line.
@@ -19,7 +20,7 @@ impl Details for Explanation {
         if self.forecast.is_some() {
             add_forecast(document, self);
         }
-        let title = match self.downtime_s_per_year.as_ref().map(numbers::duration) {
+        let title = match self.downtime_s_per_year.as_ref().map(intervals::duration) {
             Some((downtime, interval)) => message("details-explain-title")
                 .value("downtime", downtime)
                 .value("interval", interval),
@@ -76,7 +77,7 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
             });
             cells![
                 named_setting(&input.input, language),
-                digits::range(&input.between[0], &input.between[1], language),
+                numbers::range(&input.between[0], &input.between[1], language),
                 forecast::probability_cell(input.share),
                 input.unavailability.map(show).join(", "),
                 flip
@@ -130,7 +131,7 @@ fn add_causes(document: &mut Document, explanation: &Explanation) {
         };
         let time = numbers::length(wait.share.estimate * downtime_s);
         (
-            cells![label, numbers::share(&wait.share), time],
+            cells![label, intervals::share(&wait.share), time],
             wait.share.estimate,
         )
     });
@@ -148,8 +149,8 @@ fn add_importance(document: &mut Document, explanation: &Explanation) {
     let components = explanation.importance.iter().take(MAX_ROWS).map(|part| {
         cells![
             format!("{} ({})", part.component, part.kind),
-            numbers::share(&part.fussell_vesely),
-            numbers::share(&part.birnbaum)
+            intervals::share(&part.fussell_vesely),
+            intervals::share(&part.birnbaum)
         ]
     });
     document.table(
@@ -168,7 +169,7 @@ fn add_importance(document: &mut Document, explanation: &Explanation) {
         .take(MAX_ROWS)
         .map(|cut| {
             let stages: Vec<_> = cut.stages.iter().map(|stage| stage.join(" + ")).collect();
-            cells![stages.join(&then), numbers::share(&cut.share)]
+            cells![stages.join(&then), intervals::share(&cut.share)]
         });
     document.table(
         headings([
@@ -200,7 +201,7 @@ fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
         cells![
             named_setting(&flip.parameter, language),
             format!("{} -> {}", flip.value, flip.to),
-            numbers::signed_duration(&flip.minutes_per_year.scaled(60.0))
+            intervals::signed_duration(&flip.minutes_per_year.scaled(60.0))
         ]
     });
     document.table(

@@ -5,7 +5,7 @@ use crate::diagnostic::{Diagnosed, message};
 use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::fit::{self as text, hours};
 use crate::report::text::forecast::{number, percent};
-use crate::report::text::{digits, numbers};
+use crate::report::text::numbers;
 
 /// The sizes of correlated events that fit on a line. Larger events are counted together.
 const MAX_SIZES: usize = 12;
@@ -65,7 +65,7 @@ fn add_event_sizes(document: &mut Document, fit: &Fit) {
         .map(|size| format!("{}: {}", size.nodes, numbers::grouped(size.events as u64)))
         .collect();
     if let Some((first, last)) = larger.first().zip(larger.last()) {
-        let sizes = digits::range(
+        let sizes = numbers::range(
             &first.nodes.to_string(),
             &last.nodes.to_string(),
             document.language(),
@@ -130,7 +130,7 @@ fn add_causes(document: &mut Document, fit: &Fit) {
     let figure = |value: Ranged, show: fn(f64) -> String| {
         (
             show(value.estimate),
-            digits::range(&show(value.low), &show(value.high), language),
+            numbers::range(&show(value.low), &show(value.high), language),
         )
     };
     let rows = fit.causes.iter().map(|cause| {

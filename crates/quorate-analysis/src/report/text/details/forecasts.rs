@@ -4,8 +4,9 @@ use super::{at_central_values, labelled_services};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::text::comparison::Odds;
+use crate::report::text::forecast;
 use crate::report::text::forecast::Spread;
-use crate::report::text::{digits, forecast};
+use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::forecast::Forecast;
 use crate::runner::outcome::ServiceOutcome;
@@ -32,7 +33,7 @@ pub(super) fn add(document: &mut Document, designs: &[RunOutcome]) {
             inputs.push(cells![
                 &label,
                 &input.input,
-                digits::range(&input.between[0], &input.between[1], language),
+                numbers::range(&input.between[0], &input.between[1], language),
                 forecast::probability_cell(input.share),
                 at_low,
                 at_high

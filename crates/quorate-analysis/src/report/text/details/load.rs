@@ -7,8 +7,9 @@ use crate::engine::load::latency::Percentiles;
 use crate::experiment::load::{Busy, Row, ServiceRow};
 use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::load::latency;
+use crate::report::text::numbers;
 use crate::report::text::recovery;
-use crate::report::text::{digits, numbers, summary};
+use crate::report::text::summary;
 
 /// If the busiest node has this many times the mean load, the mean is misleading.
 const UNEVEN: f64 = 1.5;
@@ -164,7 +165,7 @@ impl Tables<'_> {
                 cells.extend(pairs.map(|(mean, peak)| self.with_peak([mean, peak])));
                 if let Some(objective) = service.latency_objective {
                     let share = |share: f64| {
-                        numbers::failed_share(&digits::exact(share.max(f64::MIN_POSITIVE)))
+                        numbers::failed_share(&numbers::exact(share.max(f64::MIN_POSITIVE)))
                     };
                     cells.push(self.with_peak(
                         [objective.missed_share, objective.peak_missed_share].map(share),
@@ -188,7 +189,7 @@ fn out_of(count: usize, total: f64) -> Cell {
     }
     message("details-out-of")
         .value("count", count)
-        .value("total", digits::exact_number(total))
+        .value("total", numbers::exact_number(total))
         .into()
 }
 

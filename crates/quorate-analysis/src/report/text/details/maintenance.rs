@@ -3,7 +3,7 @@
 use super::labelled_services;
 use crate::diagnostic::message;
 use crate::report::document::{Document, cells, headings};
-use crate::report::text::numbers;
+use crate::report::text::numbers::intervals;
 use crate::runner::RunOutcome;
 
 /// Adds nothing if no design has maintenance.
@@ -12,10 +12,10 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
         let parts = service.planned.as_ref()?;
         Some(cells![
             label,
-            numbers::duration(&parts.planned_downtime_s_per_year),
-            numbers::duration(&parts.unplanned_downtime_s_per_year),
-            numbers::plain(&parts.planned_outages_per_year),
-            numbers::plain(&parts.unplanned_outages_per_year)
+            intervals::duration(&parts.planned_downtime_s_per_year),
+            intervals::duration(&parts.unplanned_downtime_s_per_year),
+            intervals::plain(&parts.planned_outages_per_year),
+            intervals::plain(&parts.unplanned_outages_per_year)
         ])
     });
     document.table(
@@ -34,10 +34,10 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
                 message("details-maintenance-rounds")
                     .value("name", name)
                     .value("design", &design.scenario)
-                    .value("begun", numbers::plain(&rounds.begun_per_year).0)
-                    .value("completed", numbers::plain(&rounds.completed_per_year).0)
-                    .value("aborted", numbers::plain(&rounds.abandoned_per_year).0)
-                    .value("postponed", numbers::plain(&rounds.postponed_per_year).0),
+                    .value("begun", intervals::plain(&rounds.begun_per_year).0)
+                    .value("completed", intervals::plain(&rounds.completed_per_year).0)
+                    .value("aborted", intervals::plain(&rounds.abandoned_per_year).0)
+                    .value("postponed", intervals::plain(&rounds.postponed_per_year).0),
             );
         }
     }

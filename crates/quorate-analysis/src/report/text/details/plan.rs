@@ -5,11 +5,12 @@ use crate::analysis::plan::peak::SPARES;
 use crate::diagnostic::{Diagnosed, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::document::{Cell, Details, Document, cells, headings};
+use crate::report::text::numbers::{self, intervals};
 use crate::report::text::plan::{
     DEFAULT_SERVICE, DesignReport, PlanReport, Verdict, shortlist, warning_of,
 };
 use crate::report::text::target::Meaning;
-use crate::report::text::{digits, forecast, numbers, summary, target};
+use crate::report::text::{forecast, summary, target};
 use std::collections::HashSet;
 
 impl Details for PlanReport {
@@ -89,18 +90,18 @@ fn header(report: &PlanReport) -> Vec<Cell> {
 }
 
 fn availability(bad_share: Option<Estimate>) -> Cell {
-    bad_share.as_ref().map(numbers::availability).into()
+    bad_share.as_ref().map(intervals::availability).into()
 }
 
 fn row(report: &PlanReport, design: &DesignReport) -> Vec<Cell> {
-    let mut row = cells![design.name(), digits::money(design.cost_per_year)];
+    let mut row = cells![design.name(), numbers::money(design.cost_per_year)];
     row.extend(match report.target.means {
         Meaning::Time => cells![availability(design.unavailability)],
         Meaning::Requests => cells![
             availability(design.failed_share),
             design
                 .unavailability
-                .map(|share| numbers::availability(&share).0)
+                .map(|share| intervals::availability(&share).0)
         ],
     });
     let misses = match design.verdict {
@@ -116,7 +117,7 @@ fn row(report: &PlanReport, design: &DesignReport) -> Vec<Cell> {
         row.push(
             design
                 .total_cost_per_year
-                .map(|total| digits::money(digits::rounded(total, 3)))
+                .map(|total| numbers::money(numbers::rounded(total, 3)))
                 .into(),
         );
     }

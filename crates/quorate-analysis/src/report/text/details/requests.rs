@@ -4,7 +4,7 @@ use super::{labelled_services, row_label};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::text::load::latency;
-use crate::report::text::{digits, numbers};
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::Utilisation;
 
@@ -16,7 +16,7 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
         Some(cells![
             label,
             count(load.requests_per_s),
-            numbers::availability(&load.failed_share),
+            intervals::availability(&load.failed_share),
             numbers::failed_share(&load.failed_share),
             numbers::failed_share(&load.delayed_share),
             wait(load.mean_wait_s.map(|wait| wait.estimate)),
@@ -96,7 +96,7 @@ fn add_latency(document: &mut Document, designs: &[RunOutcome]) {
         if low == high {
             value.into()
         } else {
-            Cell::Figure(value, digits::range(&low, &high, wording.language()))
+            Cell::Figure(value, numbers::range(&low, &high, wording.language()))
         }
     };
     let (mut rows, mut verdicts) = (Vec::new(), Vec::new());
@@ -149,9 +149,9 @@ pub(super) fn hidden_failures(design: &RunOutcome) -> Vec<Diagnostic> {
                 message("details-requests-failed")
                     .value("design", &design.scenario)
                     .value("name", name)
-                    .value("up", numbers::availability(&service.unavailability).0)
+                    .value("up", intervals::availability(&service.unavailability).0)
                     .value("failed", numbers::failed_share(&failed))
-                    .value("served", numbers::availability(&failed).0),
+                    .value("served", intervals::availability(&failed).0),
             );
         }
         if load.waits_without_limit && overload > 0.0 && load.delayed_share.estimate > 0.0 {

@@ -12,7 +12,7 @@ use crate::report::text::comparison::Comparison;
 use crate::report::text::decision::table::failover_time;
 use crate::report::text::disaster;
 use crate::report::text::layout::all_services;
-use crate::report::text::numbers;
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::outcome::{EngineKind, marks_static_model};
@@ -108,17 +108,17 @@ fn add_services(document: &mut Document, designs: &[RunOutcome]) {
     for (label, service) in labelled_services(designs) {
         rows.push(cells![
             &label,
-            numbers::availability(&service.unavailability),
-            numbers::nines(&service.unavailability),
-            numbers::duration(&service.downtime_s_per_year),
-            numbers::plain(&service.outages_per_year),
+            intervals::availability(&service.unavailability),
+            intervals::nines(&service.unavailability),
+            intervals::duration(&service.downtime_s_per_year),
+            intervals::plain(&service.outages_per_year),
             failover(service, document.wording())
         ]);
         if let Some(failed) = service.failures_beyond_downtime() {
             rows.push(cells![
                 forecasts::by_requests(&label),
-                numbers::availability(&failed),
-                numbers::nines(&failed)
+                intervals::availability(&failed),
+                intervals::nines(&failed)
             ]);
         }
     }
@@ -165,14 +165,14 @@ fn add_differences(document: &mut Document, comparison: &Comparison) {
             let mut row = cells![
                 service,
                 message("details-run-minus").value("a", a).value("b", b),
-                numbers::signed_duration(
+                intervals::signed_duration(
                     &difference.unavailability.scaled(-Nanos::SECONDS_PER_YEAR)
                 )
             ];
             row.extend(
                 difference
                     .failed_share
-                    .map(|share| numbers::signed_percent(&share.scaled(-1.0)).into()),
+                    .map(|share| intervals::signed_percent(&share.scaled(-1.0)).into()),
             );
             rows.push(row);
         }

@@ -5,8 +5,9 @@ use crate::analysis::slo::{Objective, SloReport};
 use crate::diagnostic::{Language, message};
 use crate::estimate::Estimate;
 use crate::report::document::{Cell, Details, Document, cells, headings};
+use crate::report::text::numbers::{self, intervals};
 use crate::report::text::slo::{Line, all_lines};
-use crate::report::text::{forecast, numbers, summary};
+use crate::report::text::{forecast, summary};
 
 impl Details for SloReport {
     fn add_to(&self, document: &mut Document) {
@@ -108,7 +109,7 @@ fn share(share: &Estimate) -> Cell {
     match share.estimate {
         value if !value.is_finite() => unknown(),
         0.0 => numbers::failed_share(share).into(),
-        _ => numbers::share(share).into(),
+        _ => intervals::share(share).into(),
     }
 }
 
@@ -118,7 +119,7 @@ fn add_measures(document: &mut Document, report: &SloReport) {
         .services
         .iter()
         .partition(|(_, objective)| objective.counts_requests());
-    let availability = |share: Estimate| numbers::availability(&share.complement()).0;
+    let availability = |share: Estimate| intervals::availability(&share.complement()).0;
     for (name, objective) in &by_requests {
         document.sentence(
             message("details-slo-by-requests")
@@ -131,7 +132,7 @@ fn add_measures(document: &mut Document, report: &SloReport) {
         document.sentence(
             message("details-slo-latency")
                 .value("name", name)
-                .value("share", numbers::availability(&budget.missed_share).0)
+                .value("share", intervals::availability(&budget.missed_share).0)
                 .value("limit", budget.target.under_s),
         );
     }

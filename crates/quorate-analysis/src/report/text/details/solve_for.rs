@@ -4,9 +4,10 @@ use crate::automaton::Nanos;
 use crate::diagnostic::message;
 use crate::estimate::Estimate;
 use crate::report::document::{Cell, Details, Document, cells, headings};
+use crate::report::text::numbers::{self, intervals};
 use crate::report::text::solve_for::{SolveForReport, demand_in_words, when_reached};
+use crate::report::text::target;
 use crate::report::text::target::Meaning;
-use crate::report::text::{numbers, target};
 
 impl Details for SolveForReport {
     fn add_to(&self, document: &mut Document) {
@@ -55,9 +56,8 @@ fn add_answer(document: &mut Document, report: &SolveForReport, factor: &Estimat
     }
     if let Some(down) = &report.unavailability {
         let sentence = match report.failed_share {
-            Some(_) => {
-                message("details-solve-for-gives-both").value("time", numbers::availability(down).0)
-            }
+            Some(_) => message("details-solve-for-gives-both")
+                .value("time", intervals::availability(down).0),
             None => message("details-solve-for-gives"),
         };
         document.sentence(sentence.value(
@@ -114,16 +114,16 @@ fn add_trials(document: &mut Document, report: &SolveForReport) {
             (true, _) => trial.set.join(" ").into(),
             (false, _) => numbers::significant(trial.at, 3).into(),
         };
-        let by_time = numbers::availability(&trial.unavailability);
+        let by_time = intervals::availability(&trial.unavailability);
         let mut row = match &trial.failed_share {
-            Some(failed) => cells![value, numbers::availability(failed), by_time],
+            Some(failed) => cells![value, intervals::availability(failed), by_time],
             None => cells![
                 value,
                 by_time,
-                numbers::duration(&trial.unavailability.scaled(Nanos::SECONDS_PER_YEAR))
+                intervals::duration(&trial.unavailability.scaled(Nanos::SECONDS_PER_YEAR))
             ],
         };
-        row.extend(missed.map(|share| numbers::availability(&share).0.into()));
+        row.extend(missed.map(|share| intervals::availability(&share).0.into()));
         row
     });
     document.table(header, rows);

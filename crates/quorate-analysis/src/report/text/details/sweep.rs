@@ -4,7 +4,7 @@ use super::unknown;
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::files::sweep::{Columns, Row};
-use crate::report::text::numbers;
+use crate::report::text::numbers::{self, intervals};
 use crate::report::text::sweep::measured;
 
 /// What was computed and how, from one of the rows.
@@ -61,8 +61,8 @@ pub fn add_measures(document: &mut Document, columns: &Columns, rows: &[&Row]) {
         let figures = |row: &Row| {
             cells![
                 row.service(),
-                numbers::nines(&row.headline("unavailability")),
-                numbers::duration(&row.headline("downtime_s_per_year"))
+                intervals::nines(&row.headline("unavailability")),
+                intervals::duration(&row.headline("downtime_s_per_year"))
             ]
         };
         return document.table(
@@ -96,7 +96,7 @@ pub fn add_requests(document: &mut Document, columns: &Columns, rows: &[(&Row, O
         } else {
             cells![
                 row.service(),
-                numbers::availability(&failed),
+                intervals::availability(&failed),
                 numbers::failed_share(&failed)
             ]
         };

@@ -3,7 +3,7 @@
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
 use crate::experiment::load::ServiceRow;
-use crate::report::text::digits;
+use crate::report::text::numbers;
 use crate::runner::latency::LatencyObjectiveOutcome;
 use crate::runner::target::TargetStatus;
 
@@ -22,9 +22,9 @@ pub(crate) fn time(seconds: f64, [low, high]: [f64; 2]) -> Diagnostic {
     let estimate = Estimate {
         low: low.max(0.8 * seconds).min(seconds * (1.0 - MODEL_ERROR)),
         high: high.min(1.2 * seconds).max(seconds * (1.0 + MODEL_ERROR)),
-        ..digits::exact(seconds)
+        ..numbers::exact(seconds)
     };
-    message(code).value("time", digits::duration(&estimate))
+    message(code).value("time", numbers::duration(&estimate))
 }
 
 /// A latency without sampling error.
@@ -36,7 +36,7 @@ pub(crate) fn computed(seconds: f64) -> Diagnostic {
 pub(crate) fn objective(share: f64, under_s: f64) -> Diagnostic {
     message("latency-stated-objective")
         .value("share", format!("{}%", (share * 1e10).round() / 1e8))
-        .value("time", digits::exact_duration(under_s))
+        .value("time", numbers::exact_duration(under_s))
 }
 
 /// Whether an objective is met; `None` if the interval leaves it open.
@@ -54,7 +54,7 @@ pub(crate) fn verdict(service: &str, outcome: &LatencyObjectiveOutcome) -> Diagn
     };
     (sentence.value("service", service))
         .value("objective", objective(outcome.share, outcome.under_s))
-        .value("missed", digits::percent(&outcome.judged_share()))
+        .value("missed", numbers::percentage(&outcome.judged_share()))
 }
 
 /// The cells of the CSV columns from `latency_p50_s` on; empty where a value is unbounded.

@@ -1,9 +1,8 @@
 //! The summary of `advise`: the best change, and the others that help.
 
 use super::design::{listed, request_cause};
-use super::digits::money;
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::analysis::advise::over_ranges::Helps;
 use crate::analysis::decision::downtime_cost;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
@@ -11,6 +10,7 @@ use crate::estimate::Estimate;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
 use crate::report::text::advise::{AdviceReport, ChangeReport, Now};
 use crate::report::text::forecast;
+use crate::report::text::numbers::{self, money};
 use crate::report::text::target::Meaning;
 use crate::report::{causes, changes};
 use crate::runner::description::Description;
@@ -79,12 +79,12 @@ struct Advice<'a> {
 }
 
 fn duration(minutes: &Estimate) -> String {
-    digits::duration(&minutes.scaled(60.0))
+    numbers::duration(&minutes.scaled(60.0))
 }
 
 /// A significant saving, which is never shown as a bound.
 fn saving(minutes: &Estimate) -> String {
-    let text = digits::signed_duration(&minutes.scaled(60.0));
+    let text = numbers::signed_duration(&minutes.scaled(60.0));
     text.trim_start_matches('+').to_owned()
 }
 
@@ -105,7 +105,7 @@ impl Advice<'_> {
             Meaning::Time => self
                 .now()
                 .map(|now| duration(&now.downtime_minutes_per_year)),
-            Meaning::Requests => self.report.failed_share.as_ref().map(digits::percent),
+            Meaning::Requests => self.report.failed_share.as_ref().map(numbers::percentage),
         }
         .unwrap_or_default()
     }
@@ -118,7 +118,7 @@ impl Advice<'_> {
                 change.downtime_minutes_per_year.as_ref().map(duration),
             ],
             Meaning::Requests => [change.saved_failed_share, change.failed_share]
-                .map(|share| share.as_ref().map(digits::percent)),
+                .map(|share| share.as_ref().map(numbers::percentage)),
         }
         .map(Option::unwrap_or_default)
     }
@@ -211,13 +211,13 @@ impl Advice<'_> {
             }
             return;
         };
-        let amount = |amount: f64| digits::money_in(amount, &report.currency);
+        let amount = |amount: f64| numbers::money_in(amount, &report.currency);
         if let Some(price) = report.downtime_cost_per_hour {
             let verdict = match report.recommended() {
                 Some(best) => (message("advise-pays").value("change", self.title(best))).value(
                     "net",
                     best.net_saving_per_year
-                        .map(|net| amount(digits::rounded(net, 2))),
+                        .map(|net| amount(numbers::rounded(net, 2))),
                 ),
                 None => message("advise-nothing-pays"),
             };
@@ -256,7 +256,7 @@ impl Advice<'_> {
         let price = price.value("currency", &report.currency);
         summary.verdict(Tone::Neutral, &effect.value("cost", price));
         if let Some(cost) = best.cost_per_year.filter(|cost| *cost > 0.0) {
-            let per_hour = digits::rounded(cost / downtime_cost(1.0, best.saved_share()), 2);
+            let per_hour = numbers::rounded(cost / downtime_cost(1.0, best.saved_share()), 2);
             summary.verdict(
                 Tone::Neutral,
                 &message("advise-break-even").value("price", amount(per_hour)),
@@ -330,7 +330,7 @@ impl Advice<'_> {
             let cost = change.cost_per_year.map_or(NONE.to_owned(), money);
             let net = change
                 .net_saving_per_year
-                .map(|net| money(digits::rounded(net, 2)));
+                .map(|net| money(numbers::rounded(net, 2)));
             let net = is_priced.then(|| net.unwrap_or(NONE.to_owned()));
             rows.push([title, saved, after, cost].into_iter().chain(net).collect());
         }

@@ -2,13 +2,14 @@
 
 use super::design::shortened;
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, BacktestVerdict};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::backtest::{causes, members, method, some_of, verdict};
 use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
 use crate::runner::description::Description;
 use crate::scenario::Scenario;
 use crate::sort::Sort;
@@ -55,10 +56,10 @@ fn headline(result: &Backtest, service: &BacktestService) -> Diagnostic {
         _ if service.unavailability.high == 0.0 => message("backtest-never-down"),
         BacktestMethod::Named => {
             let total = service.downtime_s_per_year.scaled(result.years);
-            message("backtest-named").value("downtime", digits::duration(&total))
+            message("backtest-named").value("downtime", numbers::duration(&total))
         }
         _ => (message("backtest-average").value("nodes", result.nodes.len()))
-            .value("downtime", digits::duration(&service.downtime_s_per_year)),
+            .value("downtime", numbers::duration(&service.downtime_s_per_year)),
     };
     sentence.value("from", from).value("to", to)
 }
@@ -107,7 +108,7 @@ fn describe_example(
     let sentence = sentence
         .value("service", label)
         .value("count", run.outage_count);
-    summary.finding(&sentence.value("downtime", digits::exact_duration(run.downtime_s)));
+    summary.finding(&sentence.value("downtime", numbers::exact_duration(run.downtime_s)));
     if result.method != BacktestMethod::Named {
         return;
     }
@@ -119,7 +120,7 @@ fn describe_example(
         let line = line.value("start", result.zone.date_and_time(outage.start_s));
         let causes = Some(causes(outage)).filter(|text| !text.is_empty());
         let line = line.value("causes", causes.as_deref().unwrap_or(NONE));
-        summary.finding(&line.value("length", digits::exact_duration(outage.duration_s)));
+        summary.finding(&line.value("length", numbers::exact_duration(outage.duration_s)));
     }
 }
 
@@ -146,7 +147,7 @@ fn table(
         }
     };
     let interval =
-        |service: &BacktestService| digits::duration_interval(&downtime(service), language);
+        |service: &BacktestService| numbers::duration_interval(&downtime(service), language);
     let (mut columns, mut legend) = (Vec::new(), vec![method(result)]);
     if let Some(split) = &result.split {
         columns.push(column(message("backtest-column-forecast"), |service| {
@@ -161,13 +162,13 @@ fn table(
         None => message("column-downtime"),
     };
     columns.push(column(header, |service| {
-        digits::duration(&downtime(service))
+        numbers::duration(&downtime(service))
     }));
     if services
         .iter()
         .any(|(_, service)| !interval(service).is_empty())
     {
-        let level = digits::exact_number(100.0 * scenario.run.confidence);
+        let level = numbers::exact_number(100.0 * scenario.run.confidence);
         columns.push(column(
             message("column-interval").value("level", level),
             interval,
@@ -182,22 +183,22 @@ fn table(
     } else {
         columns.push(column(message("column-availability"), |service| {
             match service.unavailability.high > 0.0 {
-                true => digits::availability(&service.unavailability),
+                true => numbers::availability(&service.unavailability),
                 false => NONE.to_owned(),
             }
         }));
         columns.push(column(message("column-outages"), |service| {
-            digits::number(&service.outages_per_year)
+            numbers::number(&service.outages_per_year)
         }));
     }
     if result.planned_outages > 0 && result.split.is_none() {
         columns.push(column(message("column-planned"), |service| {
-            digits::duration(&service.planned_downtime_s_per_year)
+            numbers::duration(&service.planned_downtime_s_per_year)
         }));
     }
     if result.method != BacktestMethod::Named {
         columns.push(column(message("backtest-column-spared"), |service| {
-            digits::percent(&service.share_without_downtime)
+            numbers::percentage(&service.share_without_downtime)
         }));
         legend.push(message("backtest-legend-spared"));
     }

@@ -1,12 +1,12 @@
 //! The verdict on the availability that a scenario claims for its services.
 
-use super::{Tone, digits};
+use super::Tone;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::settings;
 use crate::report::text::forecast::{self, Spread};
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::runner::RunOutcome;
 use crate::runner::main_service::least_available;
 use crate::runner::outcome::ServiceOutcome;
@@ -23,7 +23,7 @@ pub fn worst_first(design: &RunOutcome) -> Vec<&(String, ServiceOutcome)> {
     let mut services: Vec<_> = design.services.iter().collect();
     let key = |service: &ServiceOutcome| match service.experienced_forecast() {
         Some(forecast) => forecast.median,
-        None => digits::shown_value(&experienced(service)).abs(),
+        None => numbers::shown_value(&experienced(service)).abs(),
     };
     services.order_by(|(_, a), (_, b)| key(b).total_cmp(&key(a)));
     services
@@ -196,7 +196,7 @@ impl<'a> Claim<'a> {
     fn reached(&self, service: &ServiceOutcome) -> Diagnostic {
         let mut down = experienced(service);
         // "More than 99.9%" would not show why a claim fails, so a wide estimate is named as such.
-        let is_rough = self.status == ClaimStatus::Fails && digits::is_bound(&down);
+        let is_rough = self.status == ClaimStatus::Fails && numbers::is_bound(&down);
         if is_rough {
             down.high = down.low + down.estimate;
         }
@@ -204,7 +204,7 @@ impl<'a> Claim<'a> {
             Some(_) => message("claim-reached-by-requests"),
             None => message("claim-reached-by-time"),
         };
-        let reached = measure.value("availability", digits::availability(&down));
+        let reached = measure.value("availability", numbers::availability(&down));
         match is_rough {
             true => message("claim-reached-roughly").value("reached", reached),
             false => reached,

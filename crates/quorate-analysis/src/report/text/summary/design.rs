@@ -1,13 +1,13 @@
 //! What the summaries of simulated designs share: cells, the method line and cautions.
 
-use super::{Summary, digits};
+use super::Summary;
 use crate::diagnostic::{Diagnostic, Language, Severity, message};
 use crate::estimate::Estimate;
 use crate::report::settings;
 use crate::report::text::forecast::{self, Spread};
 pub(super) use crate::report::text::layout::listed;
 use crate::report::text::layout::{WIDTH, display_width};
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::runner::RunOutcome;
 use crate::runner::data_loss::LostWrites;
 use crate::runner::forecast::InputShare;
@@ -134,18 +134,18 @@ pub(super) fn figures(
     language: Language,
 ) -> Vec<String> {
     let downtime = &service.downtime_s_per_year;
-    let interval = match digits::duration_interval(downtime, language) {
+    let interval = match numbers::duration_interval(downtime, language) {
         interval if interval.is_empty() && downtime.high.is_finite() => {
             summary.text(&message("cell-no-sampling-error"))
         }
         interval => interval,
     };
     vec![
-        digits::availability(&service.unavailability),
-        digits::nines(&service.unavailability),
-        digits::duration(downtime),
+        numbers::availability(&service.unavailability),
+        numbers::nines(&service.unavailability),
+        numbers::duration(downtime),
         interval,
-        digits::number(&service.outages_per_year),
+        numbers::number(&service.outages_per_year),
     ]
 }
 
@@ -174,7 +174,7 @@ pub(super) fn forecast_figures(
 ) -> Vec<String> {
     let Some(forecast) = &service.forecast else {
         let central =
-            message("cell-central").value("time", digits::duration(&service.downtime_s_per_year));
+            message("cell-central").value("time", numbers::duration(&service.downtime_s_per_year));
         let dash = || "-".to_owned();
         return vec![
             dash(),
@@ -190,7 +190,7 @@ pub(super) fn forecast_figures(
         range.nines(language),
         range.downtime(language),
         forecast::mean_downtime(forecast),
-        digits::duration_interval(&service.expected_s_per_year(), language),
+        numbers::duration_interval(&service.expected_s_per_year(), language),
     ]
 }
 
@@ -271,7 +271,7 @@ pub fn simulated(runs: u64, horizon_years: f64) -> Diagnostic {
         true => message("horizon-years").value("years", (horizon_years * 100.0).round() / 100.0),
         false => message("horizon-short").value(
             "time",
-            digits::duration(&yearly(digits::exact(horizon_years))),
+            numbers::duration(&yearly(numbers::exact(horizon_years))),
         ),
     };
     message("method-simulated")
@@ -392,7 +392,7 @@ pub(super) fn losses(design: &RunOutcome) -> Vec<(&str, LostWrites)> {
             .find_map(|(_, service)| service.expected.as_ref()?.data_loss.get(name));
         let lost = *expected.unwrap_or(&loss.per_year);
         let events = lost.data_loss_events;
-        (loss.rpo_s.is_some() || !digits::is_bound(&events) && events.estimate > 0.0)
+        (loss.rpo_s.is_some() || !numbers::is_bound(&events) && events.estimate > 0.0)
             .then_some((name.as_str(), lost))
     });
     let mut losses = Vec::from_iter(per_year);

@@ -1,13 +1,13 @@
 //! The summary of `explain`: the downtime of one service, its root causes, and what it is most
 //! sensitive to.
 
-use super::{Summary, SummaryTable, Tone, design, digits};
+use super::{Summary, SummaryTable, Tone, design};
 use crate::analysis::explain::Explanation;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::experiment::explain::sensitivity::Sensitivity;
 use crate::report::text::explain::uncertainty;
-use crate::report::text::numbers::{significant, trimmed_percent};
+use crate::report::text::numbers::{self, significant, trimmed_percent};
 use crate::report::text::risks;
 use crate::report::{causes, settings};
 use crate::runner::causes::RootCause;
@@ -46,13 +46,13 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     let (downtime, parts) = &explanation.expected();
     match downtime {
         Some(downtime) if downtime.estimate > 0.0 => {
-            let interval = digits::duration_interval(downtime, language);
+            let interval = numbers::duration_interval(downtime, language);
             let verdict = match interval.is_empty() {
                 true => about(message("explain-downtime-exact")),
                 false => (about(message("explain-downtime")).value("interval", interval))
                     .value("level", trimmed_percent(explanation.confidence)),
             };
-            let verdict = verdict.value("downtime", digits::duration(downtime));
+            let verdict = verdict.value("downtime", numbers::duration(downtime));
             if lead.is_none() {
                 summary.verdict(Tone::Neutral, &verdict);
             }
@@ -71,7 +71,7 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
         }
         Some(downtime) if downtime.high > 0.0 => {
             let verdict =
-                about(message("explain-none-observed")).value("bound", digits::duration(downtime));
+                about(message("explain-none-observed")).value("bound", numbers::duration(downtime));
             summary.verdict(Tone::Undecided, &verdict);
         }
         _ => summary.verdict(Tone::Neutral, &about(message("explain-never-down"))),
@@ -126,7 +126,7 @@ fn root_causes(
             causes::root(root, language),
             whole_percent(root.share),
             // Shares have no interval of their own, so two digits are the most that they support.
-            digits::duration(&rough(downtime.estimate * root.share)),
+            numbers::duration(&rough(downtime.estimate * root.share)),
             wait.unwrap_or_default(),
         ]
     };
@@ -146,7 +146,7 @@ fn root_causes(
 
 /// A number that is known to about a tenth.
 fn rough(estimate: f64) -> Estimate {
-    let mut rough = digits::exact(estimate);
+    let mut rough = numbers::exact(estimate);
     (rough.low, rough.high) = (0.9 * estimate, 1.1 * estimate);
     rough
 }

@@ -1,9 +1,10 @@
 //! Latency in the summaries of `run` and `load`.
 
-use super::{Summary, Tone, digits};
+use super::{Summary, Tone};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::experiment::load::{Row, ServiceRow};
 use crate::report::text::load::latency::{self, is_met};
+use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::latency::LatencyObjectiveOutcome;
 use crate::runner::outcome::DemandOutcome;
@@ -97,5 +98,5 @@ pub(super) fn shortfall(service: &ServiceRow) -> Option<Diagnostic> {
     let missed = goal.missed_share.max(goal.peak_missed_share);
     let sentence = message("latency-load-misses").value("service", &service.service);
     let sentence = sentence.value("objective", latency::objective(goal.share, goal.under_s));
-    Some(sentence.value("missed", digits::exact_percent(missed)))
+    Some(sentence.value("missed", numbers::exact_percent(missed)))
 }

@@ -8,8 +8,8 @@ use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::experiment::load::Row;
 use crate::experiment::load::state::{State, exceeds, first_problem};
-use crate::report::text::digits::exact_percent as percent;
 use crate::report::text::forecast;
+use crate::report::text::numbers::exact_percent as percent;
 use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {

@@ -2,11 +2,12 @@
 
 use super::design::{fitting_columns, listed, shortened};
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits, load};
+use super::{Summary, SummaryTable, Tone, load};
 use crate::analysis::load::CapacityAnalysis;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::load::Row;
 use crate::experiment::load::state::State;
+use crate::report::text::numbers;
 
 pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, LINES);
@@ -106,7 +107,7 @@ fn table(analyses: &[CapacityAnalysis], summary: &Summary) -> SummaryTable {
 
 /// The utilisation, and what is wrong if anything is.
 fn cell(row: &Row, limit: f64, summary: &Summary) -> String {
-    let (state, share) = (row.state(limit), digits::utilisation(row.busiest()));
+    let (state, share) = (row.state(limit), numbers::utilisation(row.busiest()));
     let label = summary.text(&load::label(state));
     match state {
         State::WithinLimit => share,

@@ -46,5 +46,4 @@ pub mod timeline;
 #[cfg(feature = "terminal")]
 pub mod verify;
 
-pub use super::digits;
 pub use screen::{Parts, Summary, SummaryTable, Tone};

@@ -2,14 +2,13 @@
 
 use super::design::yearly;
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
 use crate::report::changes;
-use crate::report::text::digits::money;
 use crate::report::text::forecast;
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, money, trimmed_percent};
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
 use crate::report::text::target::{self, LatencyGoal};
 use crate::runner::description::Description;
@@ -231,7 +230,7 @@ impl<'a> Plan<'a> {
     fn downtime(&self, design: &DesignReport) -> Option<String> {
         Some(match design.expected_share {
             Some(mean) if self.report.has_ranges => forecast::downtime(mean.estimate),
-            _ => self.central(digits::duration(&yearly(design.unavailability?))),
+            _ => self.central(numbers::duration(&yearly(design.unavailability?))),
         })
     }
 
@@ -298,7 +297,7 @@ impl<'a> Plan<'a> {
     fn targets(&self) -> Vec<Diagnostic> {
         let goals = &self.report.target;
         let failover = goals.failover_p99_s.map(|limit| {
-            message("plan-failover-limit").value("time", digits::exact_duration(limit))
+            message("plan-failover-limit").value("time", numbers::exact_duration(limit))
         });
         let utilisation = goals.utilisation.map(|limit| {
             let phrase = match self.report.loss_scope.as_ref().zip(goals.lost) {
@@ -311,7 +310,7 @@ impl<'a> Plan<'a> {
                 message("plan-utilisation-limit-area").value("is_zone", area == Lost::Zone)
             });
             phrase
-                .value("limit", digits::exact_percent(limit))
+                .value("limit", numbers::exact_percent(limit))
                 .value("lost", goals.lost)
         });
         let qualified = |target: Diagnostic| match self.report.required_probability {
@@ -402,11 +401,11 @@ impl<'a> Plan<'a> {
             .downtime_cost_per_hour
             .zip(design.total_cost_per_year)
         {
-            let amount = |amount: f64| digits::money_in(amount, &report.currency);
+            let amount = |amount: f64| numbers::money_in(amount, &report.currency);
             let sentence = message("plan-total").value("price", amount(price));
             summary.verdict(
                 tone,
-                &sentence.value("total", amount(digits::rounded(total, 3))),
+                &sentence.value("total", amount(numbers::rounded(total, 3))),
             );
         }
         if report.has_ranges && self.has_target() {
@@ -453,14 +452,14 @@ impl<'a> Plan<'a> {
             let cell = |text: Option<String>| text.unwrap_or(NONE.to_owned());
             let total = design
                 .total_cost_per_year
-                .map(|total| money(digits::rounded(total, 3)));
+                .map(|total| money(numbers::rounded(total, 3)));
             let is_known =
                 (design.unknown.iter()).all(|entry| entry.target != TargetKind::Failover);
             let failover = design
                 .failover_p99_s
                 .filter(|_| is_known)
-                .map(digits::exact);
-            let busiest = design.utilisation.map(digits::exact);
+                .map(numbers::exact);
+            let busiest = design.utilisation.map(numbers::exact);
             let cells = [
                 Some(self.name(design)),
                 Some(money(design.cost_per_year)),
@@ -472,8 +471,8 @@ impl<'a> Plan<'a> {
                 has_p99.then(|| target::latency(design.latency_p99_s)),
                 shows_peak.then(|| design.peak_cell(lost, self.wording)),
                 shows_peak.then(|| design.spares_cell(self.wording)),
-                (goals.failover_p99_s).map(|_| cell(failover.as_ref().map(digits::duration))),
-                (goals.utilisation).map(|_| cell(busiest.as_ref().map(digits::percent))),
+                (goals.failover_p99_s).map(|_| cell(failover.as_ref().map(numbers::duration))),
+                (goals.utilisation).map(|_| cell(busiest.as_ref().map(numbers::percentage))),
                 Some(summary.text(&self.result(design))),
             ];
             cells.into_iter().flatten().collect()

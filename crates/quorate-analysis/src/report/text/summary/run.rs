@@ -2,11 +2,12 @@
 
 use super::claim::{self, Claim, worst_first};
 use super::design::{self, listed, shortened};
-use super::{Summary, SummaryTable, Tone, digits, latency};
+use super::{Summary, SummaryTable, Tone, latency};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
+use crate::report::text::disaster;
 use crate::report::text::forecast::{self, Spread};
-use crate::report::text::{disaster, numbers};
+use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::data_loss::LostWrites;
 use crate::runner::outcome::ServiceOutcome;
@@ -60,7 +61,7 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
     unplaced.iter().for_each(|text| summary.caution(text));
     if let Some(delayed) = design::delayed_without_limit(outcome) {
-        summary.caution(&message("run-delayed").value("share", digits::percent(&delayed)));
+        summary.caution(&message("run-delayed").value("share", numbers::percentage(&delayed)));
     }
     for caution in cautions.into_iter().chain(of_latency) {
         summary.caution(&caution);
@@ -129,7 +130,8 @@ fn headline(
     }
     let (tone, sentence) = match service.failures_beyond_downtime() {
         Some(failed) => {
-            let sentence = message("run-requests-fail").value("share", digits::percent(&failed));
+            let sentence =
+                message("run-requests-fail").value("share", numbers::percentage(&failed));
             (Tone::Bad, sentence)
         }
         None if down.estimate.is_nan() => (Tone::Undecided, message("run-no-result")),
@@ -139,11 +141,11 @@ fn headline(
         None if is_stated => (Tone::Neutral, message("run-downtime")),
         None => (Tone::Neutral, message("run-availability")),
     };
-    let downtime = digits::duration(&service.downtime_s_per_year);
+    let downtime = numbers::duration(&service.downtime_s_per_year);
     let sentence = sentence
         .value("bound", downtime.trim_start_matches("< "))
         .value("subject", subject)
-        .value("availability", digits::availability(down))
+        .value("availability", numbers::availability(down))
         .value("downtime", &downtime);
     (tone, sentence)
 }
@@ -176,7 +178,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
             message("column-failed-requests"),
             |_, service, language| match service.forecast_beyond_downtime() {
                 Some(failed) => Some(Spread::from(failed).percent(language)),
-                None => Some(digits::percent(&service.failures_beyond_downtime()?)),
+                None => Some(numbers::percentage(&service.failures_beyond_downtime()?)),
             },
         ),
         (message("column-planned"), |_, service, _| {
@@ -185,7 +187,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
                 .expected
                 .as_ref()
                 .and_then(|parts| parts.planned_downtime_s_per_year);
-            Some(digits::duration(&expected.unwrap_or(central)))
+            Some(numbers::duration(&expected.unwrap_or(central)))
         }),
         (message("column-claim"), |summary, service, _| {
             let status = summary.text(&claim::status_text(claim::status(service)?));
@@ -239,7 +241,7 @@ fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
     ];
     let rows = outcome.tally_means.iter();
     let rows = rows.map(|(name, tally)| {
-        let (mean, interval) = numbers::plain(&tally.mean);
+        let (mean, interval) = intervals::plain(&tally.mean);
         vec![shortened(name), mean, interval]
     });
     summary.table(SummaryTable {
@@ -256,14 +258,14 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     let loses_requests = services.any(|(_, service)| service.failures_beyond_downtime().is_some());
     let overload = outcome.load.as_ref().map(|nodes| nodes.overload);
     if let Some(share) = overload.filter(|share| loses_requests && share.estimate > 0.0) {
-        summary.finding(&message("run-overload").value("share", digits::percent(&share)));
+        summary.finding(&message("run-overload").value("share", numbers::percentage(&share)));
     }
     let loss = |(system, lost): (&str, LostWrites)| {
         let per_year = lost.data_loss_events;
-        let often = digits::frequency(&per_year);
-        let loss = match digits::is_bound(&per_year) {
+        let often = numbers::frequency(&per_year);
+        let loss = match numbers::is_bound(&per_year) {
             true => message("run-rare-loss-of-system"),
-            false => message("run-loss-of-system").value("amount", digits::mean_loss(lost)),
+            false => message("run-loss-of-system").value("amount", numbers::mean_loss(lost)),
         };
         loss.value("system", system).value("frequency", often)
     };
@@ -273,7 +275,8 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     }
     if !outcome.services.is_empty() && !outcome.tally_means.is_empty() {
         let means = outcome.tally_means.iter();
-        let means = means.map(|(name, tally)| format!("{name} {}", numbers::plain(&tally.mean).0));
+        let means =
+            means.map(|(name, tally)| format!("{name} {}", intervals::plain(&tally.mean).0));
         summary.finding(&message("run-means").value("list", listed(&Vec::from_iter(means))));
     }
 }

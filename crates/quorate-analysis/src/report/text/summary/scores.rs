@@ -1,11 +1,12 @@
 //! The finished points of a sweep or study, reduced to one measure on which they can be ranked.
 
-use super::{design, digits};
+use super::design;
 use crate::analysis::decision::screening::RuledOut;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::files::sweep::{Columns, Row};
 use crate::report::text::forecast::Spread;
+use crate::report::text::numbers;
 use crate::scenario::Scenario;
 use crate::scenario::study::{FAULTS, PROFILE, is_time};
 use std::collections::HashMap;
@@ -113,16 +114,16 @@ impl Measure {
 
     pub fn text(self, value: &Estimate) -> String {
         match (self.seconds(value), self.0) {
-            (Some(seconds), _) => digits::duration(&seconds),
-            (None, REQUESTS | "up_at_end") => digits::percent(value),
-            (None, _) => digits::number(value),
+            (Some(seconds), _) => numbers::duration(&seconds),
+            (None, REQUESTS | "up_at_end") => numbers::percentage(value),
+            (None, _) => numbers::number(value),
         }
     }
 }
 
 /// Orders values: an upper bound counts as that bound, and no result as the worst.
 pub fn key(value: &Estimate) -> f64 {
-    let shown = digits::shown_value(value);
+    let shown = numbers::shown_value(value);
     if shown.is_nan() { f64::INFINITY } else { shown }
 }
 

@@ -2,13 +2,13 @@
 
 use super::design::{shortened, simulated};
 use super::targets::{self, LINES, NONE};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::analysis::slo::SloReport;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast;
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::report::text::slo::{Line, by_risk};
 use crate::report::text::target::{Meaning, latency};
 use crate::runner::description::Description;
@@ -126,13 +126,13 @@ fn at_central_values(
         .value("target", target)
         .value(
             "probability",
-            digits::percent(&objective.month.breach_probability),
+            numbers::percentage(&objective.month.breach_probability),
         );
         summary.verdict(tone, &headline);
         let used = &objective.month.budget_used;
         let consumed = match is_many(used) {
             true => message("slo-consumes-times").value("times", multiple(used)),
-            false => message("slo-consumes").value("share", digits::percent(used)),
+            false => message("slo-consumes").value("share", numbers::percentage(used)),
         };
         summary.verdict(tone, &consumed);
         let count = |is_counted: fn(&Line<'_>) -> bool| {
@@ -149,16 +149,16 @@ fn at_central_values(
         let (month, used) = (objective.month, &objective.month.budget_used);
         let year = objective
             .year
-            .map(|year| digits::percent(&year.breach_probability));
+            .map(|year| numbers::percentage(&year.breach_probability));
         vec![
             shortened(design.label(name, language)),
             target_cell(objective),
-            digits::exact_duration(month.budget_s),
+            numbers::exact_duration(month.budget_s),
             match is_many(used) {
                 true => summary.text(&message("slo-times").value("times", multiple(used))),
-                false => digits::percent(used),
+                false => numbers::percentage(used),
             },
-            digits::percent(&month.breach_probability),
+            numbers::percentage(&month.breach_probability),
             year.unwrap_or(NONE.to_owned()),
         ]
     };
@@ -222,8 +222,11 @@ fn over_ranges(
         summary.verdict(tone, &headline.value("service", label));
         if let [Some(month), ..] = objective.risks() {
             let single = message("slo-single-month");
-            summary.verdict(tone, &single.value("probability", digits::percent(&month)));
-            let central = digits::percent(&objective.month.breach_probability);
+            summary.verdict(
+                tone,
+                &single.value("probability", numbers::percentage(&month)),
+            );
+            let central = numbers::percentage(&objective.month.breach_probability);
             let central = message("slo-central").value("probability", central);
             summary.finding(&central.value("service", label));
         }
@@ -233,7 +236,7 @@ fn over_ranges(
         let (range, odds) = objective.expected(language).unzip();
         let [month, _, year] = objective
             .risks()
-            .map(|risk| risk.as_ref().map(digits::percent));
+            .map(|risk| risk.as_ref().map(numbers::percentage));
         let cells = [
             Some(shortened(design.label(name, language))),
             Some(target_cell(objective)),
@@ -262,15 +265,15 @@ fn target_cell(line: &Line<'_>) -> String {
 
 /// An imprecise consumption that certainly exceeds the budget is shown by its lower bound.
 fn lower_bound(budgets: &Estimate) -> Option<f64> {
-    (digits::is_bound(budgets) && budgets.low > 1.0).then(|| {
+    (numbers::is_bound(budgets) && budgets.low > 1.0).then(|| {
         let scale = 10f64.powf(budgets.low.log10().floor());
         (budgets.low / scale).floor() * scale
     })
 }
 
 fn multiple(budgets: &Estimate) -> String {
-    let bound = lower_bound(budgets).map(|low| format!("> {}", digits::exact_number(low)));
-    bound.unwrap_or_else(|| digits::number(budgets))
+    let bound = lower_bound(budgets).map(|low| format!("> {}", numbers::exact_number(low)));
+    bound.unwrap_or_else(|| numbers::number(budgets))
 }
 
 fn is_many(budgets: &Estimate) -> bool {

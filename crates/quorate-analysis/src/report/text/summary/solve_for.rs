@@ -2,10 +2,11 @@
 
 use super::design::yearly;
 use super::targets::{self, LINES};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::settings;
+use crate::report::text::numbers;
 use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
 use crate::runner::target::TargetStatus;
 use crate::scenario::read::settings::LOAD_SCALE;
@@ -39,7 +40,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
     }
     let answer = report.failed_share.or(report.unavailability);
     let closest = report.closest().map(|(tried, missed)| {
-        let availability = digits::availability(&tried.judged());
+        let availability = numbers::availability(&tried.judged());
         message("solve-closest")
             .value("value", tried_value(report, tried, wording))
             .value(
@@ -171,7 +172,7 @@ fn cell<'a>(
             });
             Vec::from_iter(sizes).join(", ")
         }
-        _ => (message("solve-factor").value("factor", digits::exact_number(factor))).text(wording),
+        _ => (message("solve-factor").value("factor", numbers::exact_number(factor))).text(wording),
     }
 }
 
@@ -214,7 +215,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
             Some(value),
             has_availability.then(|| targets::availability(&bad, report.target)),
             in_time.map(|(goal, missed)| targets::availability(&missed, goal.objective.share)),
-            Some(digits::duration(&yearly(down))),
+            Some(numbers::duration(&yearly(down))),
             Some(summary.text(&result)),
         ];
         Vec::from_iter(cells.into_iter().flatten())
@@ -227,7 +228,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         };
         let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
         let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
-        let shown = digits::exact_number;
+        let shown = numbers::exact_number;
         let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
             _ if report.turned.len() == 1 || report.is_count() || report.is_of_load => {
                 cell(report, at, value_of, wording)

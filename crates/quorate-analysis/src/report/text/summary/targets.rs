@@ -2,12 +2,12 @@
 //! cautions.
 
 use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, short_form};
-use super::{Summary, Tone, digits};
+use super::{Summary, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
 use crate::runner::description::Description;
 use crate::sort::Sort;
@@ -90,7 +90,7 @@ pub(super) fn availability_header(means: Meaning) -> Diagnostic {
 
 /// An availability, with more digits where rounding would put it below a target that it meets.
 pub(crate) fn availability(down: &Estimate, goal: f64) -> String {
-    let text = digits::availability(down);
+    let text = numbers::availability(down);
     match down.high <= 1.0 - goal {
         true => target::not_below(text, down, goal),
         false => text,

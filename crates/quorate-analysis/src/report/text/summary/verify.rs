@@ -1,10 +1,10 @@
 //! The summary of `verify`: whether the engines agree, and the figure of each.
 
 use super::design::{self, listed, shortened};
-use super::{Summary, SummaryTable, Tone, digits};
+use super::{Summary, SummaryTable, Tone};
 use crate::analysis::verify::{Comparison, EngineReport, Verification};
 use crate::diagnostic::{Diagnostic, Severity, Wording, message};
-use crate::report::text::numbers::trimmed_percent;
+use crate::report::text::numbers::{self, trimmed_percent};
 use crate::sort::Sort;
 
 const MAX_LINES: usize = 30;
@@ -79,8 +79,8 @@ fn table(summary: &Summary, result: &Verification, engines: &[&str]) -> SummaryT
                 .iter()
                 .find(|entry| entry.engine == *engine);
             finding.map_or("-".to_owned(), |finding| match is_downtime {
-                true => digits::duration(&design::yearly(finding.value)),
-                false => digits::number(&finding.value),
+                true => numbers::duration(&design::yearly(finding.value)),
+                false => numbers::number(&finding.value),
             })
         };
         let status = match comparison.disagree.is_empty() {

@@ -3,11 +3,13 @@
 //! The last digit shown is the first one that the interval leaves uncertain. An estimate has at most
 //! two significant digits, and an exact result three. No value has an exponent.
 
-use super::numbers::MAX_DECIMALS;
 use crate::diagnostic::numbers::{ALLOWANCE, LEAST, grouped, missing_units, percent_up, unit_for};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::runner::data_loss::LostWrites;
+
+/// Decimals of a percentage at most: twelve nines, or 32 microseconds a year.
+pub(crate) const MAX_DECIMALS: usize = 10;
 
 /// Stands for an estimate without data.
 const UNKNOWN: &str = "?";
@@ -46,7 +48,7 @@ pub(crate) fn number(value: &Estimate) -> String {
 }
 
 /// A share in percent: `24%`, `0.0012%`. Only an exact 1 is `100%`.
-pub(crate) fn percent(share: &Estimate) -> String {
+pub(crate) fn percentage(share: &Estimate) -> String {
     match number(&share.scaled(100.0)).as_str() {
         UNKNOWN => UNKNOWN.to_owned(),
         "100" if share.low < 1.0 && share.low > 0.99 => "> 99%".to_owned(),
@@ -251,7 +253,7 @@ pub(crate) fn amount(value: f64) -> String {
 
 /// A share that has no sampling error, in percent.
 pub(crate) fn exact_percent(share: f64) -> String {
-    percent(&exact(share))
+    percentage(&exact(share))
 }
 
 /// A utilisation in whole percent. An overload never reads `100%`.
@@ -317,7 +319,7 @@ fn signed(text: String) -> String {
 }
 
 /// Without zeros at the end of the decimals.
-pub(super) fn trimmed(text: String) -> String {
+pub(crate) fn trimmed(text: String) -> String {
     match text.contains('.') {
         true => text.trim_end_matches('0').trim_end_matches('.').to_owned(),
         false => text,
@@ -459,8 +461,8 @@ mod tests {
             "less than once in 270 years"
         );
         assert_eq!(often(exact(0.0)), "never");
-        assert_eq!(percent(&exact(1.7e-7)), "0.000017%");
-        assert_eq!(percent(&within(0.9999, 0.9998, 1.0)), "> 99%");
+        assert_eq!(percentage(&exact(1.7e-7)), "0.000017%");
+        assert_eq!(percentage(&within(0.9999, 0.9998, 1.0)), "> 99%");
         assert_eq!(number(&exact(3_928_851.0)), "3,930,000");
     }
 

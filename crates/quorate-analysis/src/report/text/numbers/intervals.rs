@@ -1,17 +1,13 @@
-//! Numbers as people read them: as many digits as the interval supports, in the
-//! unit a person would use.
+//! Estimates with their confidence intervals, both in one unit.
 
-pub(crate) use crate::diagnostic::numbers::percent_up;
-use crate::diagnostic::numbers::{ALLOWANCE, LEAST, missing_units, unit_for};
-pub use crate::diagnostic::numbers::{grouped, length, percent, significant};
-use crate::diagnostic::{Diagnostic, message};
+use super::estimates::{MAX_DECIMALS, rounded_nines};
+use crate::diagnostic::numbers::{
+    ALLOWANCE, LEAST, length, missing_units, percent, percent_up, significant, unit_for,
+};
 use crate::estimate::{Estimate, Quantiles};
 
 /// A value and its interval, as two short lines.
 pub type TwoLines = (String, String);
-
-/// Decimals of a percentage at most: twelve nines, or 32 microseconds a year.
-pub(crate) const MAX_DECIMALS: usize = 10;
 
 /// An availability in percent, with two digits of the unavailability. It is never printed as
 /// 100%: what is too close to it is a lower bound, without an interval.
@@ -69,7 +65,7 @@ fn percent_digits(unavailability: &Estimate) -> usize {
 /// The number of nines: -log10 of the unavailability, rounded down.
 pub fn nines(unavailability: &Estimate) -> TwoLines {
     let of = |u: f64| match u > 0.0 {
-        true => super::digits::rounded_nines(u),
+        true => rounded_nines(u),
         false => "-".to_owned(),
     };
     if unavailability.high == 0.0 {
@@ -106,15 +102,6 @@ pub fn duration(seconds: &Estimate) -> TwoLines {
         format!("{} {name}", text(seconds.estimate)),
         format!("{}..{}", text(seconds.low), text(seconds.high)),
     )
-}
-
-/// Yearly downtime as one value: the estimate, or its upper bound if none was observed.
-pub fn yearly(seconds: &Estimate) -> String {
-    match seconds.estimate > 0.0 {
-        true => length(seconds.estimate),
-        false if seconds.high < LEAST => length(seconds.high),
-        false => format!("less than {}", length(seconds.high)),
-    }
 }
 
 /// A plain number with its interval; small ones with two digits each.
@@ -172,40 +159,11 @@ pub fn signed_duration(seconds: &Estimate) -> TwoLines {
     )
 }
 
-/// A share as a percentage with at most ten decimals and no zeros at the end; only 1 is 100.
-pub fn trimmed_percent(share: f64) -> String {
-    let text = match format!("{:.MAX_DECIMALS$}", 100.0 * share) {
-        text if share < 1.0 && text.starts_with("100") => percent_up(0.0, MAX_DECIMALS),
-        text => text,
-    };
-    text.trim_end_matches('0').trim_end_matches('.').to_owned()
-}
-
-/// A number of things, e.g. `1 design`, `5 designs`.
-pub fn counted(count: usize, thing: &str) -> String {
-    let ending = match count {
-        1 => "",
-        _ if thing.ends_with('s') => "es",
-        _ => "s",
-    };
-    format!("{} {thing}{ending}", grouped(count as u64))
-}
-
 /// A share in percent with its interval.
 pub(crate) fn share(share: &Estimate) -> TwoLines {
     let [value, low, high] =
         [share.estimate, share.low, share.high].map(|share| percent(share.max(0.0)));
     (value, format!("{low}..{high}"))
-}
-
-/// A share of failed requests in percent, or its upper bound if none was seen.
-pub(crate) fn failed_share(share: &Estimate) -> String {
-    match share.estimate {
-        0.0 => format!("< {}", percent(share.high)),
-        // Such a share is the tail of a formula, and was not observed.
-        share if share < 1e-9 => "< 0.0000001%".to_owned(),
-        share => percent(share),
-    }
 }
 
 /// A difference of two shares with its interval, in percent.
@@ -223,23 +181,10 @@ fn signed(value: f64) -> String {
     )
 }
 
-/// The length of a simulation run: `10 years`, `24 h`.
-pub(crate) fn horizon(years: f64) -> Diagnostic {
-    if years >= 1.0 {
-        message("details-years").value("count", years.round())
-    } else {
-        message("details-time").value("time", years * crate::automaton::Nanos::SECONDS_PER_YEAR)
-    }
-}
-
-/// Years in words: `10 years`, `24 h`.
-pub fn years(years: f64) -> String {
-    horizon(years).to_string()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::report::text::numbers::{counted, grouped, trimmed_percent, years};
 
     fn estimate(estimate: f64, low: f64, high: f64) -> Estimate {
         Estimate {
@@ -294,7 +239,7 @@ mod tests {
             [1, 2].map(|n| counted(n, "design")),
             ["1 design", "2 designs"]
         );
-        assert_eq!([1.0, 10.0].map(super::years), ["1 year", "10 years"]);
+        assert_eq!([1.0, 10.0].map(years), ["1 year", "10 years"]);
         assert_eq!(percent(0.9999), "99.9%");
     }
 }

@@ -1,0 +1,11 @@
+//! All formatting of numbers in results. A summary shows an estimate as one rounded value, and the
+//! details show it with its interval ([`intervals`]).
+
+mod estimates;
+pub mod intervals;
+mod values;
+
+pub(crate) use crate::diagnostic::numbers::percent_up;
+pub use crate::diagnostic::numbers::{grouped, length, percent, significant};
+pub use estimates::*;
+pub use values::*;
