@@ -48,6 +48,7 @@ impl<'m, const W: usize> Simulator<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
+    #[doc(hidden)]
     pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
         self.event_loop = self.event_loop.cancellable(stop);
         self

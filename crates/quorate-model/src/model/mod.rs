@@ -260,6 +260,7 @@ impl<const W: usize> Model<W> {
     }
 
     /// The registry of variables, timers and streams.
+    #[doc(hidden)]
     pub fn registry(&self) -> &Registry<W> {
         &self.registry
     }

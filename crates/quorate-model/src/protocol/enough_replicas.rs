@@ -39,6 +39,7 @@ impl EnoughReplicas {
     }
 
     /// Adds a master to the set that refuses writes, or removes it.
+    #[doc(hidden)]
     pub fn reconcile<const W: usize>(
         &self,
         master: Node,

@@ -330,6 +330,7 @@ impl ProtocolContext<'_> {
     }
 
     /// Registers the [`OPERATOR_WAIT`] timer, for a protocol with rules that wait for an operator.
+    #[doc(hidden)]
     pub fn may_need_operator<const W: usize>(&self, registry: &mut Registry<W>) {
         registry.timer(self.name, OPERATOR_WAIT, TimerClass::Reaction);
     }

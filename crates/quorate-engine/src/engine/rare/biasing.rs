@@ -185,6 +185,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a batch with [`NotBiased::Stopped`].
+    #[doc(hidden)]
     pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
         self.stop = Some(stop);
         self

@@ -341,6 +341,7 @@ impl<const W: usize> Streaming<W> {
     }
 
     /// Brings the streams up to date, where the servers on `live` run.
+    #[doc(hidden)]
     pub fn reconcile(&self, live: NodeSet<W>, step: &mut Step<'_, W>) {
         self.reconcile_with(
             live,
