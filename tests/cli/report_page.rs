@@ -408,3 +408,36 @@ fn what_is_no_result_is_an_error_that_says_what_to_do() {
     let missing = run(&["report", "no-such-folder"]);
     assert!(missing.stderr.contains("is not a folder"));
 }
+
+#[test]
+fn the_later_pages_have_the_tables_of_the_details() {
+    let design = "scenarios/galera-3/with-operator.toml";
+    for (kind, command) in [
+        ("explore", ["explore", "--lost=2"]),
+        ("slo", ["slo", "--replications=4"]),
+        ("reasons", ["explain", "--replications=2"]),
+    ] {
+        let out = folder(&format!("report-details-{kind}"));
+        let out = out.to_str().expect("UTF-8");
+        let markdown = succeeds(&[&command[..], &[design, "--format=md", "--out", out]].concat())
+            .replace('\\', "");
+        let data = reported(&[out]);
+        let blocks = data["sections"]["en"]["details"][kind]
+            .as_array()
+            .expect("blocks");
+        let rows = blocks
+            .iter()
+            .filter_map(|block| block["rows"].as_array())
+            .flatten();
+        // The first cell may be a name for people.
+        let cells = Vec::from_iter(rows.flat_map(|row| &row.as_array().expect("cells")[1..]));
+        assert!(cells.len() > 10, "{kind}");
+        for cell in cells {
+            let text = cell[0].as_str().expect("text");
+            assert!(
+                markdown.replace("&lt;", "<").contains(&format!("| {text}")),
+                "{text} in {markdown}"
+            );
+        }
+    }
+}
