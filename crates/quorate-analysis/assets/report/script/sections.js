@@ -6,7 +6,7 @@ const blockTable = ({ header, rows, bars }) => {
   const cell = (tag, row, column) => {
     const [text, note] = row[column] ?? ["", ""];
     return make(tag, { class: kinds[column], scope: tag === "th" ? "col" : null },
-      make("span", { class: "value" }, tag === "th" ? capitalised(text) : column ? text : label(text)), note ? make("div", { class: "note" }, note) : null);
+      make("span", { class: text.length <= 12 ? "value short" : "value" }, tag === "th" ? capitalised(text) : column ? text : label(text)), note ? make("div", { class: "note" }, note) : null);
   };
   const line = (tag, row, bar) => make("tr", {}, header.map((_, column) => cell(tag, row, column)), bars.length ? make("td", { class: "bar" }, bar) : null);
   const bar = (share) => make("div", { class: "track" }, make("div", { class: "fill", style: `width:${Math.max(0, Math.min(100, 100 * share))}%` }));
@@ -29,7 +29,6 @@ const picker = () => (services.length < 2 ? null : make("label", { class: "scree
     services.map((service) => make("option", { value: service, selected: service === state.service ? "" : null }, label(service))))));
 const rootCauses = () => {
   if (!designs.length) return null;
-  const byDesign = new Map(Object.entries(data.sections?.[state.language].causes ?? {})).get(state.service) ?? [];
-  return section("why", picker(), make("p", {}, word("why_text", quoted(state.service))),
-    byDesign.map((blocks) => make("div", { class: "whole" }, blocks.map(block))));
+  const blocks = new Map(Object.entries(data.sections?.[state.language].causes ?? {})).get(state.service) ?? [];
+  return section("why", picker(), make("p", {}, word("why_text", quoted(state.service))), blocks.map(block));
 };

@@ -10,10 +10,11 @@ pub enum Cell {
     Figure(String, String),
     /// A text, and the lines that replace it in a table that is too wide.
     Abbreviated(String, Vec<String>),
-    /// What a scenario calls something, and its name for people, which a report puts first.
+    /// A `text` with identifiers. A report shows the `name` for people instead, above the `id`.
     Named {
-        id: String,
+        text: String,
         name: String,
+        id: Option<String>,
     },
 }
 
@@ -33,13 +34,14 @@ impl Cell {
     pub fn text(&self, wording: Wording) -> String {
         match self {
             Cell::Message(message) => message.text(wording),
-            Cell::Named { id, .. } => id.clone(),
+
             Cell::Figure(value, interval) if !interval.is_empty() => {
                 wording.language().times(&format!("{value} ({interval})"))
             }
-            Cell::Text(text) | Cell::Figure(text, _) | Cell::Abbreviated(text, _) => {
-                wording.language().times(text)
-            }
+            Cell::Text(text)
+            | Cell::Figure(text, _)
+            | Cell::Abbreviated(text, _)
+            | Cell::Named { text, .. } => wording.language().times(text),
         }
     }
 }

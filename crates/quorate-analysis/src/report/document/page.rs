@@ -26,7 +26,7 @@ impl Document {
             Cell::Figure(value, interval) => {
                 [value, interval].map(|text| self.language().times(text))
             }
-            Cell::Named { id, name } if name != id => [name.clone(), id.clone()],
+            Cell::Named { name, id, .. } => [name.clone(), id.clone().unwrap_or_default()],
             _ => [cell.text(self.wording), String::new()],
         }
     }

@@ -13,15 +13,15 @@ use serde::Serialize;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// With these rows, the causes of two designs fit on a printed page.
+/// With these rows, the causes of a design take about half a printed page.
 const MAX_ROOT_CAUSES: usize = 5;
 const MAX_RISKS: usize = 8;
 
 /// The blocks of each section in one language.
 #[derive(Default, Serialize)]
 pub struct Sections<'a> {
-    /// For each service, the blocks of each design.
-    causes: BTreeMap<&'a str, Vec<Vec<Value>>>,
+    /// By service.
+    causes: BTreeMap<&'a str, Vec<Value>>,
     /// By the kind of the results.
     details: BTreeMap<&'static str, Vec<Value>>,
 }
@@ -36,13 +36,16 @@ pub fn of(results: &Results, wording: Wording) -> Sections<'_> {
     {
         for (name, service) in &design.run.outcome.services {
             let blocks = causes(&design.name, service, wording).page();
-            sections.causes.entry(name).or_default().push(blocks);
+            sections.causes.entry(name).or_default().extend(blocks);
         }
     }
     for kind in ["advise", "reasons", "slo", "explore"] {
         let mut document = Document::new(wording);
+        let are_several = results.of_kind(kind).count() > 1;
         for (name, _, body) in results.of_kind(kind) {
-            document.heading(name);
+            if are_several {
+                document.heading(name);
+            }
             match body {
                 Body::Advice(result) => result.add_to(&mut document),
                 Body::Reasons(result) => result.add_to(&mut document),

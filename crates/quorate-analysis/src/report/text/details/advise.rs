@@ -2,7 +2,7 @@
 
 use super::at_central_values;
 use crate::diagnostic::{Diagnosed, Diagnostic, Language, message};
-use crate::report::document::{Details, Document, cells, headings};
+use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::advise::{AdviceReport, ChangeReport, over_ranges};
 use crate::report::text::numbers::{self, intervals};
 use crate::report::text::summary;
@@ -70,12 +70,29 @@ fn add_baseline(document: &mut Document, report: &AdviceReport) {
     }
 }
 
+/// An entry without a cost is a whole design, whose name may equal the id of a change.
+fn title(change: &ChangeReport, language: Language) -> String {
+    let title = changes::title(&change.id, &change.set, language);
+    change
+        .cost_per_year
+        .and(title)
+        .unwrap_or_else(|| change.text.clone())
+}
+
+fn named(change: &ChangeReport, text: String, language: Language) -> Cell {
+    Cell::Named {
+        text,
+        name: title(change, language),
+        id: Some(change.id.clone()),
+    }
+}
+
 fn add_forecasts(document: &mut Document, report: &AdviceReport) {
     let language = document.language();
     let row = |change: &ChangeReport| {
         let effect = change.over_ranges.as_ref()?;
         Some(cells![
-            &change.id,
+            named(change, change.id.clone(), language),
             over_ranges::saving(effect.saved_minutes_per_year, report.ranked_by, language),
             over_ranges::when_it_helps(effect, language)
         ])
@@ -102,8 +119,11 @@ fn add_savings(document: &mut Document, report: &AdviceReport) {
         .filter(|change| change.applies)
         .partition(|change| change.helps() || change.hurts());
     let row = |change: &ChangeReport| {
-        let translated = changes::title(&change.id, &change.set, language)
-            .filter(|_| language != Language::English && change.cost_per_year.is_some());
+        let description = if language == Language::English {
+            change.text.clone()
+        } else {
+            title(change, language)
+        };
         let remaining = if by_time {
             change
                 .downtime_minutes_per_year
@@ -114,11 +134,7 @@ fn add_savings(document: &mut Document, report: &AdviceReport) {
                 .map(|failed| intervals::availability(&failed).0)
         };
         cells![
-            format!(
-                "{}: {}",
-                change.id,
-                translated.as_ref().unwrap_or(&change.text)
-            ),
+            named(change, format!("{}: {description}", change.id), language),
             remaining,
             change
                 .gain

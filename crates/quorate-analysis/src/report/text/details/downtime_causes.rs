@@ -1,7 +1,7 @@
 //! Tables of the causes of downtime, for `explain` and for reports.
 
 use crate::report::causes;
-use crate::report::document::{Document, cells, headings};
+use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::text::numbers;
 use crate::report::text::risks;
 use crate::runner::causes::Causes;
@@ -37,8 +37,14 @@ pub fn add_root_causes(document: &mut Document, all: &Causes, downtime_s: f64) {
 /// Adds the parts of a service's expression that were false while it was down.
 pub fn add_conditions(document: &mut Document, all: &[CauseShare], downtime_s: f64) {
     let language = document.language();
-    let label =
-        |part: &CauseShare| format!("{}: {}", part.cause, causes::condition(part, language));
+    let label = |part: &CauseShare| {
+        let name = causes::condition(part, language);
+        Cell::Named {
+            text: format!("{}: {name}", part.cause),
+            name,
+            id: None,
+        }
+    };
     let rows = all
         .iter()
         .filter(|part| part.share > 0.0)
@@ -49,12 +55,12 @@ pub fn add_conditions(document: &mut Document, all: &[CauseShare], downtime_s: f
 fn add_shares(
     document: &mut Document,
     heading: &str,
-    rows: impl Iterator<Item = (String, f64)>,
+    rows: impl Iterator<Item = (impl Into<Cell>, f64)>,
     downtime_s: f64,
 ) {
     let rows = rows.take(MAX_ROWS).map(|(label, share)| {
         let time = numbers::length(share * downtime_s);
-        (cells![label, numbers::percent(share), time], share)
+        (cells![label.into(), numbers::percent(share), time], share)
     });
     document.ranking(
         headings([heading, "heading-share", "heading-per-year"]),

@@ -119,14 +119,12 @@ fn add_causes(document: &mut Document, explanation: &Explanation) {
     add_conditions(document, &explanation.attribution, downtime_s);
     let waits = explanation.waited_for.iter().take(MAX_ROWS).map(|wait| {
         let label: Cell = match &wait.rule {
-            Some(rule) => {
-                let text = wait_text(&rule.kind, &rule.timer, &rule.about)
-                    .filter(|_| language != Language::English);
-                text.map_or(rule.to_string(), |text| {
-                    format!("{}: {}", rule.part, text.get(language))
-                })
-                .into()
-            }
+            Some(rule) => Cell::Named {
+                text: rule.to_string(),
+                name: wait_text(&rule.kind, &rule.timer, &rule.about)
+                    .map_or(rule.words.clone(), |text| text.get(language).to_owned()),
+                id: Some(rule.part.clone()),
+            },
             None => message("details-explain-still-down").into(),
         };
         let time = numbers::length(wait.share.estimate * downtime_s);
@@ -216,7 +214,9 @@ fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
 
 fn named_setting(path: &str, language: Language) -> Cell {
     Cell::Named {
-        id: path.to_owned(),
+        text: path.to_owned(),
+        // An input may have an English label instead of a path.
+        id: path.contains('.').then(|| path.to_owned()),
         name: settings::name(path, language),
     }
 }
