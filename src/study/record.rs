@@ -161,6 +161,7 @@ pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
         utilisation: first
             .extra("utilisation_in_planning_year")
             .or(first.extra("utilisation")),
+        utilisation_one_lost: first.extra("utilisation_one_lost"),
         failures_tolerated: judged
             .iter()
             .filter_map(|row| Some(row.extra("failures_tolerated")? as u64))

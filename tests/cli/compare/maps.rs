@@ -44,6 +44,22 @@ fn boundaries_are_those_of_the_closed_form_although_few_prices_are_listed() {
 }
 
 #[test]
+fn a_recommendation_states_its_rule_and_a_lack_of_spare_capacity() {
+    let place = Workspace::new(
+        "spare-capacity",
+        &[("web", WEB.split_once('\n').unwrap().1)],
+    );
+    place.says(
+        "sweep web.toml --nodes 2,3 --peak 800/s,2800/s --per-server 1000/s --replications 20",
+        &[
+            "overloads 3 nodes (140%, peak=2800/s)",
+            "within 25% or 1 min",
+            "request availability",
+        ],
+    );
+}
+
+#[test]
 fn total_costs_cross_between_simulated_values_as_in_the_closed_form() {
     let place = Workspace::new("crossing", &[("web", WEB)]);
     let found = place.rows("sweep web.toml --nodes 2,3 --mtbf 490h,1990h --out costs");

@@ -42,6 +42,8 @@ pub struct Candidate {
     pub proven_rpo_s: Option<f64>,
     /// In the planning year, with all nodes up.
     pub utilisation: Option<f64>,
+    /// At the daily peak.
+    pub utilisation_one_lost: Option<f64>,
     /// See [`super::limits_status`].
     pub meets_limits: Option<bool>,
     pub failures_tolerated: Option<u64>,
@@ -163,6 +165,7 @@ impl Candidate {
                     lost_seconds: estimate(&from.lost_seconds, &to.lost_seconds),
                 }),
             utilisation: nearer.utilisation,
+            utilisation_one_lost: nearer.utilisation_one_lost,
             // These can jump anywhere between two points, so the worse one holds.
             proven_rpo_s: self
                 .proven_rpo_s

@@ -25,7 +25,7 @@ pub struct Input {
     pub(crate) is_continuous: bool,
     pub(crate) is_availability: bool,
     /// Failed requests jump where a survivor becomes overloaded, so nothing is interpolated along it.
-    changes_load: bool,
+    pub(crate) changes_load: bool,
     /// The indices of the values, by ascending coordinate.
     order: Vec<usize>,
     /// The coordinate of the scenario as it is written, if that is known.
@@ -224,6 +224,12 @@ impl Survey {
             currency: currency.to_owned(),
             cells,
         }
+    }
+
+    /// The recommended design of a finished case.
+    pub(crate) fn winner(&self, key: &[usize], choice: Choice) -> Option<&Candidate> {
+        let mut candidates = self.cells.get(key)?.candidates.iter();
+        Some(&candidates.find(|(size, _)| Some(*size) == choice.design)?.1)
     }
 
     /// The price of an hour of downtime in the first finished case.

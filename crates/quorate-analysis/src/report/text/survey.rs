@@ -4,9 +4,10 @@ use super::summary::SummaryTable;
 use super::summary::design::marked;
 use super::{decision, forecast};
 use crate::analysis::decision::DesignFigures;
-use crate::analysis::decision::candidate::Choice;
+use crate::analysis::decision::candidate::{Candidate, Choice};
 use crate::analysis::decision::survey::{Input, Survey};
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::experiment::load::state::exceeds;
 use crate::report::settings;
 use crate::report::text::numbers;
 use crate::scenario::size::Size;
@@ -94,6 +95,18 @@ pub fn sentences(survey: &Survey) -> Vec<Diagnostic> {
     if survey.choices().any(|(_, choice)| choice.is_close) {
         sentences.push(message("survey-close-call").value("count", choices.len()));
     }
+    if let Some(Candidate {
+        terms,
+        meets_limits,
+        ..
+    }) = first_winner(survey)
+        && terms.downtime_cost_per_hour.is_none()
+        && terms.targets.iter().all(Option::is_none)
+    {
+        sentences.push(decision::table::value_rule(
+            terms.has_rpo || meets_limits.is_some(),
+        ));
+    }
     sentences.extend(reasons(survey, &choices));
     sentences
 }
@@ -119,6 +132,7 @@ pub(crate) fn reasons(survey: &Survey, choices: &[Choice]) -> Vec<Diagnostic> {
         risk,
         (!fragile.is_empty()).then(|| message("survey-no-failover").value("list", &fragile)),
         if_any(|choice| choice.has_overloaded, message("survey-overloaded")),
+        overload_with_one_lost(survey),
         if_any(
             |choice| choice.is_by_lost_writes,
             message("survey-by-lost-writes"),
@@ -128,6 +142,33 @@ pub(crate) fn reasons(survey: &Survey, choices: &[Choice]) -> Vec<Diagnostic> {
     .into_iter()
     .flatten()
     .collect()
+}
+
+fn first_winner(survey: &Survey) -> Option<&Candidate> {
+    survey
+        .choices()
+        .find_map(|(key, choice)| survey.winner(key, choice))
+}
+
+/// The worst case in which the recommended size lacks N+1 capacity, with its demand.
+fn overload_with_one_lost(survey: &Survey) -> Option<Diagnostic> {
+    let cases = survey.choices().filter_map(|(key, choice)| {
+        Some((
+            survey.winner(key, choice)?.utilisation_one_lost?,
+            key,
+            choice.design,
+        ))
+    });
+    let (utilisation, key, size) = cases.max_by(|a, b| a.0.total_cmp(&b.0))?;
+    let mut case = vec![numbers::utilisation(utilisation)];
+    let inputs = survey
+        .inputs
+        .iter()
+        .zip(key)
+        .filter(|(input, _)| input.changes_load);
+    case.extend(inputs.map(|(input, value)| format!("{}={}", input.path, input.values[*value])));
+    let sentence = message("decision-overloaded-one-lost").value("design", named(survey, size));
+    exceeds(utilisation, 1.0).then(|| sentence.value("share", case))
 }
 
 /// Which size wins where.
@@ -153,13 +194,7 @@ pub fn table(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable
 /// A row for each case, with its winner.
 fn cases(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
     let row = |(key, choice): (&[usize], Choice)| {
-        let candidates = survey
-            .candidates_at(&survey.coordinates(key))
-            .unwrap_or_default();
-        let winner = candidates
-            .iter()
-            .find(|(size, _)| Some(*size) == choice.design)
-            .map(|(_, winner)| winner);
+        let winner = survey.winner(key, choice);
         let availability = winner.and_then(|winner| Some(numbers::availability(&winner.share()?)));
         let cost = winner.map(|winner| {
             let total = winner
@@ -180,9 +215,13 @@ fn cases(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
             .chain([Some(name), availability, cost].map(|cell| cell.unwrap_or("-".to_owned())))
             .collect()
     };
+    let availability = match first_winner(survey).and_then(|winner| winner.utilisation) {
+        Some(_) => message("heading-request-availability"),
+        None => message("column-availability"),
+    };
     let titles = [
         message("survey-column-size"),
-        message("column-availability"),
+        availability,
         message("survey-column-cost").value("total", survey.price().is_some()),
     ];
     SummaryTable {

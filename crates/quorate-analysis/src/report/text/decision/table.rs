@@ -73,6 +73,14 @@ fn has_ranges(decision: &Decision) -> bool {
     (decision.designs.iter()).any(|design| design.downtime_range_s.is_some())
 }
 
+/// The rule that applies without a price of downtime or an availability target.
+pub(crate) fn value_rule(has_targets: bool) -> Diagnostic {
+    message("decision-rule-value")
+        .value("targets", has_targets)
+        .value("share", MATERIAL_SHARE)
+        .value("time", numbers::exact_duration(MATERIAL_S))
+}
+
 pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     let has_targets = decision
         .designs
@@ -81,9 +89,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     let rule = match decision.rule {
         DecisionRule::Targets => message("decision-rule-targets"),
         DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
-        DecisionRule::Value => (message("decision-rule-value").value("targets", has_targets))
-            .value("share", MATERIAL_SHARE)
-            .value("time", numbers::exact_duration(MATERIAL_S)),
+        DecisionRule::Value => value_rule(has_targets),
     };
     let is_ideal =
         |design: &&DesignFigures| !design.is_ranked && design.downtime_s_per_year.is_some();
