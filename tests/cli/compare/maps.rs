@@ -54,7 +54,7 @@ fn a_recommendation_states_its_rule_and_a_lack_of_spare_capacity() {
         &[
             "overloads 3 nodes (140%, peak=2800/s)",
             "within 25% or 1 min",
-            "request availability",
+            "Request availability",
         ],
     );
 }

@@ -216,7 +216,7 @@ fn cases(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable {
             .collect()
     };
     let availability = match first_winner(survey).and_then(|winner| winner.utilisation) {
-        Some(_) => message("heading-request-availability"),
+        Some(_) => message("target-column-request-availability"),
         None => message("column-availability"),
     };
     let titles = [
