@@ -76,6 +76,12 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
         .map(|package| source(&package.join("src")))
         .collect::<String>();
     let constructors = ["note", "warning", "error"].map(|name| format!("Diagnostic::{name}(\""));
+    let codes = BTreeSet::from_iter(
+        AREAS
+            .iter()
+            .flat_map(|area| area.entries().keys().map(String::as_str)),
+    );
+    let quoted = BTreeSet::from_iter(source.split('"'));
     let mut faults = Vec::new();
     for call in constructors
         .iter()
@@ -85,14 +91,14 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
         for after in source.split(call).skip(1) {
             let code = after.split('"').next().unwrap_or_default();
             // Other types have a method `is` too; every code has a hyphen.
-            let is_key = importers.contains(&format!(".is(\"{code}\")"));
-            let is_code = call.starts_with("Diagnostic") || (code.contains('-') && !is_key);
-            if is_code && catalogue::entry(code).is_none() {
+            let is_key = || importers.contains(&format!(".is(\"{code}\")"));
+            let is_code = || call.starts_with("Diagnostic") || (code.contains('-') && !is_key());
+            if !codes.contains(code) && is_code() {
                 faults.push(format!("{code} has no text"));
             }
         }
     }
-    for code in AREAS.iter().flat_map(|area| area.entries().keys()) {
+    for code in codes {
         // Stored results still need these texts.
         let is_retired = [
             "forecast-rare-overloads",
@@ -100,10 +106,10 @@ fn the_source_and_the_catalogue_have_the_same_codes() {
             "forecast-without-splitting",
             "solve-for-central-values",
         ]
-        .contains(&&**code);
+        .contains(&code);
         // A part is looked up by its name, and the report's script has a test of its own.
         let is_indirect = code.starts_with("part-") || code.starts_with("page-");
-        if !is_retired && !is_indirect && !source.contains(&format!("\"{code}\"")) {
+        if !is_retired && !is_indirect && !quoted.contains(code) {
             faults.push(format!("{code} is not used"));
         }
     }
