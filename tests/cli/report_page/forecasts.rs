@@ -73,3 +73,28 @@ fn results_that_a_report_does_not_show_are_named() {
         assert!(ran.stderr.contains(words), "{}", ran.stderr);
     }
 }
+
+#[test]
+fn an_explanation_over_ranges_opens_without_the_keys_of_later_releases() {
+    let here = folder("report-earlier-explanation");
+    let out = here.to_str().expect("UTF-8");
+    let design = here.join("web.toml");
+    std::fs::write(
+        &design,
+        "schema = 1\nname = 'web'\nservice.site.up = 'any(node.up)'\n\
+        node = [{ name = 'web', count = 2, mtbf = { between = ['10d', '40d'] }, mttr = '1d' }]",
+    )
+    .expect("written");
+    let text = succeeds(&[
+        "explain",
+        design.to_str().expect("UTF-8"),
+        "--replications=8",
+        "--format=json",
+    ]);
+    let earlier = text
+        .replace("\n    \"sensitivity\"", "\"unknown\"")
+        .replace("helps_centrally", "unknown");
+    assert!(earlier.matches("\"unknown\":").count() > 1);
+    std::fs::write(here.join("reasons.json"), earlier).expect("written");
+    assert_says(&reported(&[out])["sections"]["en"], &["Measure next"]);
+}

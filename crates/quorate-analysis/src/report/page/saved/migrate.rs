@@ -63,6 +63,10 @@ pub(super) fn filled(kind: &str, saved: &Value) -> Value {
                 &json!({ "waits_without_limit": false, "latency_s": null }),
             );
         }),
+        "reasons" => result
+            .get_mut("uncertainty")
+            .into_iter()
+            .for_each(uncertainty),
         "plan" => entries(result.get_mut("designs")).for_each(planned_design),
         "advise" => entries(result.get_mut("changes")).for_each(|change| {
             let helps = change["saved_minutes_per_year"]["estimate"].as_f64() > Some(0.0);
@@ -115,6 +119,14 @@ fn fill(value: &mut Value, defaults: &Value) {
 fn fill_within(value: &mut Value, key: &str, defaults: &Value) {
     if let Some(part) = value.get_mut(key) {
         fill(part, defaults);
+    }
+}
+
+fn uncertainty(saved: &mut Value) {
+    fill(saved, &json!({ "sensitivity": [] }));
+    if let Some(Value::Array(sizes)) = saved.get_mut("alternatives") {
+        // Without this key, the direction of a break-even value is unknown, so no sentence can state it.
+        sizes.retain(|size| size.get("helps_centrally").is_some());
     }
 }
 
