@@ -16,13 +16,29 @@ fn main() {
     generate("catalogue.rs", &catalogue());
 }
 
+/// The messages of commands that the lab lacks. It has a size limit.
+const NOT_IN_LAB: &[&str] = &[
+    "audit-model.toml",
+    "backtest.toml",
+    "claim-reasons.toml",
+    "fit.toml",
+    "gate.toml",
+    "history-logs.toml",
+    "history-read.toml",
+    "study-page.toml",
+    "summary-audit.toml",
+    "summary-import.toml",
+];
+
 fn catalogue() -> String {
     let folder = Path::new("assets/diagnostics");
     println!("cargo::rerun-if-changed={}", folder.display());
-    // A browser reads no outage records, and the lab has a size limit.
+
     let is_browser = std::env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32");
     let mut names = entries(folder);
-    names.retain(|name| name.ends_with(".toml") && !(is_browser && name.starts_with("history-")));
+    names.retain(|name| {
+        name.ends_with(".toml") && !(is_browser && NOT_IN_LAB.contains(&name.as_str()))
+    });
     let texts = Vec::from_iter(names.iter().map(|name| read(&folder.join(name))));
     format!("static FILES: &[&str] = &{texts:?};\n")
 }
