@@ -4,6 +4,7 @@ use crate::automaton::Nanos;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
 use crate::model::{Model, build, with_width};
+use crate::runner::incidents::demand_of;
 use crate::runner::pool::Pool;
 use crate::runner::{CHUNK, ProgressObserver, RunConfig, RunError, absorbing, parallel};
 use crate::scenario::{Files, Scenario};
@@ -65,9 +66,10 @@ impl ShareSampler<'_> {
         runs: Range<u64>,
     ) -> Result<Batch, RunError> {
         let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
-        let model = match self.with_load {
-            true => model.for_measures(),
-            false => model.without_load().for_measures(),
+        let model = if self.with_load {
+            model.for_measures()
+        } else {
+            model.without_load().for_measures()
         };
         let RunConfig { seed, horizon, .. } = *self.config;
         let (warm_up, max_events) = (self.config.warm_up, self.config.max_events);
@@ -117,13 +119,9 @@ fn bad_share<const W: usize>(
     (service, measure): (usize, Measure),
     horizon: Nanos,
 ) -> f64 {
-    let demand = (model.load().zip(record.load.as_ref())).and_then(|(load, seen)| {
-        let index = load
-            .demands
-            .iter()
-            .position(|demand| demand.service == service)?;
-        Some(&seen.demands[index])
-    });
+    let demand = demand_of(model, service)
+        .zip(record.load.as_ref())
+        .map(|(index, load)| &load.demands[index]);
     let totals = &record.services[service];
     match (measure, demand) {
         (Measure::Time, _) => Nanos(totals.down_ns).seconds() / horizon.seconds(),

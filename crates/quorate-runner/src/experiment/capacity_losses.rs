@@ -108,8 +108,14 @@ impl<const W: usize> LossSimulator<'_, W> {
         if self.stop.load(Ordering::Relaxed) {
             return Err(RunError::Interrupted);
         }
-        loss::after_with_work(&self.model, set_of(lost), self.how, self.seed, self.stop)
-            .map_err(|error| RunError::of_replication(0, error))
+        loss::after_with_work(
+            &self.model,
+            NodeSet::of_indices(lost),
+            self.how,
+            self.seed,
+            self.stop,
+        )
+        .map_err(|error| RunError::of_replication(0, error))
     }
 
     fn case(&self, lost: &[usize]) -> Result<(Case, u64), RunError> {
@@ -207,7 +213,7 @@ impl<const W: usize> LossSimulator<'_, W> {
             self.scenario
                 .protocols
                 .iter()
-                .map(|spec| set_of(&spec.nodes)),
+                .map(|spec| NodeSet::of_indices(&spec.nodes)),
         );
         sets.into_iter().for_each(|set| symmetry.tell_apart(set));
         (self.model.services().iter()).for_each(|service| service.tell_apart(&mut symmetry));
@@ -225,9 +231,10 @@ impl<const W: usize> LossSimulator<'_, W> {
         while low < high {
             let count = (low + high).div_ceil(2);
             let ends = [&members[..count], &members[members.len() - count..]];
-            match self.case(ends[0])?.0.down.is_empty() && self.case(ends[1])?.0.down.is_empty() {
-                true => low = count,
-                false => high = count - 1,
+            if self.case(ends[0])?.0.down.is_empty() && self.case(ends[1])?.0.down.is_empty() {
+                low = count
+            } else {
+                high = count - 1
             }
         }
         Ok(low)
@@ -249,10 +256,6 @@ impl<const W: usize> LossSimulator<'_, W> {
         }
         Ok(groups)
     }
-}
-
-fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
-    nodes.iter().map(|node| Node(*node as u16)).collect()
 }
 
 /// Adds each way to take `count` more nodes from the classes, until there are too many.

@@ -6,6 +6,7 @@ use crate::engine::load::steady::Network;
 use crate::engine::loss::{self, Loss};
 use crate::model::{Model, build, with_width};
 use crate::runner::RunError;
+use crate::runner::incidents::demand_of;
 use crate::runner::outcome::NodesOutcome;
 use crate::scenario::advice::{OverloadedDemand, TierFacts};
 use crate::scenario::{Files, Scenario};
@@ -74,10 +75,7 @@ impl PeakDemand<'_> {
             slow_when_idle: 0.0,
         };
         if let Some(limit_s) = self.latency_limit_s {
-            let demand = load
-                .demands
-                .iter()
-                .position(|demand| demand.service == self.service)?;
+            let demand = demand_of(&model, self.service)?;
             let services = load
                 .demands
                 .iter()
@@ -138,16 +136,18 @@ fn overloaded<const W: usize>(
             let is_short = |node: Node| node_load.is_above(node.index(), 1.0, 1.0);
             let fits_mean = !places[stage.on].iter().any(is_short);
             let service_s = stage.service_s(stream);
-            tiers.extend(was_overloaded(stage).then(|| TierFacts {
-                serving: &stage.serving,
-                servers: stage.pool,
-                scales_out: all_serve
-                    && fits_mean
-                    && stage.serving.writes == 0.0
-                    && stage.each.is_none(),
-                per_server: (service_s > 0.0).then(|| stage.workers / service_s),
-                queue: stage.places,
-            }));
+            if was_overloaded(stage) {
+                tiers.push(TierFacts {
+                    serving: &stage.serving,
+                    servers: stage.pool,
+                    scales_out: all_serve
+                        && fits_mean
+                        && stage.serving.writes == 0.0
+                        && stage.each.is_none(),
+                    per_server: (service_s > 0.0).then(|| stage.workers / service_s),
+                    queue: stage.places,
+                });
+            }
         }
         let service = &scenario.services[demand.service];
         let behaviour = scenario.traffic.demands.get(&service.name);

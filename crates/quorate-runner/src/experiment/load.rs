@@ -252,17 +252,24 @@ struct Context<'a, const W: usize> {
 
 /// The load after the loss of one set of nodes.
 struct LossLoad {
-    /// For processors and memory: mean and worst at the mean demand, mean and worst in the
-    /// busiest hour.
-    busy: [[f64; 4]; 2],
-    /// For each demand: whether it is up, mean wait, mean wait in the busiest hour, failed share.
-    services: Vec<(bool, f64, f64, f64)>,
+    cpu: Busy,
+    memory: Busy,
+    services: Vec<DemandAfterLoss>,
     /// For each demand: at the mean demand, and in the busiest hour.
     routes: Vec<[Route; 2]>,
+    /// The factor on the demand at which the limit is first reached, with that node and resource.
     headroom: Option<(f64, usize, Resource)>,
     recovery: Recovery,
     /// For each demand: whether any node serves it.
     is_served: Vec<bool>,
+}
+
+#[derive(Clone, Copy)]
+struct DemandAfterLoss {
+    is_up: bool,
+    wait_s: f64,
+    peak_wait_s: f64,
+    failed_share: f64,
 }
 
 impl<const W: usize> Context<'_, W> {
@@ -277,13 +284,14 @@ impl<const W: usize> Context<'_, W> {
         self.row(
             scenario,
             &Vec::from_iter(sets),
-            (lost, binomial(serving.len(), lost)),
+            lost,
+            binomial(serving.len(), lost),
         )
     }
 
     /// The row for the loss of any one area. Its `lost` is the size of the largest area.
     fn row_of_areas(&self, scenario: &Scenario, areas: &[Group]) -> Result<Row, RunError> {
-        let nodes = |area: &Group| area.members.iter().map(|node| Node(*node as u16)).collect();
+        let nodes = |area: &Group| NodeSet::of_indices(&area.members);
         let lost = areas
             .iter()
             .map(|area| area.members.len())
@@ -292,7 +300,8 @@ impl<const W: usize> Context<'_, W> {
         self.row(
             scenario,
             &Vec::from_iter(areas.iter().map(nodes)),
-            (lost, areas.len() as f64),
+            lost,
+            areas.len() as f64,
         )
     }
 
@@ -300,7 +309,8 @@ impl<const W: usize> Context<'_, W> {
         &self,
         scenario: &Scenario,
         sets: &[NodeSet<W>],
-        (lost, of_choices): (usize, f64),
+        lost: usize,
+        of_choices: f64,
     ) -> Result<Row, RunError> {
         let losses = self.sample(sets)?;
         let documented = &scenario.load.documented;
@@ -309,8 +319,12 @@ impl<const W: usize> Context<'_, W> {
             lost,
             choices: losses.len(),
             of_choices,
-            cpu: busy(&losses, 0, documented.cpu.get(lost).copied()),
-            memory: busy(&losses, 1, documented.memory.get(lost).copied()),
+            cpu: busy(&losses, |loss| loss.cpu, documented.cpu.get(lost).copied()),
+            memory: busy(
+                &losses,
+                |loss| loss.memory,
+                documented.memory.get(lost).copied(),
+            ),
             capacity: self.capacity(&losses, &services),
             services,
             recovers_below: self.recovery_limit(&losses),
@@ -365,8 +379,14 @@ impl<const W: usize> Context<'_, W> {
                 factors[*level] * demand.success * (1.0 - demand.flow.unserved())
             });
             let failed = 1.0 - served.sum::<f64>() / self.load.settings.day.iter().sum::<f64>();
-            let [wait, peak_wait] = [&mean, &peak].map(|steady| steady.demands[index].flow.wait());
-            (!reading.is_down(), wait, peak_wait, failed.max(0.0))
+            let [wait_s, peak_wait_s] =
+                [&mean, &peak].map(|steady| steady.demands[index].flow.wait());
+            DemandAfterLoss {
+                is_up: !reading.is_down(),
+                wait_s,
+                peak_wait_s,
+                failed_share: failed.max(0.0),
+            }
         });
         let services = services.collect();
         let is_served = workload.streams.iter().map(|stream| {
@@ -382,8 +402,8 @@ impl<const W: usize> Context<'_, W> {
             routes
         };
         let load = LossLoad {
-            busy: [Resource::Cpu, Resource::Memory]
-                .map(|resource| self.utilisations(&node_load, running, resource)),
+            cpu: self.utilisations(&node_load, running, Resource::Cpu),
+            memory: self.utilisations(&node_load, running, Resource::Memory),
             services,
             routes: (0..readings.len()).map(routes).collect(),
             headroom: node_load.room(self.limit),
@@ -393,12 +413,7 @@ impl<const W: usize> Context<'_, W> {
         Ok((load, work))
     }
 
-    fn utilisations(
-        &self,
-        node_load: &NodeUsage,
-        running: NodeSet<W>,
-        resource: Resource,
-    ) -> [f64; 4] {
+    fn utilisations(&self, node_load: &NodeUsage, running: NodeSet<W>, resource: Resource) -> Busy {
         let at = |factor: f64| {
             let nodes = running.iter();
             let each: Vec<f64> = nodes
@@ -408,7 +423,13 @@ impl<const W: usize> Context<'_, W> {
             (mean, each.into_iter().fold(0.0, f64::max))
         };
         let ((mean, worst), (peak_mean, peak_worst)) = (at(1.0), at(self.peak));
-        [mean, worst, peak_mean, peak_worst]
+        Busy {
+            mean,
+            worst,
+            peak_mean,
+            peak_worst,
+            documented: None,
+        }
     }
 
     fn services(&self, losses: &[LossLoad]) -> Vec<ServiceRow> {
@@ -416,8 +437,8 @@ impl<const W: usize> Context<'_, W> {
         demands
             .map(|(index, demand)| {
                 let all = || losses.iter().map(|loss| loss.services[index]);
-                let up = all().filter(|(is_up, ..)| *is_up).count();
-                let waits = all().filter(|(is_up, ..)| *is_up);
+                let up = all().filter(|row| row.is_up).count();
+                let waits = all().filter(|row| row.is_up);
                 let objective = self.load.workload().streams[index].clients.latency;
                 let [mean, peak] = [0, 1].map(|level| {
                     Worst::of(
@@ -433,9 +454,11 @@ impl<const W: usize> Context<'_, W> {
                     service: self.model.services()[demand.service].name.clone(),
                     up,
                     wait_s: (up > 0)
-                        .then(|| waits.clone().map(|row| row.1).sum::<f64>() / up as f64),
-                    peak_wait_s: (up > 0).then(|| waits.map(|row| row.2).fold(0.0, f64::max)),
-                    failed_share: all().map(|row| row.3).sum::<f64>() / losses.len() as f64,
+                        .then(|| waits.clone().map(|row| row.wait_s).sum::<f64>() / up as f64),
+                    peak_wait_s: (up > 0)
+                        .then(|| waits.map(|row| row.peak_wait_s).fold(0.0, f64::max)),
+                    failed_share: all().map(|row| row.failed_share).sum::<f64>()
+                        / losses.len() as f64,
                 }
             })
             .collect()
@@ -443,7 +466,7 @@ impl<const W: usize> Context<'_, W> {
 
     fn recovery_limit(&self, losses: &[LossLoad]) -> Option<RecoveryLimit> {
         let serves_all = |loss: &LossLoad| {
-            !loss.is_served.contains(&false) && loss.services.iter().all(|(is_up, ..)| *is_up)
+            !loss.is_served.contains(&false) && loss.services.iter().all(|row| row.is_up)
         };
         let all = losses.iter().map(|loss| loss.recovery);
         let lowest = all.min_by(|a, b| a.factor.total_cmp(&b.factor))?;
@@ -481,9 +504,9 @@ impl<const W: usize> Context<'_, W> {
         let is_served = self.unserved(losses).is_empty();
         Capacity {
             factor: match tightest {
-                Some((headroom, ..)) if is_served => headroom / self.peak,
-                Some(_) | None if !is_served => 0.0,
-                _ => f64::INFINITY,
+                _ if !is_served => 0.0,
+                Some((headroom, ..)) => headroom / self.peak,
+                None => f64::INFINITY,
             },
             node: tightest.map(|(_, node, _)| {
                 let registry = self.model.registry();
@@ -498,15 +521,15 @@ impl<const W: usize> Context<'_, W> {
     }
 }
 
-fn busy(losses: &[LossLoad], resource: usize, documented: Option<f64>) -> Busy {
-    let all = || losses.iter().map(|loss| loss.busy[resource]);
-    let mean = |column: usize| all().map(|row| row[column]).sum::<f64>() / losses.len() as f64;
-    let worst = |column: usize| all().map(|row| row[column]).fold(0.0, f64::max);
+/// Combines the utilisations of one resource over all losses.
+fn busy(losses: &[LossLoad], resource: fn(&LossLoad) -> Busy, documented: Option<f64>) -> Busy {
+    let rows = || losses.iter().map(resource);
+    let count = losses.len() as f64;
     Busy {
-        mean: mean(0),
-        worst: worst(1),
-        peak_mean: mean(2),
-        peak_worst: worst(3),
+        mean: rows().map(|row| row.mean).sum::<f64>() / count,
+        worst: rows().map(|row| row.worst).fold(0.0, f64::max),
+        peak_mean: rows().map(|row| row.peak_mean).sum::<f64>() / count,
+        peak_worst: rows().map(|row| row.peak_worst).fold(0.0, f64::max),
         documented,
     }
 }

@@ -2,7 +2,7 @@
 //! losses, as in `explore`, and the scenario's recovery deadline judges them. They start from the initial
 //! state, and from the one that maintenance leaves.
 
-use crate::automaton::{Nanos, Node, NodeSet};
+use crate::automaton::{Nanos, NodeSet};
 use crate::diagnostic::Diagnostic;
 use crate::engine::event_loop::SimulationError;
 use crate::engine::loss::Injector;
@@ -71,7 +71,7 @@ pub(super) fn first_late<const W: usize>(
 ) -> Result<Option<Diagnostic>, RunError> {
     for lost in losses {
         let time = injector
-            .power_off(service, &[set_of(lost)], 0)
+            .power_off(service, &[NodeSet::of_indices(lost)], 0)
             .map_err(|error| RunError::of_replication(0, error))?;
         if let Some(time) = time.filter(|time| !is_in_time(scenario, Some(*time))) {
             let warning = Diagnostic::warning("explore-slow-recovery")
@@ -123,16 +123,17 @@ pub(super) fn after_rounds<const W: usize>(
     losses: &[Vec<usize>],
 ) -> Result<Vec<(usize, usize)>, SimulationError> {
     let (rounds, mut fatal) = (rounds(scenario), Vec::new());
+    if rounds.is_empty() {
+        return Ok(fatal);
+    }
     let step = losses.len().div_ceil(MAX_LOSSES_AFTER_ROUND).max(1);
-    for (index, lost) in losses
-        .iter()
-        .enumerate()
-        .step_by(step)
-        .filter(|_| !rounds.is_empty())
-    {
-        for (service, time) in injector.power_off_after(&rounds, set_of(lost))? {
+    for (index, lost) in losses.iter().enumerate().step_by(step) {
+        for (service, time) in injector.power_off_after(&rounds, NodeSet::of_indices(lost))? {
             if !is_in_time(scenario, time)
-                && is_in_time(scenario, injector.power_off(service, &[set_of(lost)], 0)?)
+                && is_in_time(
+                    scenario,
+                    injector.power_off(service, &[NodeSet::of_indices(lost)], 0)?,
+                )
             {
                 fatal.push((index, service));
             }
@@ -158,10 +159,6 @@ pub fn is_in_time(scenario: &Scenario, recovery: Option<Nanos>) -> bool {
     recovery.is_some_and(|time| time <= scenario.recovery_deadline)
 }
 
-fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
-    nodes.iter().map(|node| Node(*node as u16)).collect()
-}
-
 /// Each physical node, with the containers of one host together.
 fn servers(scenario: &Scenario) -> Vec<Vec<usize>> {
     let nodes_of = |node| match scenario.shared_host(node) {
@@ -169,6 +166,12 @@ fn servers(scenario: &Scenario) -> Vec<Vec<usize>> {
         None => Some(vec![node]),
     };
     (0..scenario.machines()).filter_map(nodes_of).collect()
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Timing {
+    AtOnce,
+    InSequence,
 }
 
 struct Trials<'m, const W: usize> {
@@ -196,20 +199,25 @@ impl<'m, const W: usize> Trials<'m, W> {
 
     fn tolerance(mut self, crashes: &Crashes) -> Result<Tolerance, SimulationError> {
         // A single loss is the same at once and in sequence.
-        let [at_once, in_sequence] = match self.survives(1, false)? && !crashes.is_any_fatal {
-            true => [self.tolerated(false)?, self.tolerated(true)?],
-            false => [(0, false); 2],
+        let survives_one = self.survives(1, Timing::AtOnce)? && !crashes.is_any_fatal;
+        let [(at_once, more_at_once), (in_sequence, more_in_sequence)] = if survives_one {
+            [
+                self.tolerated(Timing::AtOnce)?,
+                self.tolerated(Timing::InSequence)?,
+            ]
+        } else {
+            [(0, false); 2]
         };
         let slowest_s = crashes.times_s.last().filter(|_| !crashes.is_any_fatal);
         let tolerates_crashes = !self.is_fatal_after_round
             && self.servers.len() == self.scenario.machines()
             && is_in_time(self.scenario, slowest_s.copied().map(Nanos::from_seconds));
         Ok(Tolerance {
-            tolerates_only_crashes: tolerates_crashes && at_once.0 == 0,
+            tolerates_only_crashes: tolerates_crashes && at_once == 0,
             survives_site_loss: self.survives_site_loss()?,
-            at_once: at_once.0,
-            in_sequence: in_sequence.0,
-            may_tolerate_more: at_once.1 || in_sequence.1,
+            at_once,
+            in_sequence,
+            may_tolerate_more: more_at_once || more_in_sequence,
             warning: self
                 .is_fatal_after_round
                 .then(|| fatal_after_rounds_warning((self.scenario, self.service), &self.fatal)),
@@ -227,7 +235,7 @@ impl<'m, const W: usize> Trials<'m, W> {
             if !is_in_time(
                 self.scenario,
                 self.injector
-                    .power_off(self.service, &[set_of(&site.members)], 0)?,
+                    .power_off(self.service, &[NodeSet::of_indices(&site.members)], 0)?,
             ) {
                 return Ok(Some(false));
             }
@@ -237,10 +245,10 @@ impl<'m, const W: usize> Trials<'m, W> {
 
     /// The largest number of lost nodes that is always survived, and whether the search hit its
     /// limit. Assumes that a single loss is survived.
-    fn tolerated(&mut self, in_sequence: bool) -> Result<(u64, bool), SimulationError> {
+    fn tolerated(&mut self, timing: Timing) -> Result<(u64, bool), SimulationError> {
         for lost in 2..=self.servers.len() {
-            let survives = self.survives(lost, in_sequence)?;
-            if !survives || !self.is_complete(lost, in_sequence) {
+            let survives = self.survives(lost, timing)?;
+            if !survives || !self.is_complete(lost, timing) {
                 return Ok((lost as u64 - 1, survives));
             }
         }
@@ -248,21 +256,22 @@ impl<'m, const W: usize> Trials<'m, W> {
     }
 
     /// Whether all losses of this size are tried.
-    fn is_complete(&self, lost: usize, in_sequence: bool) -> bool {
-        let orders: f64 = (1..=lost)
-            .map(|k| if in_sequence { k as f64 } else { 1.0 })
-            .product();
+    fn is_complete(&self, lost: usize, timing: Timing) -> bool {
+        let orders: f64 = match timing {
+            Timing::AtOnce => 1.0,
+            Timing::InSequence => (1..=lost).map(|k| k as f64).product(),
+        };
         binomial(self.servers.len(), lost) * orders <= MAX_LOSSES as f64
     }
 
     /// Whether the service survives the losses of this size that are tried.
-    fn survives(&mut self, lost: usize, in_sequence: bool) -> Result<bool, SimulationError> {
-        let is_complete = self.is_complete(lost, in_sequence);
+    fn survives(&mut self, lost: usize, timing: Timing) -> Result<bool, SimulationError> {
+        let is_complete = self.is_complete(lost, timing);
         let sets = choices::of(self.servers.len(), lost, MAX_LOSSES);
-        let losses = sets.iter().cloned().flat_map(|set| match in_sequence {
-            true if is_complete => permutations(&set),
-            true => vec![set.iter().map(|node| vec![*node]).collect()],
-            false => vec![vec![set]],
+        let losses = sets.iter().cloned().flat_map(|set| match timing {
+            Timing::InSequence if is_complete => permutations(&set),
+            Timing::InSequence => vec![set.iter().map(|node| vec![*node]).collect()],
+            Timing::AtOnce => vec![vec![set]],
         });
         let nodes_of = |lost: &Vec<usize>| {
             Vec::from_iter(
@@ -273,16 +282,16 @@ impl<'m, const W: usize> Trials<'m, W> {
         };
         for (trial, rounds) in (0..).zip(losses) {
             let rounds = Vec::from_iter(rounds.iter().map(nodes_of));
-            let sets = Vec::from_iter(rounds.iter().map(|nodes| set_of(nodes)));
+            let sets = Vec::from_iter(rounds.iter().map(NodeSet::of_indices));
             let time = self.injector.power_off(self.service, &sets, trial)?;
             if !is_in_time(self.scenario, time) {
-                if !in_sequence {
+                if timing == Timing::AtOnce {
                     self.fatal = rounds.concat();
                 }
                 return Ok(false);
             }
         }
-        if in_sequence {
+        if timing == Timing::InSequence {
             return Ok(true);
         }
         let sets = Vec::from_iter(sets.iter().map(nodes_of));

@@ -13,6 +13,7 @@ use serde_json::{Value, json};
 
 /// More candidates for one fault would take too long in a large design.
 const MAX_CANDIDATES: usize = 16;
+/// The time of the first fault.
 const FIRST_S: f64 = 10.0;
 /// A second fault must come before a crashed process has restarted.
 const SECOND_S: f64 = FIRST_S + 0.5;
@@ -63,13 +64,9 @@ impl<const W: usize> Search<'_, W> {
             _ if risk.with_second_fault => "crash",
             _ => return Some(first),
         };
-        let seconds = self.on_each_node(SECOND_S, second, "");
-        self.worst(
-            seconds
-                .into_iter()
-                .map(|second| first.clone() + &second)
-                .collect(),
-        )
+        let second_faults = self.on_each_node(SECOND_S, second, "");
+        let scripts = second_faults.iter().map(|fault| first.clone() + fault);
+        self.worst(scripts.collect())
     }
 
     fn first_faults(&self, Risk { kind, subject, .. }: &Risk) -> Vec<String> {

@@ -261,11 +261,11 @@ fn ratio(
     confidence: f64,
     of: impl Fn(&ComponentTimes) -> (u64, u64),
 ) -> Estimate {
-    let sums = sum(all, &of);
-    if sums.1 == 0 {
+    let (numerator, denominator) = sum(all, &of);
+    if denominator == 0 {
         return unobserved(confidence);
     }
-    let value = sums.0 as f64 / sums.1 as f64;
+    let value = numerator as f64 / denominator as f64;
     let residuals: Moments = all
         .iter()
         .map(|times| {
@@ -273,7 +273,7 @@ fn ratio(
             part as f64 - value * whole as f64
         })
         .collect();
-    with_interval(value, &residuals, sums.1 as f64, all.len(), confidence).clamped(0.0, 1.0)
+    with_interval(value, &residuals, denominator as f64, all.len(), confidence).clamped(0.0, 1.0)
 }
 
 /// The estimate of a share when no downtime was observed: anything from 0 to 1.
@@ -305,33 +305,20 @@ fn birnbaum(all: &[ComponentTimes], confidence: f64, component: usize) -> Estima
             times.all_ns - times.failed_ns[component],
         )
     };
-    let ((b, d), (r, w)) = (sum(all, &down), sum(all, &works));
-    if b + r == 0 {
+    let (down_with, time_failed) = sum(all, &down);
+    let (down_without, time_working) = sum(all, &works);
+    if down_with + down_without == 0 {
         return unobserved(confidence);
     }
-    let share = |part: u128, whole: u128| {
-        if whole == 0 {
-            0.0
-        } else {
-            part as f64 / whole as f64
-        }
-    };
-    let (with, without) = (share(b, d), share(r, w));
+    let share = |part: f64, whole: u128| if whole == 0 { 0.0 } else { part / whole as f64 };
+    let with = share(down_with as f64, time_failed);
+    let without = share(down_without as f64, time_working);
+    let residual = |(part, whole): (u64, u64), ratio: f64| part as f64 - ratio * whole as f64;
     let residuals: Moments = all
         .iter()
         .map(|times| {
-            let ((x, y), (u, v)) = (down(times), works(times));
-            let while_down = if d == 0 {
-                0.0
-            } else {
-                (x as f64 - with * y as f64) / d as f64
-            };
-            let while_up = if w == 0 {
-                0.0
-            } else {
-                (u as f64 - without * v as f64) / w as f64
-            };
-            while_down - while_up
+            share(residual(down(times), with), time_failed)
+                - share(residual(works(times), without), time_working)
         })
         .collect();
     with_interval(with - without, &residuals, 1.0, all.len(), confidence).clamped(-1.0, 1.0)

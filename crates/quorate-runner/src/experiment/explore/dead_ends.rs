@@ -9,7 +9,7 @@
 
 use super::sequences::{self, End, Step};
 use super::{Group, refused};
-use crate::automaton::{Command, KillTarget, Nanos, Node, NodeSet, ProcessCommand};
+use crate::automaton::{Command, KillTarget, Nanos, NodeSet, ProcessCommand};
 use crate::diagnostic::Diagnostic;
 use crate::engine::budget;
 use crate::engine::explore::rescue::{self, Remedy};
@@ -235,11 +235,11 @@ fn of_group<const W: usize>(
 ) -> Result<(), ExploreError> {
     let healthy = explorer.start()?;
     let services = explorer.services().to_vec();
-    let mut open: Vec<usize> = (0..services.len())
+    let mut still_recovering: Vec<usize> = (0..services.len())
         .filter(|position| rescue::works(&healthy, *position))
         .collect();
     for trial in trials(scenario) {
-        if open.is_empty() {
+        if still_recovering.is_empty() {
             break;
         }
         let mut states: QuiescentStates<W> = healthy.clone();
@@ -248,22 +248,25 @@ fn of_group<const W: usize>(
             states = explorer.after(&states, &[Act::Order(command.clone())])?;
             steps.push(step_of_script.step(scenario, states.after));
         }
-        if open
+        if still_recovering
             .iter()
             .all(|position| rescue::may_work(&states, *position))
         {
             continue;
         }
         let mut recovers = rescue::recovers(explorer, &healthy, &states)?;
-        if open.iter().any(|position| !recovers[*position]) {
-            for (position, may) in recovers_with_random_offsets(sampled, &trial)?
+        if still_recovering.iter().any(|position| !recovers[*position]) {
+            for (position, may_recover) in recovers_with_random_offsets(sampled, &trial)?
                 .into_iter()
                 .enumerate()
             {
-                recovers[position] |= may;
+                recovers[position] |= may_recover;
             }
         }
-        for &position in open.iter().filter(|position| !recovers[**position]) {
+        for &position in still_recovering
+            .iter()
+            .filter(|position| !recovers[**position])
+        {
             let remedy = rescue::remedy(explorer, &states, position)?;
             let name = &scenario.services[services[position]].name;
             let timeline = sequences::timeline(&steps, end(&states, position, name));
@@ -274,7 +277,7 @@ fn of_group<const W: usize>(
             let dead_end = dead_end(name, &trial.history, remedy, script);
             ends.push((services[position], dead_end));
         }
-        open.retain(|position| recovers[*position]);
+        still_recovering.retain(|position| recovers[*position]);
     }
     Ok(())
 }
@@ -302,7 +305,7 @@ fn end<'a, const W: usize>(
         states
             .outcomes
             .iter()
-            .map(|(seen, p)| (seen[position].worst(), p))
+            .map(|(seen, probability)| (seen[position].worst(), probability))
     };
     let worst = seen()
         .map(|(worst, _)| worst)
@@ -313,7 +316,7 @@ fn end<'a, const W: usize>(
         worst,
         probability: seen()
             .filter(|(condition, _)| *condition == worst)
-            .map(|(_, p)| p)
+            .map(|(_, probability)| probability)
             .sum(),
     }
 }
@@ -347,20 +350,21 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
         let nodes = nodes.map(|index| scenario.nodes[*index].name.as_str());
         nodes.collect()
     };
-    let set =
-        |nodes: &[usize]| -> NodeSet<W> { nodes.iter().map(|index| Node(*index as u16)).collect() };
     let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
         let batches = nodes.chunks(at_a_time);
         let mut steps: Vec<(Command<W>, ScriptStep<'_>)> = batches
             .map(|batch| {
                 (
-                    how.command(set(batch), all),
+                    how.command(NodeSet::of_indices(batch), all),
                     ScriptStep::Loss(how, names(batch)),
                 )
             })
             .collect();
-        steps.push((how.undo(set(nodes)), ScriptStep::Back(how, names(nodes))));
+        steps.push((
+            how.undo(NodeSet::of_indices(nodes)),
+            ScriptStep::Back(how, names(nodes)),
+        ));
         steps
     };
     let mut trials = Vec::new();
@@ -408,7 +412,7 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
         if process.failure.mean().is_finite() {
             let (name, nodes) = (&process.name, &process.nodes[..]);
             let kill = ProcessCommand::Kill(KillTarget::All);
-            let command = Command::Process(kill, name.clone(), set(nodes));
+            let command = Command::Process(kill, name.clone(), NodeSet::of_indices(nodes));
             trials.push(Trial {
                 steps: vec![(command, ScriptStep::Kill(name, names(nodes)))],
                 history: match nodes.len() {

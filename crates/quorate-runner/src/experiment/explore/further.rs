@@ -4,7 +4,7 @@
 //! The work is limited to a fraction of that spent on the initial state; omissions are reported.
 //! See docs/explanation/methods.md for the exploration.
 
-use super::losses::{self, GroupLosses, Returned};
+use super::losses::{self, GroupLosses, MaxLost, Returned};
 use super::outcome::{AfterReturn, FurtherCut, Return, ReturnedState};
 use super::sequences::{self, End, Naming, Step};
 use super::{GroupCuts, Search, unless_stopped};
@@ -31,7 +31,7 @@ const MAX_DIFFERENCES: usize = 8;
 
 /// The findings from non-initial states.
 #[derive(Default)]
-pub struct Further {
+pub struct NonInitialFindings {
     pub states: Vec<ReturnedState>,
     pub losses: Vec<AfterReturn>,
     pub cuts: Vec<FurtherCut>,
@@ -63,33 +63,35 @@ impl<const W: usize> Origin<'_, W> {
 
 impl<'a, const W: usize> Search<'a, W> {
     /// Explores the groups in turn; each uses all threads.
-    pub(super) fn further(
+    pub(super) fn explore_non_initial(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
         losses: Vec<GroupLosses<'_, W>>,
-        max_lost: (usize, usize),
+        max_lost: MaxLost,
         cuts: &[GroupCuts],
         notes: &mut Vec<Diagnostic>,
-    ) -> Result<Further, RunError> {
-        let mut further = Further::default();
-        for ((start, mut losses), cuts) in starts.iter().zip(losses).zip(cuts) {
+    ) -> Result<NonInitialFindings, RunError> {
+        let mut findings = NonInitialFindings::default();
+        for (((explorer, initial), mut losses), cuts) in starts.iter().zip(losses).zip(cuts) {
             let returned = std::mem::take(&mut losses.returned);
             let part = GroupSearch {
                 search: self,
-                start,
+                explorer,
+                initial,
                 baseline: &losses,
                 max_lost,
                 cuts: &cuts.cuts,
-                naming: Naming::new(&cuts.cuts, start.0.model(), self.scenario, start.1.after),
+                naming: Naming::new(&cuts.cuts, explorer.model(), self.scenario, initial.after),
             };
             let spent = (losses.work + cuts.work) as f64;
-            let each = start.0.spent() / start.0.work().max(1);
-            let min_work = MIN_WORK.min(self.budget / 8 / each.max(1));
+            let transition_cost = explorer.spent() / explorer.work().max(1);
+            let min_work = MIN_WORK.min(self.budget / 8 / transition_cost.max(1));
             let share = |share: f64| ((spent * share) as u64).max(min_work);
             part.explore(
                 returned,
-                (share(SHARE_OF_LOSSES), share(SHARE_OF_CUTS)),
-                &mut further,
+                share(SHARE_OF_LOSSES),
+                share(SHARE_OF_CUTS),
+                &mut findings,
                 notes,
             )?;
         }
@@ -97,22 +99,22 @@ impl<'a, const W: usize> Search<'a, W> {
             let mut services = self.scenario.services.iter();
             services.position(|service| service.name == name)
         };
-        further.losses.order_by_key(|row| position(&row.service));
-        further
+        findings.losses.order_by_key(|row| position(&row.service));
+        findings
             .cuts
-            .order_by_key(|further| position(&further.cut.service));
-        Ok(further)
+            .order_by_key(|entry| position(&entry.cut.service));
+        Ok(findings)
     }
 }
 
 /// One group of services, with the results from its initial state.
 struct GroupSearch<'p, 'a, 'm, const W: usize> {
     search: &'p Search<'a, W>,
-    start: &'p (Explorer<'m, W>, QuiescentStates<W>),
+    explorer: &'p Explorer<'m, W>,
+    initial: &'p QuiescentStates<W>,
     baseline: &'p GroupLosses<'m, W>,
-    /// Maximum number of lost nodes in the initial state: in simultaneous losses, and in sequential
-    /// ones.
-    max_lost: (usize, usize),
+    /// The largest losses that were tried in the initial state.
+    max_lost: MaxLost,
     cuts: &'p Cuts,
     naming: Naming<'p>,
 }
@@ -121,8 +123,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     fn explore(
         &self,
         returned: Vec<Returned<'m, W>>,
-        (for_losses, for_cuts): (u64, u64),
-        further: &mut Further,
+        for_losses: u64,
+        for_cuts: u64,
+        findings: &mut NonInitialFindings,
         notes: &mut Vec<Diagnostic>,
     ) -> Result<(), RunError> {
         if returned.is_empty() {
@@ -133,7 +136,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let returned = self.returned(returned)?;
         let (all_killed, killed) = self.killed(for_cuts / 2)?;
         for origin in returned.iter().filter(|origin| !origin.differs.is_empty()) {
-            further.states.push(ReturnedState {
+            findings.states.push(ReturnedState {
                 after: (origin.histories.iter())
                     .filter_map(|history| self.loss_and_return(history))
                     .collect(),
@@ -144,17 +147,17 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let (seen, hidden): (Vec<_>, Vec<_>) =
             (returned.iter()).partition(|origin| !origin.differs.is_empty());
         let returned: Vec<&Origin<'m, W>> = seen.iter().chain(&hidden).copied().collect();
-        let lost = self.lose_again(&returned, for_losses, further)?;
+        let all_losses = self.find_worse_losses(&returned, for_losses, findings)?;
         let origins: Vec<&Origin<'m, W>> = seen.into_iter().chain(&killed).chain(hidden).collect();
-        let all_cuts = self.cut_again(&origins, for_cuts / 2, further)?;
-        if !(lost && all_killed && all_cuts) {
+        let all_cuts = self.find_new_cuts(&origins, for_cuts / 2, findings)?;
+        if !(all_losses && all_killed && all_cuts) {
             notes.push(Diagnostic::note("histories-incomplete").services(self.services()));
         }
         Ok(())
     }
 
     fn model(&self) -> &'m Model<W> {
-        self.start.0.model()
+        self.explorer.model()
     }
 
     fn node(&self, node: Node) -> &str {
@@ -187,7 +190,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     /// The distinct states among `returned`, without those that equal the initial state before or
     /// after the scenario's operators act.
     fn returned(&self, returned: Vec<Returned<'m, W>>) -> Result<Vec<Origin<'m, W>>, RunError> {
-        let (_, initial) = self.start;
+        let initial = self.initial;
         let visible = self.visible();
         let mut origins: Vec<Origin<'m, W>> = Vec::new();
         for returned in returned {
@@ -195,14 +198,18 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             if states.are_among(initial) {
                 continue;
             }
-            let differs = match states.look_like(initial, &visible) {
-                true => Vec::new(),
-                false => self.differences(states),
+            let differs = if states.look_like(initial, &visible) {
+                Vec::new()
+            } else {
+                self.differences(states)
             };
             let history = History::Returned(returned.how, returned.node);
-            let same = |origin: &&mut Origin<'m, W>| match differs.is_empty() {
-                true => states.are_among(&origin.rests),
-                false => states.look_like(&origin.rests, &visible),
+            let same = |origin: &&mut Origin<'m, W>| {
+                if differs.is_empty() {
+                    states.are_among(&origin.rests)
+                } else {
+                    states.look_like(&origin.rests, &visible)
+                }
             };
             if let Some(origin) = origins.iter_mut().find(same) {
                 origin.histories.push(history);
@@ -248,7 +255,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         };
         let state = &rest.situation.state;
         let is_new = |id| {
-            let mut initial = self.start.1.list.iter();
+            let mut initial = self.initial.list.iter();
             initial.all(|other| other.situation.state.set(id) != state.set(id))
         };
         let signals = self.model().registry().signals();
@@ -266,7 +273,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     /// The states after the kill of one process without a failure rate, unless it simply restarts.
     /// The flag tells whether all such processes were tried.
     fn killed(&self, work: u64) -> Result<(bool, Vec<Origin<'m, W>>), RunError> {
-        let (explorer, initial) = self.start;
+        let (explorer, initial) = (self.explorer, self.initial);
         let visible = self.visible();
         if self.search.query.order == 0 {
             return Ok((true, Vec::new()));
@@ -290,9 +297,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             }))
         };
         let unrated = self.unrated();
-        let possible = ((work as f64 / self.cost_of_event()) as usize).min(unrated.len());
-        let origins = parallel::try_map::<_, _, RunError>(&unrated[..possible], kill)?;
-        let all = possible == unrated.len();
+        let within_budget = ((work as f64 / self.cost_of_event()) as usize).min(unrated.len());
+        let origins = parallel::try_map::<_, _, RunError>(&unrated[..within_budget], kill)?;
+        let all = within_budget == unrated.len();
         Ok((all, origins.into_iter().flatten().collect()))
     }
 
@@ -326,23 +333,23 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
 
     /// Finds the losses that are worse in these states than in the initial one. Returns whether
     /// every state was tried.
-    fn lose_again(
+    fn find_worse_losses(
         &self,
         origins: &[&Origin<'m, W>],
         work: u64,
-        further: &mut Further,
+        findings: &mut NonInitialFindings,
     ) -> Result<bool, RunError> {
         let (nodes, max_lost) = (self.search.scenario.machines(), self.max_lost);
         let cost = |lost: usize| {
-            let orders = losses::orders(nodes, lost.min(max_lost.1));
+            let orders = losses::orders(nodes, lost.min(max_lost.in_sequence));
             let in_order = if lost == 1 { orders } else { 2 * orders };
             (3 * losses::sets(nodes, lost) + in_order) as f64 * self.cost_of_event()
         };
-        let possible = ((work as f64 / cost(1)) as usize).min(origins.len());
-        let fits = |lost: &usize| cost(*lost) * possible as f64 <= work as f64;
-        let affordable = (1..=max_lost.0).rfind(fits).unwrap_or(1);
+        let within_budget = ((work as f64 / cost(1)) as usize).min(origins.len());
+        let fits = |lost: &usize| cost(*lost) * within_budget as f64 <= work as f64;
+        let affordable = (1..=max_lost.at_once).rfind(fits).unwrap_or(1);
         let sets = losses::all_sets::<W>(nodes, affordable);
-        let initial = self.initial();
+        let initial = self.initial_conditions();
         let lose = |origin: &&Origin<'m, W>| {
             let mut rows = Vec::new();
             let mut last = Vec::new();
@@ -352,9 +359,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 let sets: Vec<NodeSet<W>> = sets.iter().filter(is_possible).copied().collect();
                 let explorer = &mut origin.explorer.clone();
                 let limit = affordable.min(if how.in_order() {
-                    max_lost.1
+                    max_lost.in_sequence
                 } else {
-                    max_lost.0
+                    max_lost.at_once
                 });
                 // For a single node, sequential and simultaneous loss are the same.
                 if how != LossOrder::InSequence || limit > 1 {
@@ -366,9 +373,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             Ok(rows)
         };
         let rows: Vec<Vec<AfterReturn>> =
-            parallel::try_map::<_, _, RunError>(&origins[..possible], lose)?;
-        further.losses.extend(rows.into_iter().flatten());
-        Ok(possible == origins.len())
+            parallel::try_map::<_, _, RunError>(&origins[..within_budget], lose)?;
+        findings.losses.extend(rows.into_iter().flatten());
+        Ok(within_budget == origins.len())
     }
 
     /// The mean work per event in the initial state, where each loss is followed by a return.
@@ -379,7 +386,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     /// The worst condition of each service after each loss in the initial state.
-    fn initial(&self) -> HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> {
+    fn initial_conditions(&self) -> HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> {
         let mut initial: HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> = HashMap::new();
         let services = self.baseline.services.len();
         for (how, losses) in &self.baseline.losses {
@@ -423,10 +430,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 let of_set = left.iter().filter(|left| set(left) == lost);
                 let worst = of_set
                     .map(|left| (left, end(left, position)))
-                    .reduce(|best, next| match next.1 > best.1 {
-                        true => next,
-                        false => best,
-                    });
+                    .reduce(|best, next| if next.1 > best.1 { next } else { best });
                 let Some((left, (worst, probability))) = worst else {
                     continue;
                 };
@@ -462,26 +466,26 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let name = format!("{} after one loss and return", end.service);
         let title = format!("What {} no longer survives", self.search.scenario.name);
         let timeline = sequences::timeline(&steps, end);
-        sequences::script((&title, &name), self.start.1.after, &steps, &timeline)
+        sequences::script((&title, &name), self.initial.after, &steps, &timeline)
     }
 
     /// Finds the cut sequences that exist only in these states. Returns whether all sequences up to
     /// the length of [`Self::longest`] were tried.
-    fn cut_again(
+    fn find_new_cuts(
         &self,
         origins: &[&Origin<'m, W>],
         work: u64,
-        further: &mut Further,
+        findings: &mut NonInitialFindings,
     ) -> Result<bool, RunError> {
         let order = self.longest();
         if order == 0 || origins.is_empty() {
             return Ok(true);
         }
         let one_fault = self.cost_of_event() * self.cuts.faults.len().max(1) as f64;
-        let possible = ((work as f64 / one_fault) as usize).clamp(1, origins.len());
-        let share = work / possible as u64;
+        let within_budget = ((work as f64 / one_fault) as usize).clamp(1, origins.len());
+        let share = work / within_budget as u64;
         // The kill counts as one of the faults.
-        let more = |origin: &Origin<'m, W>| match origin.history() {
+        let max_faults = |origin: &Origin<'m, W>| match origin.history() {
             History::Returned(..) => order,
             History::Killed(..) => order - 1,
         };
@@ -489,7 +493,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             let explorer = &mut origin.explorer.clone();
             explorer.keep_rests(super::KEPT_STATES);
             let (faults, reported) = (&self.cuts.faults, self.reported(origin.history()));
-            let order = more(origin);
+            let order = max_faults(origin);
             unless_stopped(cuts::search_further(
                 explorer,
                 &origin.rests,
@@ -500,22 +504,22 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             ))
         };
         let results: Vec<Option<Cuts>> =
-            parallel::try_map::<_, _, RunError>(&origins[..possible], search)?;
-        let mut all = possible == origins.len();
+            parallel::try_map::<_, _, RunError>(&origins[..within_budget], search)?;
+        let mut is_complete = within_budget == origins.len();
         for (index, origin) in origins.iter().enumerate() {
             let result = results.get(index).and_then(Option::as_ref);
-            all &= result.is_some_and(|result| result.complete_to == more(origin));
+            is_complete &= result.is_some_and(|result| result.complete_to == max_faults(origin));
             let reported = self.reported(origin.history());
             for (position, service) in self.services().into_iter().enumerate() {
                 let sequences = result.map_or(&[][..], |result| &result.sequences[position]);
-                let at_once = self.at_once(origin, position, &reported[position]);
+                let at_once = self.cut_of_kill_alone(origin, position, &reported[position]);
                 let cuts = at_once.iter().chain(sequences);
-                further
+                findings
                     .cuts
                     .extend(cuts.map(|sequence| self.named(origin, sequence, service)));
             }
         }
-        Ok(all)
+        Ok(is_complete)
     }
 
     /// The maximum length of a sequence: at most what the initial state needs, and at most the
@@ -549,13 +553,13 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     }
 
     /// The empty sequence, if the kill alone stops the service and the loss of its node does not.
-    fn at_once(
+    fn cut_of_kill_alone(
         &self,
         origin: &Origin<'m, W>,
         position: usize,
         reported: &[Vec<Stage>],
     ) -> Option<Sequence> {
-        let (_, initial) = self.start;
+        let initial = self.initial;
         let is_killed = matches!(origin.history(), History::Killed(..));
         let is_new = is_killed && works(initial, position) && !reported.iter().any(Vec::is_empty);
         let ends = origin.rests.outcomes.iter();

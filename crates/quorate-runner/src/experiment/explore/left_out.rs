@@ -2,28 +2,32 @@
 //! work budget and docs/explanation/methods.md for the search.
 
 use super::GroupCuts;
+use super::losses::MaxLost;
 use crate::diagnostic::Diagnostic;
 
-/// The losses that were `wanted` but not `tried`. Each pair is the maximum number of lost nodes in
-/// simultaneous and in sequential losses. `cut_short`: the budget ran out even within `tried`.
+/// The losses that were `wanted` but not `tried`. `cut_short`: the budget ran out even within
+/// `tried`.
 pub(super) fn of_losses(
     nodes: usize,
-    wanted: (usize, usize),
-    tried: (usize, usize),
+    wanted: MaxLost,
+    tried: MaxLost,
     cut_short: bool,
 ) -> Vec<Diagnostic> {
     let mut notes = Vec::new();
     let mut add = |note: Diagnostic, lost: usize| {
         notes.push(note.value("lost", lost).value("nodes", nodes));
     };
-    if tried.0 < wanted.0 {
-        add(Diagnostic::note("larger-losses-over-budget"), tried.0);
+    if tried.at_once < wanted.at_once {
+        add(Diagnostic::note("larger-losses-over-budget"), tried.at_once);
     }
-    if tried.1 < wanted.1.min(tried.0) {
-        add(Diagnostic::note("longer-losses-over-budget"), tried.1);
+    if tried.in_sequence < wanted.in_sequence.min(tried.at_once) {
+        add(
+            Diagnostic::note("longer-losses-over-budget"),
+            tried.in_sequence,
+        );
     }
     if cut_short {
-        add(Diagnostic::note("some-losses-over-budget"), tried.0);
+        add(Diagnostic::note("some-losses-over-budget"), tried.at_once);
     }
     notes
 }

@@ -15,6 +15,20 @@ pub const MAX_SETS: usize = 6_000;
 /// Maximum number of ordered selections for each sequential kind of loss. Enough for 3 of 13 nodes.
 pub const MAX_ORDERS: usize = 2_000;
 
+/// The maximum number of lost nodes.
+#[derive(Clone, Copy)]
+pub struct MaxLost {
+    pub at_once: usize,
+    pub in_sequence: usize,
+}
+
+impl MaxLost {
+    pub const ONE: MaxLost = MaxLost {
+        at_once: 1,
+        in_sequence: 1,
+    };
+}
+
 /// An independent unit of work.
 #[derive(Clone, Debug)]
 pub enum Task<const W: usize> {
@@ -38,8 +52,9 @@ impl<const W: usize> Task<W> {
                 (how, vec![loss], back)
             }
             Task::InOrder(how, first, max_lost) => {
-                let result = survive::in_order_and_return(explorer, from, how, first, max_lost)?;
-                (how, result.0, result.1)
+                let (losses, back) =
+                    survive::in_order_and_return(explorer, from, how, first, max_lost)?;
+                (how, losses, back)
             }
         };
         // Further exploration from this state has its own budget.
@@ -211,7 +226,7 @@ fn row<const W: usize>(
         rests_within_s: 0.0,
         exhaustive: true,
     };
-    let mut numbers = Vec::new();
+    let mut worst_by_service = Vec::new();
     for (services, by_set) in groups {
         let losses = by_set.get(&(how, set))?;
         // All orders, or none: the search may have ended early.
@@ -230,7 +245,7 @@ fn row<const W: usize>(
         for (position, service) in services.iter().enumerate() {
             let name = service_names[*service].clone();
             let ends = ends(losses, position, names);
-            numbers.push((*service, worst(&ends), name.clone()));
+            worst_by_service.push((*service, worst(&ends), name.clone()));
             if ends.len() > 1 || ends[0].states.len() > 1 {
                 row.alternatives.push((name.clone(), ends));
             }
@@ -240,8 +255,8 @@ fn row<const W: usize>(
             }
         }
     }
-    numbers.order_by_key(|(service, ..)| *service);
-    row.services = numbers
+    worst_by_service.order_by_key(|(service, ..)| *service);
+    row.services = worst_by_service
         .into_iter()
         .map(|(_, worst, name)| (name, worst))
         .collect();

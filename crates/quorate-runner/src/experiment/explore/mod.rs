@@ -32,6 +32,7 @@ use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
 pub use dead_ends::search_dead_ends;
 pub use dead_ends::{DeadEnd, dead_ends};
+use losses::MaxLost;
 use outcome::Findings;
 pub use outcome::{
     AfterReturn, CutSequence, FurtherCut, Possible, Return, ReturnedState, Survival, Window,
@@ -190,8 +191,7 @@ struct Search<'a, const W: usize> {
     query: &'a Query,
     progress: &'a dyn ProgressObserver,
     groups: Vec<Group<W>>,
-    /// Maximum number of lost nodes: in simultaneous losses, and in sequential ones.
-    max_lost: (usize, usize),
+    max_lost: MaxLost,
     /// Work for the losses of each group, and as much again for its cut sequences.
     budget: u64,
     left_out: Vec<Diagnostic>,
@@ -265,8 +265,12 @@ impl<'a, const W: usize> Search<'a, W> {
         let (lost, cuts) = (lost?, cuts?);
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
         let cut_short = lost.cut_short && !is_stopped();
-        let nodes = self.scenario.machines() * usize::from(self.scenario.has_nodes);
-        if lost.max_lost.0 < self.max_lost.0 {
+        let nodes = if self.scenario.has_nodes {
+            self.scenario.machines()
+        } else {
+            0
+        };
+        if lost.max_lost.at_once < self.max_lost.at_once {
             // The budget is the tighter limit, so omit the notes on the fixed limits.
             left_out.clear();
         }
@@ -281,7 +285,7 @@ impl<'a, const W: usize> Search<'a, W> {
         let services: Vec<String> = (self.scenario.services.iter())
             .map(|service| service.name.clone())
             .collect();
-        let sets = losses::all_sets::<W>(nodes, lost.max_lost.0);
+        let sets = losses::all_sets::<W>(nodes, lost.max_lost.at_once);
         let survivability = losses::rows(&lost.groups, &sets, &names, &services);
         let mut windows = Vec::new();
         for Group { services, model } in &self.groups {
@@ -295,7 +299,7 @@ impl<'a, const W: usize> Search<'a, W> {
                 stop,
             )?);
         }
-        let mut more = further::Further::default();
+        let mut non_initial = further::NonInitialFindings::default();
         let mut dead_ends = Vec::new();
         if further {
             let ends =
@@ -305,7 +309,13 @@ impl<'a, const W: usize> Search<'a, W> {
             if cut_short {
                 left_out.push(Diagnostic::note("histories-over-budget"));
             } else {
-                more = self.further(&starts, lost.groups, lost.max_lost, &cuts, &mut left_out)?;
+                non_initial = self.explore_non_initial(
+                    &starts,
+                    lost.groups,
+                    lost.max_lost,
+                    &cuts,
+                    &mut left_out,
+                )?;
             }
         }
         let interrupted = is_stopped();
@@ -320,16 +330,16 @@ impl<'a, const W: usize> Search<'a, W> {
                 .map(|node| node.name.clone()))
             .collect(),
             seed: self.query.limits.seed,
-            lost: lost.max_lost.0,
+            lost: lost.max_lost.at_once,
             start,
             survivability,
             windows,
             distance,
             minimal_cut_sequences,
             dead_ends,
-            returned_states: more.states,
-            after_return: more.losses,
-            further_cut_sequences: more.cuts,
+            returned_states: non_initial.states,
+            after_return: non_initial.losses,
+            further_cut_sequences: non_initial.cuts,
             interrupted,
             left_out,
             diagnostics: Vec::from_iter(sampled),
@@ -432,13 +442,12 @@ fn refused(error: ExploreError) -> RunError {
     }
 }
 
-/// The maximum number of lost nodes within the fixed limits: in simultaneous losses, and in
-/// sequential ones.
+/// The maximum number of lost nodes within the fixed limits.
 fn max_lost(
     nodes: usize,
     requested: Option<usize>,
     notes: &mut Vec<Diagnostic>,
-) -> Result<(usize, usize), AnalysisError> {
+) -> Result<MaxLost, AnalysisError> {
     let wanted = requested.unwrap_or(DEFAULT_LOST).min(nodes);
     let fits = |limit: usize, count: fn(usize, usize) -> usize| {
         (1..=wanted)
@@ -475,7 +484,10 @@ fn max_lost(
                 .value("tried", orders),
         );
     }
-    Ok((sets, orders))
+    Ok(MaxLost {
+        at_once: sets,
+        in_sequence: orders,
+    })
 }
 
 /// A note if the timer offsets of some losses were sampled, not enumerated.

@@ -4,7 +4,7 @@
 //! maximum number of lost nodes. The others then run from small sets to large ones until the budget
 //! is spent. See docs/explanation/methods.md.
 
-use super::losses::{self, GroupLosses, Task, TaskResult};
+use super::losses::{self, GroupLosses, MaxLost, Task, TaskResult};
 use super::{Search, unless_stopped};
 use crate::automaton::{Node, NodeSet};
 use crate::engine::budget;
@@ -20,9 +20,8 @@ type Start<'m, const W: usize> = (Explorer<'m, W>, QuiescentStates<W>);
 /// The outcome of the losses of all groups.
 pub(super) struct Lost<'m, const W: usize> {
     pub(super) groups: Vec<GroupLosses<'m, W>>,
-    /// Maximum number of lost nodes within the budget: in simultaneous losses, and in sequential
-    /// ones.
-    pub(super) max_lost: (usize, usize),
+    /// The largest losses that fit the budget.
+    pub(super) max_lost: MaxLost,
     /// Whether the budget ran out before all losses up to `max_lost` were tried.
     pub(super) cut_short: bool,
 }
@@ -37,7 +36,7 @@ struct Tried<'m, const W: usize> {
 impl<const W: usize> Search<'_, W> {
     pub(super) fn losses<'m>(&self, starts: &[Start<'m, W>]) -> Result<Lost<'m, W>, RunError> {
         let nodes = self.scenario.machines();
-        let mut pilot = self.tasks((1, 1));
+        let mut pilot = self.tasks(MaxLost::ONE);
         if budget::is_small(nodes) {
             // Longer orders begin with these, and nearly always fit.
             pilot.retain(|task| matches!(task, Task::Simultaneous(..)));
@@ -45,9 +44,10 @@ impl<const W: usize> Search<'_, W> {
         let mut groups: Vec<Tried<'m, W>> = starts.iter().map(|_| Tried::default()).collect();
         let mut complete = self.run_tasks(starts, &pilot, &mut groups)?;
         let costliest = groups.iter().map(|group| group.work).max().unwrap_or(0);
-        let max_lost = match complete {
-            true => self.affordable(costliest / pilot.len() as u64),
-            false => (1, 1),
+        let max_lost = if complete {
+            self.affordable(costliest / pilot.len() as u64)
+        } else {
+            MaxLost::ONE
         };
         let mut tasks = self.tasks(max_lost);
         tasks.retain(|task| match task {
@@ -108,31 +108,38 @@ impl<const W: usize> Search<'_, W> {
         Ok((done, explorer.spent() - before))
     }
 
-    /// The largest sets and orders that the budget covers if one loss takes `each` units of work.
-    fn affordable(&self, each: u64) -> (usize, usize) {
+    /// The largest sets and orders that the budget covers.
+    fn affordable(&self, work_per_loss: u64) -> MaxLost {
         let nodes = self.scenario.machines();
-        let fits = |(sets, orders): &(usize, usize)| {
-            let losses = 3 * losses::sets(nodes, *sets) + 2 * losses::orders(nodes, *orders);
-            each.saturating_mul(losses as u64) <= self.budget
+        let fits = |max: &MaxLost| {
+            // `LossOrder` has three simultaneous kinds of loss and two sequential ones.
+            let losses =
+                3 * losses::sets(nodes, max.at_once) + 2 * losses::orders(nodes, max.in_sequence);
+            work_per_loss.saturating_mul(losses as u64) <= self.budget
         };
-        let (sets, orders) = self.max_lost;
-        let smaller = (1..=sets)
+        (1..=self.max_lost.at_once)
             .rev()
-            .flat_map(|sets| [(sets, sets), (sets, sets - 1)]);
-        let mut smaller = smaller.map(|(sets, length)| (sets, length.clamp(1, orders)));
-        smaller.find(fits).unwrap_or((1, 1))
+            .flat_map(|size| [(size, size), (size, size - 1)])
+            .map(|(at_once, length)| MaxLost {
+                at_once,
+                in_sequence: length.clamp(1, self.max_lost.in_sequence),
+            })
+            .find(fits)
+            .unwrap_or(MaxLost::ONE)
     }
 
-    fn tasks(&self, (sets, orders): (usize, usize)) -> Vec<Task<W>> {
+    fn tasks(&self, max: MaxLost) -> Vec<Task<W>> {
         let nodes = self.scenario.machines();
         let mut tasks = Vec::new();
         for how in LossOrder::ALL {
             if how.in_order() {
-                tasks.extend((0..nodes).map(|node| Task::InOrder(how, Node(node as u16), orders)));
+                tasks.extend(
+                    (0..nodes).map(|node| Task::InOrder(how, Node(node as u16), max.in_sequence)),
+                );
             } else {
                 // A partition needs nodes on both sides.
                 let is_possible = |set: &NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
-                let sets = losses::all_sets(nodes, sets)
+                let sets = losses::all_sets(nodes, max.at_once)
                     .into_iter()
                     .filter(is_possible);
                 tasks.extend(sets.map(|set| Task::Simultaneous(how, set)));

@@ -1,6 +1,6 @@
 //! The daemons of a design with their roles and messages, from `[[daemons]]` in `words.toml`.
 
-use crate::automaton::{Node, NodeSet, SetId, Step};
+use crate::automaton::{NodeSet, SetId, Step};
 use crate::data::words::{self, Role};
 use crate::diagnostic::Language;
 use crate::model::Model;
@@ -67,6 +67,9 @@ impl<'a, const W: usize> Scope<'a, W> {
         set
     }
 
+    /// Parses a term: `NAME` is the members of a set and `~NAME` its domain, `$PATH` the domain of
+    /// the signal that a parameter names, `?FLAG` all nodes if a resource has that flag, and `@ROLE`
+    /// the hosts of the instances in that role.
     fn term(&self, text: &'static str) -> Option<Term<W>> {
         let registry = self.model.registry();
         let domain = |id| Term::Fixed(registry.set_info(id).domain);
@@ -83,7 +86,7 @@ impl<'a, const W: usize> Scope<'a, W> {
             ("@", role) => {
                 Term::Instance(index_of(self.model, self.protocol?)?, role, self.process?)
             }
-            _ if text == "members" => Term::Fixed(set_of(&self.protocol?.nodes)),
+            _ if text == "members" => Term::Fixed(NodeSet::of_indices(&self.protocol?.nodes)),
             _ => Term::In(self.set(text)?),
         })
     }
@@ -268,10 +271,6 @@ pub(super) fn name_of(entry: &words::Daemon, spec: &ProtocolSpec, language: Lang
 /// The index of a protocol among the automata.
 fn index_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usize> {
     model.automata().position(|part| part.name() == spec.name)
-}
-
-fn set_of<const W: usize>(nodes: &[usize]) -> NodeSet<W> {
-    nodes.iter().map(|node| Node(*node as u16)).collect()
 }
 
 fn select<const W: usize>(
