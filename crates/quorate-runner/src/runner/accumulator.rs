@@ -9,11 +9,11 @@ use super::load_sum::LoadSum;
 use super::months::Months;
 use super::outcome::{
     EngineKind, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome, ServiceOutcome,
-    TallyLevel, TallyMean, worst_relative_error,
+    TallyLevel, TallyMean, unknown_share, worst_relative_error,
 };
 use super::rare::{attribution, nodes_down};
 use super::trace_sampling::TraceSampling;
-use super::{requests, year};
+use super::year;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::engine::causes::Sources;
@@ -66,6 +66,7 @@ struct ServiceSum {
     outages_after_fault: u64,
     cause_s: Vec<f64>,
     root_causes: CauseSum,
+    /// Downtime by the number of nodes that were down when its outage began.
     lost_s: [f64; LOST_LEVELS],
     months: Months,
     /// Observed times to the first outage, in seconds.
@@ -82,7 +83,7 @@ struct TallySum {
 
 /// The share of time at one value of a tally, and at all others. The interval is computed from
 /// whichever of the two is rarer.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 struct LevelSum {
     here: Moments,
     elsewhere: Moments,
@@ -129,7 +130,7 @@ impl Accumulator {
             .map(|(tally, spec)| TallySum {
                 name: tally.name.clone(),
                 flow_per_s: spec.flow_per_s,
-                levels: vec![LevelSum::new(); tally.limit as usize + 1],
+                levels: vec![LevelSum::default(); tally.limit as usize + 1],
                 mean: Moments::new(),
             })
             .collect();
@@ -137,9 +138,10 @@ impl Accumulator {
             scenario: scenario.clone(),
             config: *config,
             names: Names::new(model, scenario, &Sources::new(model, scenario)),
-            to_trace: match scenario.traces_causes {
-                true => TraceSampling::All,
-                false => TraceSampling::None,
+            to_trace: if scenario.traces_causes {
+                TraceSampling::All
+            } else {
+                TraceSampling::None
             },
             services,
             tallies,
@@ -295,6 +297,16 @@ impl Accumulator {
         }
     }
 
+    fn shares(&self, tally: &TallySum) -> Vec<TallyLevel> {
+        (0..)
+            .zip(&tally.levels)
+            .map(|(value, level)| TallyLevel {
+                value,
+                share: self.share(level),
+            })
+            .collect()
+    }
+
     /// The result.
     pub fn finish(self, interrupted: bool) -> RunOutcome {
         let sums = self.sums(interrupted, true);
@@ -337,18 +349,7 @@ impl Accumulator {
         let tallies = self
             .tallies
             .iter()
-            .map(|tally| {
-                let shares = tally
-                    .levels
-                    .iter()
-                    .enumerate()
-                    .map(|(value, level)| TallyLevel {
-                        value: value as u64,
-                        share: self.share(level),
-                    })
-                    .collect();
-                (tally.name.clone(), shares)
-            })
+            .map(|tally| (tally.name.clone(), self.shares(tally)))
             .collect::<BTreeMap<_, Vec<TallyLevel>>>();
         let tally_means = self
             .tallies
@@ -449,9 +450,10 @@ impl Accumulator {
 
     fn service(&self, index: usize, sum: &ServiceSum, with_lengths: bool) -> ServiceOutcome {
         let none = Durations::new();
-        let (outages, failovers) = match with_lengths {
-            true => (&sum.outage_lengths, &sum.failovers),
-            false => (&none, &none),
+        let (outages, failovers) = if with_lengths {
+            (&sum.outage_lengths, &sum.failovers)
+        } else {
+            (&none, &none)
         };
         let confidence = self.config.confidence;
         let unavailability = self.unavailability(sum);
@@ -463,31 +465,18 @@ impl Accumulator {
         }
         let failed = match (&load, &sum.spec.demand) {
             (Some(load), _) => load.failed_share,
-            (None, Some(_)) => requests::unknown(confidence),
+            (None, Some(_)) => unknown_share(confidence),
             (None, None) => self.share_of_time(&sum.failed),
         };
         let total: f64 = sum.cause_s.iter().sum();
         let yearly_downtime_s = sum.months.yearly_downtime_s();
         ServiceOutcome {
-            availability: unavailability.complement(),
-            unavailability,
-            forecast: None,
-            request_forecast: None,
-            claim_probability: None,
-            has_ranges: false,
-            latency_forecast: None,
-            unavailability_method: Some(MeanMethod::Simulate),
-            forecast_basis: None,
-            expected: None,
-            risks: Vec::new(),
-            incidents: None,
             request_availability: failed.complement(),
             read_only: sum
                 .spec
                 .read_only
                 .is_some()
                 .then(|| self.share_of_time(&sum.read_only)),
-            downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: self.per_year(&sum.outages),
             planned: (!self.rounds.is_empty()).then(|| self.planned(sum)),
             lost_writes: self
@@ -501,10 +490,7 @@ impl Accumulator {
                 self.replications(),
                 confidence,
             ),
-            mean_outage_s: None,
-            mean_time_between_outages_s: None,
             outage_s: outages.quantiles(confidence),
-            crashes: None,
             failover_s: failovers.quantiles(confidence),
             outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
             causes: sum.root_causes.causes(&self.names, total > 0.0),
@@ -512,25 +498,17 @@ impl Accumulator {
             nodes_down: nodes_down(&sum.lost_s),
             load,
             claimed: sum.spec.claimed,
-            label: None,
-            fails_only_by_load: false,
             failover_steps: failovers.cdf_points(CURVE_POINTS),
             outage_steps: outages.cdf_points(CURVE_POINTS),
             year: year::simulated(&yearly_downtime_s, &self.config),
             yearly_downtime_s,
             months: sum.months.clone().with_unseen(self.assumed_s()),
+            ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Simulate)
         }
     }
 }
 
 impl LevelSum {
-    fn new() -> LevelSum {
-        LevelSum {
-            here: Moments::new(),
-            elsewhere: Moments::new(),
-        }
-    }
-
     fn add(&mut self, time: Nanos, horizon: Nanos) {
         self.here.push(time.0 as f64 / horizon.0 as f64);
         self.elsewhere
@@ -580,6 +558,7 @@ impl ServiceSum {
         }
     }
 
+    /// Returns the service's entry of [`ReplicationRow::services`].
     fn add(&mut self, record: &ServiceRecord, end: Nanos) -> (f64, f64, f64) {
         if let Some(first) = record.first_outage_ns {
             self.first_outages.push(Nanos(first).seconds());

@@ -11,6 +11,7 @@ pub mod absorbing;
 pub mod accumulator;
 mod approximation_error;
 mod batch;
+mod blank_outcome;
 pub mod causes;
 mod chain_causes;
 pub mod conditions;
@@ -264,9 +265,10 @@ fn run_with_width<const W: usize>(
     observer: &dyn ProgressObserver,
 ) -> Result<PartialRun, RunError> {
     let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
-    let model = match observer.reads_load() {
-        true => model.for_measures(),
-        false => model.without_load().for_measures(),
+    let model = if observer.reads_load() {
+        model.for_measures()
+    } else {
+        model.without_load().for_measures()
     };
     let mut accumulator = Accumulator::new(scenario, &model, config);
     if let Some(partial) = interim.as_mut().and_then(|interim| interim.partial.take()) {

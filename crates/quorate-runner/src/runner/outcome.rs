@@ -257,9 +257,10 @@ impl RunOutcome {
     pub fn of(mut self, scenario: &Scenario) -> RunOutcome {
         let is_static = is_static_model(scenario);
         if scenario.arithmetic.unwrap_or(is_static) {
-            self.diagnose([match is_static {
-                true => Diagnostic::note("static-model"),
-                false => Diagnostic::note("declared-static-model"),
+            self.diagnose([if is_static {
+                Diagnostic::note("static-model")
+            } else {
+                Diagnostic::note("declared-static-model")
             }]);
         }
         self
@@ -495,6 +496,16 @@ pub struct ServiceOutcome {
     /// Downtime and outages of each simulated month, for service level objectives.
     #[serde(skip)]
     pub months: Months,
+}
+
+/// A share or probability that was not computed: anything from 0 to 1.
+pub(super) fn unknown_share(confidence: f64) -> Estimate {
+    Estimate {
+        estimate: f64::NAN,
+        low: 0.0,
+        high: 1.0,
+        confidence,
+    }
 }
 
 /// The downtime of a single year, taken at random from the horizon.

@@ -5,21 +5,11 @@
 
 use super::forecast::{FORECAST_CONFIDENCE, Forecast};
 
-use super::outcome::ServiceOutcome;
+use super::outcome::{ServiceOutcome, unknown_share};
 use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::estimate::Estimate;
 use crate::scenario::{Files, Scenario};
-
-/// A request availability that was not computed.
-pub(super) fn unknown(confidence: f64) -> Estimate {
-    Estimate {
-        estimate: f64::NAN,
-        low: 0.0,
-        high: 1.0,
-        confidence,
-    }
-}
 
 /// Withdraws the request availability of every service with a demand: without queues it would
 /// ignore overload.
@@ -27,7 +17,7 @@ pub(super) fn withdrawn(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutc
     for (name, service) in &mut outcome.services {
         let mut specs = scenario.services.iter();
         if specs.any(|spec| spec.name == *name && spec.demand.is_some()) {
-            service.request_availability = unknown(outcome.confidence);
+            service.request_availability = unknown_share(outcome.confidence);
         }
     }
     outcome

@@ -5,7 +5,7 @@
 //! Reference: Goyal, Shahabuddin, Heidelberger, Nicola and Glynn, A unified framework for
 //! simulating Markovian models of highly dependable systems, 1992.
 
-use super::super::outcome::ServiceOutcome;
+use super::super::outcome::{ServiceOutcome, unknown_share};
 use super::{empty_outcome, sums};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
@@ -19,9 +19,10 @@ use crate::runner::parallel;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario, ServiceSpec};
 
-/// Biased and unbiased cycles of a batch. Most are biased, because downtime is harder to estimate than
-/// the length of a cycle.
-const BATCH: (u64, u64) = (64, 16);
+/// The cycles of a batch. Most are biased, because downtime is harder to estimate than the length
+/// of a cycle.
+const BIASED_CYCLES: u64 = 64;
+const UNBIASED_CYCLES: u64 = 16;
 /// Consecutive batches that one thread simulates.
 const CHUNK: u64 = 16;
 /// Chunks grow so that there are at most this many, because each builds its own state table.
@@ -30,11 +31,13 @@ const MAX_CHUNKS: u64 = 8;
 /// that still lacks the rare cycles of large weight.
 const FIRST_CHECK: u64 = 256;
 /// Most batches with a requested precision, and without one.
-const MAX_BATCHES: (u64, u64) = (1_000_000, 20_000);
+const MAX_BATCHES: u64 = 1_000_000;
+const DEFAULT_MAX_BATCHES: u64 = 20_000;
 /// The default target for the relative half width.
 const DEFAULT_ERROR: f64 = 0.01;
 
 /// The running sums of one service.
+#[derive(Default)]
 struct Sum {
     down: Moments,
     read_only: Moments,
@@ -125,8 +128,8 @@ fn simulate<const W: usize>(
     let new = || Ok(ImportanceSampler::new(model, service, config.seed)?.cancellable(stop));
     let mut sum = Sum::new(new().map_err(refuse)?.states(), config.confidence);
     let (wanted, limit) = match config.relative_error {
-        Some(wanted) => (wanted, MAX_BATCHES.0),
-        None => (DEFAULT_ERROR, MAX_BATCHES.1),
+        Some(wanted) => (wanted, MAX_BATCHES),
+        None => (DEFAULT_ERROR, DEFAULT_MAX_BATCHES),
     };
     let mut next_check = FIRST_CHECK;
     loop {
@@ -139,7 +142,7 @@ fn simulate<const W: usize>(
             let mut sampler = new()?;
             let mut batches = Vec::new();
             for batch in first..next_check.min(first + size) {
-                match sampler.play(batch, BATCH.0, BATCH.1) {
+                match sampler.play(batch, BIASED_CYCLES, UNBIASED_CYCLES) {
                     Err(NotBiased::Stopped) => break,
                     results => batches.push(results?),
                 }
@@ -175,27 +178,15 @@ fn simulate<const W: usize>(
 
 impl Sum {
     fn new(states: usize, confidence: f64) -> Sum {
-        let none = Moments::new;
         Sum {
-            down: none(),
-            read_only: none(),
-            failed: none(),
-            outages: none(),
-            with_outage: none(),
-            length: none(),
-            up_to_outage: none(),
-            totals: Vec::new(),
-            cause_s: Vec::new(),
-            cycles: 0,
-            steps: 0,
             states,
-            interrupted: false,
             confidence,
+            ..Sum::default()
         }
     }
 
     fn add(&mut self, cycles: &Cycles, lengths: &Lengths) {
-        let (biased, unbiased) = (BATCH.0 as f64, BATCH.1 as f64);
+        let (biased, unbiased) = (BIASED_CYCLES as f64, UNBIASED_CYCLES as f64);
         self.down.push(cycles.down_s / biased);
         self.read_only.push(cycles.read_only_s / biased);
         self.failed.push(cycles.failed_s / biased);
@@ -208,19 +199,19 @@ impl Sum {
         for (sum, part) in self.cause_s.iter_mut().zip(&cycles.cause_s) {
             *sum += part;
         }
-        self.cycles += BATCH.0 + BATCH.1;
+        self.cycles += BIASED_CYCLES + UNBIASED_CYCLES;
         self.steps += lengths.steps;
     }
 
     /// The ratio of a mean over biased cycles to a mean over unbiased ones. The two are
     /// independent, so their relative errors add in quadrature.
-    fn ratio(&self, above: &Moments, below: &Moments, assumed: f64) -> Estimate {
-        let above = rare_total(above, assumed, self.confidence);
-        let below = mean(below, self.confidence);
-        let estimate = above.estimate / below.estimate;
-        let spread = estimate * below.relative_half_width();
-        let low = libm::hypot(estimate - above.low / below.estimate, spread);
-        let high = libm::hypot(above.high / below.estimate - estimate, spread);
+    fn ratio(&self, numerator: &Moments, denominator: &Moments, assumed: f64) -> Estimate {
+        let numerator = rare_total(numerator, assumed, self.confidence);
+        let denominator = mean(denominator, self.confidence);
+        let estimate = numerator.estimate / denominator.estimate;
+        let spread = estimate * denominator.relative_half_width();
+        let low = libm::hypot(estimate - numerator.low / denominator.estimate, spread);
+        let high = libm::hypot(numerator.high / denominator.estimate - estimate, spread);
         Estimate {
             estimate,
             low: (estimate - low).max(0.0),
@@ -240,13 +231,7 @@ impl Sum {
         let unavailability = self.share(&self.down);
         let outages_per_s = self.ratio(&self.outages, &self.length, 1.0);
         let rate = self.ratio(&self.with_outage, &self.up_to_outage, 1.0);
-        let any = outages_per_s.estimate > 0.0;
-        let unknown = Estimate {
-            estimate: f64::NAN,
-            low: 0.0,
-            high: 1.0,
-            confidence: self.confidence,
-        };
+        let has_outages = outages_per_s.estimate > 0.0;
         // Numerator and denominator are correlated, so the interval conservatively combines the
         // ends of both.
         let length = |seconds: &Estimate| Estimate {
@@ -256,24 +241,9 @@ impl Sum {
             confidence: self.confidence,
         };
         ServiceOutcome {
-            availability: unavailability.complement(),
-            unavailability,
-            forecast: None,
-            request_forecast: None,
-            claim_probability: None,
-            has_ranges: false,
-            latency_forecast: None,
-            unavailability_method: Some(MeanMethod::Rare),
-            forecast_basis: None,
-            expected: None,
-            risks: Vec::new(),
-            incidents: None,
             request_availability: self.share(&self.failed).complement(),
             read_only: (spec.read_only.is_some()).then(|| self.share(&self.read_only)),
-            downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: outages_per_s.scaled(Nanos::SECONDS_PER_YEAR),
-            planned: None,
-            lost_writes: None,
             up_at_end: unavailability.complement(),
             mttf_s: Estimate {
                 estimate: 1.0 / rate.estimate,
@@ -282,25 +252,12 @@ impl Sum {
                 confidence: self.confidence,
             },
             mttf_assumes_constant_rate: false,
-            no_outage: unknown,
-            mean_outage_s: any.then(|| length(&unavailability)),
-            mean_time_between_outages_s: any.then(|| length(&unavailability.complement())),
-            outage_s: None,
-            crashes: None,
-            failover_s: None,
-            outages_after_fault: None,
-            causes: Causes::default(),
+            no_outage: unknown_share(self.confidence),
+            mean_outage_s: has_outages.then(|| length(&unavailability)),
+            mean_time_between_outages_s: has_outages.then(|| length(&unavailability.complement())),
             attribution: sums::attribution(causes, &self.cause_s),
-            nodes_down: Vec::new(),
-            load: None,
             claimed: spec.claimed,
-            label: None,
-            fails_only_by_load: false,
-            failover_steps: Vec::new(),
-            outage_steps: Vec::new(),
-            year: None,
-            yearly_downtime_s: Vec::new(),
-            months: crate::runner::months::Months::default(),
+            ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Rare)
         }
     }
 }

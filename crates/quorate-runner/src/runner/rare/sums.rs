@@ -16,6 +16,7 @@ use crate::scenario::ServiceSpec;
 use crate::sort::Sort;
 
 /// The running sums of one service.
+#[derive(Default)]
 pub struct ServiceSum {
     down: Moments,
     failed: Moments,
@@ -80,22 +81,9 @@ impl Scale {
 impl ServiceSum {
     /// An empty sum of a service with this number of causes.
     pub fn new(causes: usize) -> ServiceSum {
-        let none = Moments::new;
         ServiceSum {
-            down: none(),
-            failed: none(),
-            read_only: none(),
-            planned: none(),
-            unplanned: none(),
-            outages: none(),
-            planned_outages: none(),
-            unplanned_outages: none(),
-            first_outage: none(),
-            since_first: none(),
-            down_at_end: none(),
             cause_s: vec![0.0; causes],
-            root_causes: CauseSum::default(),
-            lost_s: [0.0; LOST_LEVELS],
+            ..ServiceSum::default()
         }
     }
 
@@ -137,62 +125,35 @@ impl ServiceSum {
         scale: &Scale,
     ) -> ServiceOutcome {
         let unavailability = self.unavailability(scale);
-        let ever = scale.probability(&self.first_outage);
+        let any_outage = scale.probability(&self.first_outage);
         ServiceOutcome {
-            lost_writes: None,
-            availability: unavailability.complement(),
-            unavailability,
-            forecast: None,
-            request_forecast: None,
-            claim_probability: None,
-            has_ranges: false,
-            latency_forecast: None,
-            unavailability_method: Some(MeanMethod::Rare),
-            forecast_basis: None,
-            expected: None,
-            risks: Vec::new(),
-            incidents: None,
             request_availability: scale.share(&self.failed).complement(),
             read_only: (spec.read_only.is_some()).then(|| scale.share(&self.read_only)),
-            downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: scale.per_year(&self.outages),
             planned: maintained.then(|| self.planned(scale)),
             up_at_end: scale.probability(&self.down_at_end).complement(),
-            mttf_s: self.mttf_s(ever, scale),
+            mttf_s: self.mttf_s(any_outage, scale),
             mttf_assumes_constant_rate: true,
-            no_outage: ever.complement(),
-            mean_outage_s: None,
-            mean_time_between_outages_s: None,
-            outage_s: None,
-            crashes: None,
-            failover_s: None,
-            outages_after_fault: None,
+            no_outage: any_outage.complement(),
             causes: self.root_causes.causes(names, self.down.sum() > 0.0),
             attribution: attribution(causes, &self.cause_s),
             nodes_down: nodes_down(&self.lost_s),
-            load: None,
             claimed: spec.claimed,
-            label: None,
-            fails_only_by_load: false,
-            failover_steps: Vec::new(),
-            outage_steps: Vec::new(),
-            year: None,
-            yearly_downtime_s: Vec::new(),
-            months: crate::runner::months::Months::default(),
+            ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Rare)
         }
     }
 
     /// MTTF as exposure time divided by first outages, which assumes a constant failure rate. The
     /// interval conservatively combines the ends of both intervals.
-    fn mttf_s(&self, ever: Estimate, scale: &Scale) -> Estimate {
+    fn mttf_s(&self, any_outage: Estimate, scale: &Scale) -> Estimate {
         let whole = (scale.config.warm_up + scale.config.horizon).seconds();
         let since = mean(&self.since_first, scale.config.confidence);
         let waited = |since: f64| (whole - since).clamp(0.0, whole);
         Estimate {
-            estimate: waited(since.estimate) / ever.estimate,
-            low: waited(since.high) / ever.high,
-            high: waited(since.low) / ever.low,
-            confidence: ever.confidence,
+            estimate: waited(since.estimate) / any_outage.estimate,
+            low: waited(since.high) / any_outage.high,
+            high: waited(since.low) / any_outage.low,
+            confidence: any_outage.confidence,
         }
     }
 

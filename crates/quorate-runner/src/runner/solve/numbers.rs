@@ -10,7 +10,7 @@ use crate::engine::solve::measures::{ServiceAnswer, Shares, TallyAnswer};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::method::MeanMethod;
-use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean};
+use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean, unknown_share};
 use crate::scenario::ServiceSpec;
 use crate::sort::Sort;
 
@@ -42,7 +42,7 @@ impl<const W: usize> Solver<'_, W> {
         &self,
         (index, spec): (usize, &ServiceSpec),
         answer: &ServiceAnswer,
-        part: &Solution,
+        solution: &Solution,
         causes: &[String],
         notes: &mut Vec<Diagnostic>,
     ) -> ServiceOutcome {
@@ -53,13 +53,13 @@ impl<const W: usize> Solver<'_, W> {
             notes.push(note.value("steady_state_unavailability", answer.steady.down));
         }
         let shares: &Shares = span.unwrap_or(&answer.steady);
-        let error = part.error + self.start_share(span.is_some());
+        let error = solution.error + self.start_share(span.is_some());
         let share = |value: f64| self.estimate(value, error, answer.beyond).clamped(0.0, 1.0);
         let plain = |value: f64| self.estimate(value, error, 0.0);
         // Outages in truncated states are assumed to be as long as the others.
         let truncated = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
         let outages_per_s = self.estimate(shares.outages_per_s, error, truncated);
-        let underflows = shares.down < SMALLEST && part.can_fail.contains(&index);
+        let underflows = shares.down < SMALLEST && solution.can_fail.contains(&index);
         let bounded = |value: Estimate, bound: f64| match underflows {
             true => Estimate {
                 estimate: 0.0,
@@ -90,7 +90,7 @@ impl<const W: usize> Solver<'_, W> {
             let mean_s = time / shares.outages_per_s;
             (shares.outages_per_s > 0.0).then(|| self.estimate(mean_s, error, 0.0))
         };
-        let causes = match part.causes.get(&index) {
+        let causes = match solution.causes.get(&index) {
             Some(causes) => causes.clone(),
             None if attribution.is_empty() => Causes::default(),
             None => {
@@ -99,21 +99,8 @@ impl<const W: usize> Solver<'_, W> {
             }
         };
         ServiceOutcome {
-            availability: unavailability.complement(),
-            unavailability,
-            forecast: None,
-            request_forecast: None,
-            claim_probability: None,
-            has_ranges: false,
-            latency_forecast: None,
-            unavailability_method: Some(MeanMethod::Solve),
-            forecast_basis: None,
-            expected: None,
-            risks: Vec::new(),
-            incidents: None,
             request_availability: failed.complement(),
             read_only: spec.read_only.is_some().then(|| share(shares.read_only)),
-            downtime_s_per_year: unavailability.scaled(Nanos::SECONDS_PER_YEAR),
             outages_per_year: bounded(outages_per_s.scaled(Nanos::SECONDS_PER_YEAR), SMALLEST),
             up_at_end: share(answer.up_at_end.map_or(answer.steady.down, |up| 1.0 - up))
                 .complement(),
@@ -121,27 +108,16 @@ impl<const W: usize> Solver<'_, W> {
             mttf_assumes_constant_rate: false,
             no_outage: answer
                 .no_outage
-                .map_or(self.unknown_share(), |value| plain(value).clamped(0.0, 1.0)),
+                .map_or(unknown_share(self.config.confidence), |value| {
+                    plain(value).clamped(0.0, 1.0)
+                }),
             mean_outage_s: mean(shares.down),
             mean_time_between_outages_s: mean(1.0 - shares.down),
-            outage_s: None,
-            crashes: None,
-            failover_s: None,
-            outages_after_fault: None,
             causes,
             attribution,
-            nodes_down: Vec::new(),
-            planned: None,
-            lost_writes: None,
-            load: None,
             claimed: spec.claimed,
-            label: None,
-            fails_only_by_load: false,
-            failover_steps: Vec::new(),
-            outage_steps: Vec::new(),
-            year: part.years.get(&index).copied(),
-            yearly_downtime_s: Vec::new(),
-            months: crate::runner::months::Months::default(),
+            year: solution.years.get(&index).copied(),
+            ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Solve)
         }
     }
 
@@ -149,26 +125,17 @@ impl<const W: usize> Solver<'_, W> {
     /// initial transient lasts about one repair.
     fn start_share(&self, has_span: bool) -> f64 {
         let repair = self.whole.slowest_repair().seconds();
-        match self.limits.compared && !has_span {
-            true => (repair / self.config.horizon.seconds()).min(1.0),
-            false => 0.0,
-        }
-    }
-
-    /// A probability that could not be computed: anything is possible.
-    fn unknown_share(&self) -> Estimate {
-        Estimate {
-            estimate: f64::NAN,
-            low: 0.0,
-            high: 1.0,
-            confidence: self.config.confidence,
+        if self.limits.compared && !has_span {
+            (repair / self.config.horizon.seconds()).min(1.0)
+        } else {
+            0.0
         }
     }
 
     pub(super) fn tally(
         &self,
         answer: &TallyAnswer,
-        part: &Solution,
+        solution: &Solution,
         flow_per_s: Option<f64>,
     ) -> (Vec<TallyLevel>, TallyMean) {
         let mean_of = |levels: &[f64]| -> f64 {
@@ -183,9 +150,9 @@ impl<const W: usize> Solver<'_, W> {
             self.limits.compared || start_matters(mean_of(span), mean_of(&answer.steady), max)
         });
         let levels = span.unwrap_or(&answer.steady);
-        let error = part.error + self.start_share(span.is_some());
+        let error = solution.error + self.start_share(span.is_some());
         // Truncated states may have any value of the tally.
-        let truncated = part.beyond.unwrap_or(0.0);
+        let truncated = solution.beyond.unwrap_or(0.0);
         let widened = |value: Estimate, max: f64| Estimate {
             low: (value.low - truncated * max).max(0.0),
             high: value.high + truncated * max,
