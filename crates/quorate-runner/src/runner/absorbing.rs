@@ -8,7 +8,7 @@
 //! Reference: Rausand and Høyland, System Reliability Theory, 2nd edition, 2004.
 
 use super::RunConfig;
-use crate::automaton::{Node, NodeSet};
+use crate::automaton::NodeSet;
 use crate::engine::loss;
 use crate::model::Model;
 use crate::model::measure::Condition;
@@ -48,7 +48,7 @@ pub fn unavailability_bound<const W: usize>(
         }
     }
     let stays_down = |nodes: &[usize]| {
-        let lost: NodeSet<W> = nodes.iter().map(|index| Node(*index as u16)).collect();
+        let lost: NodeSet<W> = NodeSet::of_indices(nodes);
         let state = loss::after_return(model, lost, config.seed);
         let reading = state.map(|state| model.services()[service].read(&state).condition);
         reading.is_ok_and(|condition| condition >= Condition::ReadOnly)
@@ -66,14 +66,15 @@ fn all_down_per_s(scenario: &Scenario, nodes: &[usize]) -> f64 {
         let node = &scenario.nodes[*index];
         (node.failure.mean(), node.repair.mean() + node.boot.mean())
     };
-    let last = |last: &usize| {
+    // The rate at which one node fails while all others are down.
+    let rate_as_last = |last: &usize| {
         let others = nodes.iter().filter(|index| *index != last).map(times);
         let down: f64 = others
             .map(|(time_to_failure, repair)| repair / (time_to_failure + repair))
             .product();
         down / times(last).0
     };
-    let per_s: f64 = nodes.iter().map(last).sum();
+    let per_s: f64 = nodes.iter().map(rate_as_last).sum();
     // Nodes that are never repaired have no such rate.
     if per_s.is_finite() { per_s } else { 0.0 }
 }

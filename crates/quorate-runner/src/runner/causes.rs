@@ -129,6 +129,7 @@ impl Names {
         Causes::of(named)
     }
 
+    /// Adds `times` to `named`, after merging the overlaps and roles that make no difference.
     fn add(&self, times: &CauseTimes, named: &mut Named) {
         let rule = |mechanism: &Mechanism| match mechanism {
             Mechanism::Timer(timer) => self.rules.get(timer),
@@ -140,17 +141,19 @@ impl Names {
             // a way that matters only where the outages mostly wait for something to come back, or
             // outweigh those of all single failures.
             let balance = cells.iter().map(|((_, mechanism), time)| {
-                match rule(mechanism).is_none_or(|(_, is_repair)| *is_repair) {
-                    true => *time,
-                    false => -*time,
+                if rule(mechanism).is_none_or(|(_, is_repair)| *is_repair) {
+                    *time
+                } else {
+                    -*time
                 }
             });
-            let mut root = cells[0].0.0;
+            let ((mut root, _), _) = cells[0];
             let [alone, overlapping] =
                 [false, true].map(|overlaps| time_of(times, Root { overlaps, ..root }));
             let is_coincidence =
                 overlapping < BEYOND_COINCIDENCE * self.coincidence[root.source as usize] * alone;
-            root.overlaps &= (balance.sum::<f64>() > 0.0 || overlapping > alone) && !is_coincidence;
+            let mostly_awaits_repair = balance.sum::<f64>() > 0.0;
+            root.overlaps &= (mostly_awaits_repair || overlapping > alone) && !is_coincidence;
             for ((_, mechanism), time) in cells {
                 merged.add((root, *mechanism), *time);
             }
@@ -200,9 +203,10 @@ impl Names {
             (Kind::Unknown, _) => UNKNOWN,
         };
         // A role passes from node to node: it is one cause, whichever node had it.
-        match source.is_single && kind != "server_crash" {
-            true => (kind, String::new()),
-            false => (kind, source.subject.clone()),
+        if source.is_single && kind != "server_crash" {
+            (kind, String::new())
+        } else {
+            (kind, source.subject.clone())
         }
     }
 }
@@ -219,9 +223,10 @@ pub fn root_text(kind: &str, subject: &str) -> Option<Text> {
 
 /// Puts the subject of a root cause into its text, or else appends it.
 pub(super) fn with_subject(text: &Text, subject: &str) -> Text {
-    match subject.is_empty() || text.en.contains("{subject}") {
-        true => text.with(&[("subject", &Text::of_part(subject))]),
-        false => text.named(subject),
+    if subject.is_empty() || text.en.contains("{subject}") {
+        text.with(&[("subject", &Text::of_part(subject))])
+    } else {
+        text.named(subject)
     }
 }
 
@@ -323,9 +328,10 @@ pub(super) struct CauseSum {
 impl CauseSum {
     /// Adds a replication with this downtime; `times` is empty if it was not traced.
     pub fn add(&mut self, times: &CauseTimes, down_s: f64) {
-        match times.0.is_empty() {
-            true => self.untraced_s += down_s,
-            false => self.times.add_all(times),
+        if times.0.is_empty() {
+            self.untraced_s += down_s
+        } else {
+            self.times.add_all(times)
         }
     }
 
@@ -357,9 +363,10 @@ impl CauseSum {
     pub fn causes(&self, names: &Names, was_down: bool) -> Causes {
         let mut named = self.earlier.clone();
         names.add(&self.all_times(), &mut named);
-        match was_down && named.is_empty() {
-            true => Causes::unknown(),
-            false => Causes::of(named),
+        if was_down && named.is_empty() {
+            Causes::unknown()
+        } else {
+            Causes::of(named)
         }
     }
 }

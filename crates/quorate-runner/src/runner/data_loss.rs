@@ -58,8 +58,9 @@ struct SystemSum {
     total: Total,
     losses: Durations,
     interruptions: Durations,
-    /// The replications in which the primary kept moving, and the longest such series.
-    flapping: (u64, Flapping),
+    /// The replications in which the primary kept moving.
+    flapping_runs: u64,
+    longest_flapping: Flapping,
 }
 
 /// Accumulates the replication-lag records of all replications.
@@ -117,7 +118,8 @@ impl LossSum {
             total: Total::of(vec![index]),
             losses: Durations::new(),
             interruptions: Durations::new(),
-            flapping: Default::default(),
+            flapping_runs: 0,
+            longest_flapping: Flapping::default(),
         });
         let services = (0..model.services().len())
             .filter(|_| !all.is_empty())
@@ -138,9 +140,9 @@ impl LossSum {
                 sum.interruptions.record(length.0);
             }
             if let Some(series) = record.flapping {
-                let (count, longest) = sum.flapping;
-                let longest = std::cmp::max_by_key(series, longest, |run| run.moves);
-                sum.flapping = (count + 1, longest);
+                sum.flapping_runs += 1;
+                sum.longest_flapping =
+                    std::cmp::max_by_key(series, sum.longest_flapping, |run| run.moves);
             }
         }
         self.services
@@ -150,13 +152,13 @@ impl LossSum {
 
     /// A warning for each system whose primary kept moving.
     pub fn warnings(&self, replications: u64) -> impl Iterator<Item = Diagnostic> {
-        let flapping = self.systems.iter().filter(|sum| sum.flapping.0 > 0);
+        let flapping = self.systems.iter().filter(|sum| sum.flapping_runs > 0);
         flapping.map(move |sum| {
-            let (count, longest) = sum.flapping;
+            let longest = sum.longest_flapping;
             (Diagnostic::warning("primary-keeps-moving").value("system", &sum.name))
                 .value("moves", longest.moves)
                 .value("length_s", longest.length.seconds())
-                .value("affected", count)
+                .value("affected", sum.flapping_runs)
                 .value("replications", replications)
         })
     }

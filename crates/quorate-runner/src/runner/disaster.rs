@@ -397,8 +397,8 @@ pub fn missed_targets(all: &[DisasterRecovery]) -> Vec<Diagnostic> {
     let warning = |recovery: &DisasterRecovery| {
         let open = recovery
             .targets()
-            .filter(|target| target.2 != TargetStatus::Met);
-        let names = Vec::from_iter(open.map(|target| ["RPO", "RTO"][target.0 as usize]));
+            .filter(|(.., status)| *status != TargetStatus::Met);
+        let names = Vec::from_iter(open.map(|(objective, ..)| ["RPO", "RTO"][objective as usize]));
         let warning = Diagnostic::warning("advise-recovery-missed").value("data", &recovery.data);
         (!names.is_empty()).then(|| warning.value("objectives", names))
     };
@@ -437,9 +437,10 @@ fn cause(
     } else if let Some(site) = site {
         let drills = lose_site(design, data, &site.members, sampling).unwrap_or_default();
         let lost_s = Vec::from_iter(drills.iter().filter_map(|drill| drill.lost_s));
-        cause.mean_loss_s =
-            covered(&lost_s).map(|_| lost_s.iter().sum::<f64>() / lost_s.len() as f64);
         cause.rpo_s = covered(&lost_s);
+        if !lost_s.is_empty() {
+            cause.mean_loss_s = Some(lost_s.iter().sum::<f64>() / lost_s.len() as f64);
+        }
         cause.rto_s = covered(&Vec::from_iter(drills.iter().map(|drill| drill.down_s)));
     }
     cause

@@ -53,13 +53,8 @@ impl Losses {
                 .count()
         };
         let largest = |rank: usize| {
-            Some(
-                *self
-                    .lengths_s
-                    .iter()
-                    .nth_back(rank.checked_sub(1)?)
-                    .unwrap_or(&0.0),
-            )
+            let length_s = self.lengths_s.iter().nth_back(rank.checked_sub(1)?);
+            Some(length_s.copied().unwrap_or(0.0))
         };
         [
             ranks_reached(TAIL) + 1,
@@ -119,10 +114,9 @@ fn simulate<const W: usize>(
             losses.years += YEARS_PER_RUN;
         }
     }
-    by_list
-        .iter_mut()
-        .flatten()
-        .for_each(|losses| sort_numbers(&mut losses.lengths_s));
+    for losses in by_list.iter_mut().flatten() {
+        sort_numbers(&mut losses.lengths_s);
+    }
     Ok(by_list)
 }
 

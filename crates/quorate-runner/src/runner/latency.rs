@@ -213,13 +213,13 @@ fn distributions(served: &ServedSum, requests: f64) -> Vec<(Response, Batches)> 
     let mut clusters: Vec<(&Route, f64, Batches)> = Vec::new();
     for (route, sums) in states {
         let size = total(sums) * (1.0 - route.unbounded);
-        if (clusters.last()).is_none_or(|last| total(&last.2) + size > minor) {
+        if (clusters.last()).is_none_or(|(.., batches)| total(batches) + size > minor) {
             clusters.push((route, size, [0.0; BATCHES]));
         }
-        if let Some(last) = clusters.last_mut() {
-            add(&mut last.2, sums, 1.0 - route.unbounded);
-            if size > last.1 {
-                (last.0, last.1) = (route, size);
+        if let Some((largest_route, largest_size, batches)) = clusters.last_mut() {
+            add(batches, sums, 1.0 - route.unbounded);
+            if size > *largest_size {
+                (*largest_route, *largest_size) = (route, size);
             }
         }
     }

@@ -28,6 +28,7 @@ pub struct LoadSum {
     overload: Moments,
 }
 
+#[derive(Default)]
 struct DemandSum {
     rate_per_s: f64,
     waits_without_limit: bool,
@@ -35,6 +36,7 @@ struct DemandSum {
     failed: Moments,
     delayed: Moments,
     waited: Moments,
+    /// The failed, delayed and queued requests of each disruption.
     per_outage: [Durations; 3],
     months: Months,
     served: ServedSum,
@@ -46,6 +48,7 @@ struct DemandSum {
 
 struct NodeSum {
     name: String,
+    /// Processors, then memory.
     busy: [Moments; 2],
     peak: [f64; 2],
 }
@@ -108,9 +111,12 @@ impl LoadSum {
         let delayed = rare_total(&sum.delayed, assumed, confidence);
         // The number of requests is deterministic.
         let requests = sum.requests.mean();
-        let share = |total: Estimate| match requests > 0.0 {
-            true => total.scaled(1.0 / requests).clamped(0.0, 1.0),
-            false => Estimate::exact(0.0, confidence),
+        let share = |total: Estimate| {
+            if requests > 0.0 {
+                total.scaled(1.0 / requests).clamped(0.0, 1.0)
+            } else {
+                Estimate::exact(0.0, confidence)
+            }
         };
         let served = requests - sum.failed.mean();
         let waited = rare_total(&sum.waited, assumed * assumed_s, confidence);
@@ -179,16 +185,7 @@ impl DemandSum {
         DemandSum {
             rate_per_s: stream.rate_per_s,
             waits_without_limit: !stream.sheds_load(),
-            requests: Moments::new(),
-            failed: Moments::new(),
-            delayed: Moments::new(),
-            waited: Moments::new(),
-            per_outage: [Durations::new(), Durations::new(), Durations::new()],
-            months: Months::default(),
-            served: ServedSum::default(),
             objective: stream.clients.latency,
-            missed: Moments::new(),
-            missed_months: Months::default(),
             cautions: cautions(
                 stream
                     .stages
@@ -196,6 +193,7 @@ impl DemandSum {
                     .map(|tier| (&tier.serving, tier.places)),
                 &stream.clients,
             ),
+            ..DemandSum::default()
         }
     }
 

@@ -172,10 +172,8 @@ impl<'a> Refiner<'a> {
         (replications, events): (u64, u64),
     ) -> Result<bool, RunError> {
         let services: Vec<String> = cuts.iter().map(|cut| cut.service.clone()).collect();
-        let (part, config) = (
-            restricted_to(self.scenario, &services),
-            self.sized(replications),
-        );
+        let part = restricted_to(self.scenario, &services);
+        let config = self.sized(replications);
         let result = rare::run_within(
             &part,
             self.files,
@@ -186,9 +184,9 @@ impl<'a> Refiner<'a> {
         let is_merged = self.merge(outcome, result, EngineKind::Rare, &services)?;
         if is_merged {
             self.check_splitting(outcome, &services, replications)?;
-        }
-        for cut in cuts.iter().filter(|_| is_merged) {
-            allow_for_absorbing_failure(outcome, &cut.service, cut.absorbing_bound);
+            for cut in cuts {
+                allow_for_absorbing_failure(outcome, &cut.service, cut.absorbing_bound);
+            }
         }
         Ok(is_merged)
     }
@@ -271,10 +269,8 @@ impl<'a> Refiner<'a> {
         services: &[String],
         replications: u64,
     ) -> Result<(), RunError> {
-        let (part, config) = (
-            restricted_to(self.scenario, services),
-            self.sized(replications),
-        );
+        let part = restricted_to(self.scenario, services);
+        let config = self.sized(replications);
         let result = super::run(&part, self.files, &config, self.observer);
         self.merge(outcome, result, EngineKind::Simulate, services)?;
         Ok(())

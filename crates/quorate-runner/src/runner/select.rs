@@ -61,7 +61,7 @@ const MAX_PILOT_MULTIPLE: f64 = 200.0;
 /// The fewest replications of a simulation beside incident sampling. With fewer, Student's 95% quantile
 /// rises steeply: from 2.4 at eight to 3.2 at four.
 const FEW_REPLICATIONS: u64 = 8;
-/// Its replications double until it has this many events for each that was configured.
+/// That simulation doubles until it has this many events per configured replication.
 const SHORT_EVENTS: u64 = 1_500;
 
 /// Coarse means get the incidents of the replications divided by this.
@@ -244,9 +244,10 @@ pub fn auto(
         Ok(exact) => {
             // The chain gives means only; the lengths of outages need a simulation.
             let simulates = config.relative_error.is_none();
-            let mut outcome = match simulates {
-                true => with_exact_means(simulate()?, exact),
-                false => exact,
+            let mut outcome = if simulates {
+                with_exact_means(simulate()?, exact)
+            } else {
+                exact
             };
             let note = Diagnostic::note("auto-took-solve").value("lengths_simulated", simulates);
             outcome.diagnose_first(note);
@@ -321,9 +322,12 @@ fn why_simulation_is_too_slow(pilot: &RunOutcome, config: &RunConfig) -> Option<
     let (done, error) = (pilot.replications as f64, pilot.worst_relative_error());
     let needed = done * (error / config.relative_error?).powi(2);
     let too_many = needed > (config.limit as f64).min(MAX_PILOT_MULTIPLE * done);
-    too_many.then(|| match error.is_finite() {
-        true => Diagnostic::note("pilot-too-imprecise").value("replications", needed.round()),
-        false => Diagnostic::note("pilot-saw-no-outage").value("replications", pilot.replications),
+    too_many.then(|| {
+        if error.is_finite() {
+            Diagnostic::note("pilot-too-imprecise").value("replications", needed.round())
+        } else {
+            Diagnostic::note("pilot-saw-no-outage").value("replications", pilot.replications)
+        }
     })
 }
 
@@ -398,9 +402,10 @@ pub(super) fn by_incidents(
     };
     let short = simulate(None, FEW_REPLICATIONS, &|run| run.events >= events)?;
     let mut run = short.in_full();
-    let replications = match effort.is_coarse {
-        true => (config.replications / COARSE).max(config.replications.min(FEW_REPLICATIONS)),
-        false => config.replications,
+    let replications = if effort.is_coarse {
+        (config.replications / COARSE).max(config.replications.min(FEW_REPLICATIONS))
+    } else {
+        config.replications
     };
     let refiner = Refiner::new(
         scenario,
@@ -412,9 +417,10 @@ pub(super) fn by_incidents(
         observer,
     );
     let names = mostly_up(&run, wanted);
-    let estimates = match names.is_empty() || run.interrupted {
-        true => None,
-        false => refiner.incidents(&mut run, &names, effort.plan)?,
+    let estimates = if names.is_empty() || run.interrupted {
+        None
+    } else {
+        refiner.incidents(&mut run, &names, effort.plan)?
     };
     let is_sampled = |name: &String| {
         let mut all = estimates.iter().flat_map(|estimates| &estimates.services);
@@ -444,7 +450,8 @@ pub(super) fn by_incidents(
     }
     refine_others(
         &mut run,
-        (&refiner, scenario),
+        &refiner,
+        scenario,
         wanted,
         effort.budget,
         observer,
@@ -489,7 +496,7 @@ pub fn refine(
     {
         estimates.refine(outcome);
     }
-    refine_others(outcome, (&refiner, scenario), wanted, budget, observer)
+    refine_others(outcome, &refiner, scenario, wanted, budget, observer)
 }
 
 /// [`refine`] for one service of one of many variants. With cluster software, splitting takes several
@@ -530,14 +537,15 @@ pub(super) fn refine_variant(
         .and_then(|result| result.unavailability_method)
     {
         Some(MeanMethod::Incidents) => Ok(()),
-        _ => refine_others(outcome, (&refiner, scenario), wanted, &budget, observer),
+        _ => refine_others(outcome, &refiner, scenario, wanted, &budget, observer),
     }
 }
 
 /// Refines the means that are still imprecise, by splitting, more replications or incidents.
 fn refine_others(
     outcome: &mut RunOutcome,
-    (refiner, scenario): (&Refiner<'_>, &Scenario),
+    refiner: &Refiner<'_>,
+    scenario: &Scenario,
     wanted: &dyn Fn(&str) -> bool,
     budget: &Budget,
     observer: &dyn ProgressObserver,

@@ -110,14 +110,17 @@ struct Solution {
     /// Steady-state probability of the states beyond the truncation, if there is one.
     beyond: Option<f64>,
     /// Whether the chain has transient states and is too large for a transient analysis.
-    ends: bool,
+    approximates_absorption: bool,
     /// The services that are down in some state, however unlikely.
     can_fail: Vec<usize>,
 }
 
 impl Solution {
     fn is_exact(&self) -> bool {
-        self.approximations.is_empty() && self.beyond.is_none() && self.error == 0.0 && !self.ends
+        self.approximations.is_empty()
+            && self.beyond.is_none()
+            && self.error == 0.0
+            && !self.approximates_absorption
     }
 
     /// The solution with steady-state results only.
@@ -262,7 +265,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         };
         let solved = self.answer(generated, measures, needed, &limits)?;
         let mut others = Vec::new();
-        if solved.ends {
+        if solved.approximates_absorption {
             others.push(solved.without_spans());
         }
         if solved.approximations.is_empty() {
@@ -353,8 +356,8 @@ impl<'a, const W: usize> Solver<'a, W> {
         let (warm_up, horizon) = (self.config.warm_up, self.config.horizon);
         let (warm_up_s, horizon_s) = (warm_up.seconds(), horizon.seconds());
         let mut span = transient::span_cancellable(&chain, &run, warm_up_s, horizon_s, stop)?;
-        let is_followed = span.is_some();
-        if !is_followed {
+        let has_transient_solution = span.is_some();
+        if !has_transient_solution {
             span = self.span_with_absorption(&chain, &run, measures)?;
             if span.is_some() && limits.exact {
                 return Err(SolveError::refused(Diagnostic::note("early-absorption")));
@@ -371,7 +374,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             error: run.error,
             method: run.method,
             beyond: chain.beyond.map(|state| run.share[state as usize]),
-            ends: span.is_some() && !is_followed,
+            approximates_absorption: span.is_some() && !has_transient_solution,
             can_fail: Vec::new(),
         };
         for measure in measures {
@@ -399,9 +402,10 @@ impl<'a, const W: usize> Solver<'a, W> {
     ) -> Result<Chain, SolveError> {
         let total_s = (self.config.warm_up + self.config.horizon).seconds();
         let part = chain.longest_clock_s() / total_s;
-        let threshold = match chain.approximations.is_empty() {
-            true => NEGLIGIBLE_IF_EXACT,
-            false => NEGLIGIBLE_IF_APPROXIMATE,
+        let threshold = if chain.approximations.is_empty() {
+            NEGLIGIBLE_IF_EXACT
+        } else {
+            NEGLIGIBLE_IF_APPROXIMATE
         };
         let stages = limits.stages / if limits.coarse { 2 } else { 1 };
         if part <= threshold || chain.len() * stages > MAX_EXPANDED_STATES {
@@ -478,7 +482,9 @@ impl<'a, const W: usize> Solver<'a, W> {
             tally_means.insert(spec.name.clone(), mean);
         }
         for part in solved {
-            let absorption = part.ends.then(|| Diagnostic::note("early-absorption"));
+            let absorption = part
+                .approximates_absorption
+                .then(|| Diagnostic::note("early-absorption"));
             let reasons = part.approximations.iter().chain(&absorption);
             notes.extend(
                 reasons.map(|why| Diagnostic::note("chain-approximate").value("reason", why)),
@@ -498,27 +504,26 @@ impl<'a, const W: usize> Solver<'a, W> {
     }
 }
 
+/// The answer for the service or tally with this index, and the solution that has it.
 fn find<'s, A>(
     solved: &'s [Solution],
     of: impl Fn(&'s Solution) -> &'s Vec<(usize, A)>,
     index: usize,
 ) -> Option<(&'s Solution, &'s A)> {
-    solved
-        .iter()
-        .flat_map(|part| {
-            of(part)
-                .iter()
-                .map(move |(key, answer)| (key, part, answer))
-        })
-        .find(|(key, ..)| **key == index)
-        .map(|(_, part, answer)| (part, answer))
+    solved.iter().find_map(|part| {
+        let (_, answer) = of(part).iter().find(|(key, _)| *key == index)?;
+        Some((part, answer))
+    })
 }
 
 fn method(solved: &[Solution], exact: bool) -> String {
     let largest = solved.iter().max_by_key(|part| part.states);
-    let states = largest.map_or_else(String::new, |part| match part.lumped < part.states {
-        true => format!("{} states merged to {}, ", part.states, part.lumped),
-        false => format!("{} states, ", part.states),
+    let states = largest.map_or_else(String::new, |part| {
+        if part.lumped < part.states {
+            format!("{} states merged to {}, ", part.states, part.lumped)
+        } else {
+            format!("{} states, ", part.states)
+        }
     });
     let method = largest.map_or("", |part| part.method);
     format!(

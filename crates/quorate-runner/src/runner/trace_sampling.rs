@@ -10,8 +10,9 @@ use crate::automaton::Nanos;
 use crate::engine::record::ReplicationRecord;
 use crate::estimate::Moments;
 
-/// The sample has at least this many replications and events.
-const SAMPLE: (u64, u64) = (64, 2_000_000);
+/// The minimum size of the traced sample.
+const MIN_REPLICATIONS: u64 = 64;
+const MIN_EVENTS: u64 = 2_000_000;
 /// Within the sample, the standard error of each service's downtime is at most this fraction of its
 /// mean.
 const PRECISION: f64 = 0.2;
@@ -40,7 +41,7 @@ impl TraceSampling {
     /// The first replication after `from` at which the choice may change.
     pub fn holds_until(&self, from: u64) -> u64 {
         match self {
-            TraceSampling::All => (from + 1).next_power_of_two().max(SAMPLE.0),
+            TraceSampling::All => (from + 1).next_power_of_two().max(MIN_REPLICATIONS),
             TraceSampling::None | TraceSampling::Above(_) => u64::MAX,
         }
     }
@@ -56,8 +57,8 @@ impl TraceSampling {
         let is_precise = |down: &Moments| down.standard_error() <= PRECISION * down.mean();
         let ends = *self == TraceSampling::All
             && replications.is_power_of_two()
-            && replications >= SAMPLE.0
-            && events >= SAMPLE.1
+            && replications >= MIN_REPLICATIONS
+            && events >= MIN_EVENTS
             && downtimes.clone().all(is_precise);
         if ends {
             *self = TraceSampling::Above(downtimes.map(|down| UNUSUAL * down.max()).collect());

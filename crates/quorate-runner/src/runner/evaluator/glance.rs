@@ -1,6 +1,7 @@
 //! A first estimate, for a front end that answers while its user edits.
 
 use super::Design;
+use crate::runner::part::without_requests;
 use crate::runner::refine::Refiner;
 use crate::runner::request::Request;
 use crate::runner::select::{mostly_up, takes_incidents};
@@ -18,14 +19,8 @@ pub fn glance(
     (scenario, files): Design<'_>,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    let mut scenario = scenario.clone();
+    let mut scenario = without_requests(scenario);
     scenario.counts_data_loss = false;
-    if !scenario.load_feeds_back() {
-        scenario
-            .services
-            .iter_mut()
-            .for_each(|spec| spec.demand = None);
-    }
     let config = |runs: u64| Request::default().effort(&scenario, runs);
     if let Some(record) = from_incidents(&scenario, files, &config(PILOT_RUNS), observer)? {
         return Ok(record);

@@ -87,8 +87,7 @@ impl ChangeEvaluator<'_> {
     }
 
     fn with_interim(&self, mut run: RunOutcome, seen: &paired::Seen) -> Evaluation {
-        let mut services = run.services.iter_mut();
-        if let Some((_, service)) = services.find(|(name, _)| name == self.service) {
+        if let Some(service) = run.service_mut(self.service) {
             service.put_downtime(seen.down);
         }
         let saved = Some(seen.saved);
@@ -96,11 +95,11 @@ impl ChangeEvaluator<'_> {
     }
 
     fn is_enough(&self, evaluation: &Evaluation, decides: &dyn Fn(&Estimate) -> bool) -> bool {
-        let of = |run: &RunOutcome| Some(run.service(self.service)?.unavailability);
-        let both = of(self.before)
-            .zip(of(&evaluation.run))
+        let down = |run: &RunOutcome| Some(run.service(self.service)?.unavailability);
+        let estimates = down(self.before)
+            .zip(down(&evaluation.run))
             .zip(evaluation.saved);
-        both.is_some_and(|((before, down), saved)| {
+        estimates.is_some_and(|((before, down), saved)| {
             paired::is_clear(&saved, before.estimate) && decides(&down)
         })
     }

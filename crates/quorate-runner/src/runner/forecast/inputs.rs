@@ -8,16 +8,18 @@ use serde::{Deserialize, Serialize};
 
 /// Inputs with a smaller share of the variance are not listed.
 const MIN_SHARE: f64 = 0.005;
-/// The error of a share comes from this many bootstrap replicates, each in this many cases. That gives
-/// the error to about a fifth, for twice as many evaluations as there are cases.
-const BOOTSTRAP: (usize, usize) = (16, 512);
+/// The bootstrap gives the error of a share to about a fifth, for twice as many evaluations as
+/// there are cases.
+const BOOTSTRAP_REPLICATES: usize = 16;
+const BOOTSTRAP_CASES: usize = 512;
 /// A break-even value is sought up to this score, the 99th percentile of an input.
 const MAX_SCORE: f64 = 2.33;
 /// Steps of the break-even search on each side of the central value. Each covers less than 0.1% of
 /// the input's probability.
 const STEPS: usize = 1000;
 /// A share of the cases, and the normal score beyond which it lies.
-const TAIL: (f64, f64) = (0.1, 1.2816);
+const TAIL_SHARE: f64 = 0.1;
+const TAIL_SCORE: f64 = 1.2816;
 
 /// The contribution of one uncertain input to a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -99,12 +101,12 @@ impl Forecast {
                     .scores
                     .iter()
                     .zip(values)
-                    .filter(|(scores, _)| sign * scores[index] > TAIL.1);
+                    .filter(|(scores, _)| sign * scores[index] > TAIL_SCORE);
                 let condition = BreakEven {
                     input: range.label(),
-                    value: range.text(sign * TAIL.1),
+                    value: range.text(sign * TAIL_SCORE),
                     above: sign > 0.0,
-                    probability: TAIL.0,
+                    probability: TAIL_SHARE,
                 };
                 tails.push((
                     condition,
@@ -128,8 +130,8 @@ impl Forecast {
         let Response { cases, values, .. } = &*self.response;
         let negligible = (1e-6 * self.high).max(f64::MIN_POSITIVE);
         let estimates = sobol_indices(&cases.scores, values, negligible);
-        let subset = &cases.scores[..cases.scores.len().min(BOOTSTRAP.1)];
-        let replicates = Vec::from_iter((0..BOOTSTRAP.0).map(|replicate| {
+        let subset = &cases.scores[..cases.scores.len().min(BOOTSTRAP_CASES)];
+        let replicates = Vec::from_iter((0..BOOTSTRAP_REPLICATES).map(|replicate| {
             let values = Vec::from_iter(
                 subset
                     .iter()

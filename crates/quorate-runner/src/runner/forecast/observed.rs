@@ -8,11 +8,14 @@ use std::collections::BTreeMap;
 
 /// Points with a smaller weight lie so far out that they matter to the mean alone.
 const MIN_WEIGHT: f64 = 0.02;
-/// On each side of a surface this many points are evaluated again, and it must predict this many of them.
-const CHECKS: (usize, usize) = (6, 2);
-/// Points with rare outages mostly lie below their mean, also when repeated. So a failed check is made
-/// again with this many repetitions, and their mean must be within this fraction of the first value.
-const THOROUGH: (usize, f64) = (12, 0.5);
+/// The points on each side of a surface that are evaluated again, and how many it must predict.
+const CHECKED_POINTS: usize = 6;
+const MIN_PREDICTED: usize = 2;
+/// Points with rare outages mostly lie below their mean, also when repeated. So a failed check is
+/// made again with this many repetitions.
+const RECHECK_REPETITIONS: usize = 12;
+/// Their mean confirms a miss only within this fraction of the first value.
+const RECHECK_TOLERANCE: f64 = 0.5;
 /// Worst misses within this fraction move a percentile less than the error of a sample quantile.
 const CLOSE_ENOUGH: f64 = 0.25;
 /// Two designs are paired if they share this many points.
@@ -76,19 +79,19 @@ impl Observed {
             // Where outages are rare, zeros say nothing.
             new + first == 0.0
                 || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
-                || repetitions > 1 && relative(new, first).abs() > THOROUGH.1
+                || repetitions > 1 && relative(new, first).abs() > RECHECK_TOLERANCE
         };
         let passes = |worst: Vec<&usize>| {
-            [1, THOROUGH.0].into_iter().any(|repetitions| {
+            [1, RECHECK_REPETITIONS].into_iter().any(|repetitions| {
                 worst
                     .iter()
                     .filter(|at| is_noise(***at, repetitions))
-                    .nth(CHECKS.1 - 1)
+                    .nth(MIN_PREDICTED - 1)
                     .is_some()
             })
         };
-        passes(order.iter().take(CHECKS.0).collect())
-            && passes(order.iter().rev().take(CHECKS.0).collect())
+        passes(order.iter().take(CHECKED_POINTS).collect())
+            && passes(order.iter().rev().take(CHECKED_POINTS).collect())
     }
 
     /// The values by cause at a point.

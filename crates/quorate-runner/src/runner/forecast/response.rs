@@ -124,8 +124,8 @@ impl Response {
             );
             keys.order_by(f64::total_cmp);
             let (values, effective) = observed::quantiles(points, series, keys.len());
-            (function.quantiles, effective_points) =
-                (keys.into_iter().zip(values).collect(), Some(effective));
+            function.quantiles = keys.into_iter().zip(values).collect();
+            effective_points = Some(effective);
         }
         Response {
             observed: Some(observed),
@@ -224,29 +224,22 @@ impl Response {
         );
         let error = |predict: &dyn Fn(&[f64]) -> f64| -> f64 {
             let errors = differences.points.iter().enumerate().map(|(at, scores)| {
-                let (observed, predicted): (f64, _) = (
-                    differences.parts.iter().map(|part| part[at]).sum(),
-                    predict(scores),
-                );
+                let observed: f64 = differences.parts.iter().map(|part| part[at]).sum();
+                let predicted = predict(scores);
                 (observed - predicted).abs() / (sums[at] + predicted.abs()).max(f64::MIN_POSITIVE)
             });
             errors.sum()
         };
         let separately = |scores: &[f64]| {
-            self.at(
-                None,
-                &Vec::from_iter(positions.iter().map(|at| scores[*at])),
-            ) - reference.at(None, scores)
+            let selected = Vec::from_iter(positions.iter().map(|at| scores[*at]));
+            self.at(None, &selected) - reference.at(None, scores)
         };
         (error(&|scores| offset.value(scores)) <= error(&separately)).then(|| {
-            Response::new(
-                Function {
-                    offset,
-                    ..reference.function.clone()
-                },
-                Arc::new(cases),
-                None,
-            )
+            let function = Function {
+                offset,
+                ..reference.function.clone()
+            };
+            Response::new(function, Arc::new(cases), None)
         })
     }
 }

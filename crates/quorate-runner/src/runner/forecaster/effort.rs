@@ -14,13 +14,16 @@ const ERROR: f64 = 0.035;
 /// Until then the points may grow by this factor, or by half of it where they are costly. Four
 /// times the points halve the error.
 const GROWTH: f64 = 4.0;
-/// The events of a point's incidents; at least this share of those of its plain simulation.
-const EVENTS: (f64, f64) = (5_000.0, 0.6);
-/// Starting a plain replication, and one of incidents, costs about this many events.
-const START_EVENTS: (f64, f64) = (50.0, 500.0);
-/// With more plain events at a point, as in a whole stack, the normal precision is at most that of this
-/// many replications.
-const COSTLY: (f64, f64) = (50_000.0, 100.0);
+/// The events of a point's incidents, and their minimum as a share of its plain simulation.
+const POINT_EVENTS: f64 = 5_000.0;
+const MIN_SHARE_OF_PLAIN: f64 = 0.6;
+/// The approximate cost of starting a replication, in events.
+const PLAIN_START_EVENTS: f64 = 50.0;
+const INCIDENTS_START_EVENTS: f64 = 500.0;
+/// A point with more plain events is costly, as in a whole stack.
+const COSTLY_EVENTS: f64 = 50_000.0;
+/// With costly points, the normal precision is at most that of this many replications.
+const COSTLY_REPLICATIONS: f64 = 100.0;
 /// The smallest sample: four points for each of the eight scramblings.
 const MIN_POINTS: usize = 32;
 
@@ -40,28 +43,23 @@ pub(super) struct Effort {
 impl Effort {
     /// The effort for a design whose plain replication has `plain_events` events.
     pub fn new(scenario: &Scenario, replications: u64, plain_events: u64) -> Effort {
-        let (requested, plain) = (
-            (replications as f64 / USUAL_REPLICATIONS).sqrt(),
-            plain_events as f64,
-        );
-        let is_costly = plain > COSTLY.0;
-        let scale = match is_costly {
-            true => {
-                requested
-                    * (COSTLY.1 / scenario.run.replications as f64)
-                        .min(1.0)
-                        .sqrt()
-            }
-            false => requested,
+        let requested = (replications as f64 / USUAL_REPLICATIONS).sqrt();
+        let plain = plain_events as f64;
+        let is_costly = plain > COSTLY_EVENTS;
+        let scale = if is_costly {
+            let share = (COSTLY_REPLICATIONS / scenario.run.replications as f64).min(1.0);
+            requested * share.sqrt()
+        } else {
+            requested
         };
         // Sobol points are balanced at powers of two.
         let first_points =
             (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(MIN_POINTS);
-        let events = (EVENTS.0 * scale.min(1.0)).max(EVENTS.1 * plain);
+        let events = (POINT_EVENTS * scale.min(1.0)).max(MIN_SHARE_OF_PLAIN * plain);
         // Only where the configured replications are costly do the points grow in proportion to them.
-        let growth = requested.max(requested * requested * (plain / EVENTS.0).min(1.0));
-        let limit = growth * POINTS * GROWTH / (1.0 + f64::from(is_costly));
-        let rounds = ((events / (4.0 * plain + START_EVENTS.1)) as u64).max(1);
+        let growth = requested.max(requested * requested * (plain / POINT_EVENTS).min(1.0));
+        let limit = growth * POINTS * GROWTH / if is_costly { 2.0 } else { 1.0 };
+        let rounds = ((events / (4.0 * plain + INCIDENTS_START_EVENTS)) as u64).max(1);
         Effort {
             pilot_points: (first_points / 2).clamp(MIN_POINTS, POINTS as usize),
             first_points,
@@ -72,7 +70,7 @@ impl Effort {
                 first_points.max(limit as usize)
             },
             error: ERROR / scale,
-            plain_rounds: ((events / (plain + START_EVENTS.0)) as u64).clamp(1, MAX_ROUNDS),
+            plain_rounds: ((events / (plain + PLAIN_START_EVENTS)) as u64).clamp(1, MAX_ROUNDS),
             rounds,
             events: events / rounds as f64,
         }

@@ -205,11 +205,10 @@ impl Forecaster {
     ) -> Result<Forecasts, RunError> {
         let (mut all, cases) = (Forecasts::default(), &self.cases(design.0));
         let exists = |name: &str| design.0.services.iter().any(|spec| spec.name == name);
-        let (judged, measure) = baseline
-            .1
-            .map_or((baseline.0, Measure::Downtime), |requests| {
-                (requests, Measure::FailedRequests)
-            });
+        let (judged, measure) = match baseline {
+            (_, Some(requests)) => (requests, Measure::FailedRequests),
+            (downtime, None) => (downtime, Measure::Downtime),
+        };
         if let Some(mean) = judged.average().filter(|_| exists(service)) {
             // With the same services, an incident ends where it does in the baseline.
             let others = mean

@@ -12,8 +12,9 @@ use std::collections::BTreeMap;
 /// The share of the points that is drawn as in the pilot. It bounds each weight at four times its
 /// weight there.
 const DEFENSIVE: f64 = 0.25;
-/// Up to this many inputs are all widened by this factor. With more, the weights would vary too much.
-const FEW_INPUTS: (usize, f64) = (4, 1.6);
+/// Up to this many inputs are all widened at first. With more, the weights would vary too much.
+const MAX_WIDENED_INPUTS: usize = 4;
+const INITIAL_SPREAD: f64 = 1.6;
 /// A shifted input is also widened, by up to this fraction, because its slope is only estimated.
 const WIDENING: f64 = 0.15;
 /// Overlapping faults go with the square of the rates, and a pilot sees few of their outages. So each
@@ -40,11 +41,11 @@ impl Proposal {
     pub fn wide(dimensions: &[usize]) -> Proposal {
         let widened = dimensions
             .iter()
-            .filter(|_| dimensions.len() <= FEW_INPUTS.0);
+            .filter(|_| dimensions.len() <= MAX_WIDENED_INPUTS);
         let all = Component {
             probability: 1.0,
             shifts: widened.map(|dimension| (*dimension, 0.0)).collect(),
-            spread: FEW_INPUTS.1,
+            spread: INITIAL_SPREAD,
         };
         Proposal {
             components: vec![all],

@@ -18,8 +18,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// The numbers of the pilot's points and of repeated points begin here.
 const FIRST_PILOT: usize = 1 << 24;
 const FIRST_REPEAT: usize = 2 << 24;
-/// A pilot gets up to this many rounds, while its last one has less than this share of effective points.
-const PILOT_ROUNDS: (usize, f64) = (3, 0.125);
+const MAX_PILOT_ROUNDS: usize = 3;
+/// A pilot continues while its last round has less than this share of effective points.
+const MIN_EFFECTIVE_SHARE: f64 = 0.125;
 /// With fewer points for each input, its regressions overlook some that matter.
 const POINTS_PER_INPUT: usize = 2;
 /// The fewest incidents of each stratum at a point of its first round.
@@ -32,9 +33,10 @@ const RUNAWAY: u64 = 200;
 /// Points are added in multiples of this, and a thread keeps the totals of no more.
 const BATCH: usize = 32;
 
-/// The error of a difference may be that of a forecast this many times its size, or of this fraction
-/// of the unchanged design's.
-const PAIRED: (f64, f64) = (3.0, 0.4);
+/// The error of a difference may be that of a forecast this many times its size.
+const DIFFERENCE_FACTOR: f64 = 3.0;
+/// It may always be this fraction of the error of the unchanged design.
+const BASELINE_FRACTION: f64 = 0.4;
 
 /// Where a design is evaluated, and how. Variants follow that of their design, which pairs them.
 pub(in crate::runner) struct Plan {
@@ -120,7 +122,7 @@ pub(super) struct Sampler<'a> {
     dimensions: &'a [usize],
     effort: Effort,
     /// The work of a simulated point before any pilot.
-    even: Work,
+    initial_work: Work,
     /// The layout of the model at the central values.
     layout: Layout,
     done: AtomicU64,
@@ -164,7 +166,7 @@ impl<'a> Sampler<'a> {
         };
         let max_events = RUNAWAY * (probe.totals.events + effort.events as u64);
         Ok(Sampler {
-            even: Work {
+            initial_work: Work {
                 method: method(1 << count.max(PILOT_INCIDENTS).ilog2(), effort.rounds),
                 rounds: effort.plain_rounds,
                 max_events,
@@ -184,10 +186,14 @@ impl<'a> Sampler<'a> {
             .services
             .iter()
             .any(|spec| spec.name == *name && (spec.demand.is_some() || spec.success.is_some()));
-        let mut all = vec![Measure::Downtime];
-        all.extend(has_requests.then_some(Measure::FailedRequests));
-        all.extend(self.allowed_misses(service).map(|_| Measure::MissedLatency));
-        all
+        let mut measures = vec![Measure::Downtime];
+        if has_requests {
+            measures.push(Measure::FailedRequests);
+        }
+        if self.allowed_misses(service).is_some() {
+            measures.push(Measure::MissedLatency);
+        }
+        measures
     }
 
     /// The share of a service's requests that may miss its latency objective.
@@ -235,7 +241,9 @@ impl<'a> Sampler<'a> {
         let other = &baseline.plan;
         let suits = match other.work.method {
             Method::Solve => self.evaluator.is_solvable(),
-            Method::Incidents { .. } => matches!(self.even.method, Method::Incidents { .. }),
+            Method::Incidents { .. } => {
+                matches!(self.initial_work.method, Method::Incidents { .. })
+            }
             Method::Simulate => true,
         };
         let mut sample = Sample::after(
@@ -265,7 +273,8 @@ impl<'a> Sampler<'a> {
             differences.push(value - other);
             others.push(*other);
         }
-        let size = (PAIRED.0 * differences.mean().abs()).max(PAIRED.1 * others.mean());
+        let size =
+            (DIFFERENCE_FACTOR * differences.mean().abs()).max(BASELINE_FRACTION * others.mean());
         differences.standard_error() <= self.effort.error * size
     }
 
@@ -273,7 +282,7 @@ impl<'a> Sampler<'a> {
         Arc::new(Plan {
             services: plan.services.clone(),
             proposal: plan.proposal.clone(),
-            work: self.even.clone(),
+            work: self.initial_work.clone(),
         })
     }
 
@@ -286,9 +295,10 @@ impl<'a> Sampler<'a> {
     }
 
     pub fn check_interrupted(&self) -> Result<(), RunError> {
-        match self.evaluator.observer.stop().load(Ordering::Relaxed) {
-            true => Err(RunError::Interrupted),
-            false => Ok(()),
+        if self.evaluator.observer.stop().load(Ordering::Relaxed) {
+            Err(RunError::Interrupted)
+        } else {
+            Ok(())
         }
     }
 
@@ -297,14 +307,14 @@ impl<'a> Sampler<'a> {
         let mut plan = Plan {
             services: self.evaluator.services.clone(),
             proposal: Proposal::wide(self.dimensions),
-            work: self.even.clone(),
+            work: self.initial_work.clone(),
         };
         if self.evaluator.is_solvable() {
             plan.work.method = Method::Solve;
         }
         let (mut points, size) = (Vec::new(), self.effort.pilot_points);
         let (mut totals, mut overlaps, mut undivided) = (Vec::new(), Vec::new(), false);
-        for round in 0..PILOT_ROUNDS.0 {
+        for round in 0..MAX_PILOT_ROUNDS {
             let (first, before) = (FIRST_PILOT + round * size, points.len());
             for (point, result) in self.evaluate(first..first + size, &plan)? {
                 if let Ok(evaluation) = result {
@@ -325,14 +335,12 @@ impl<'a> Sampler<'a> {
                 ..
             } = &mut plan.work.method
             {
-                (*allocation, *has_trial) = (
-                    Allocation::over_ranges(&totals, self.effort.events),
-                    undivided,
-                );
+                *allocation = Allocation::over_ranges(&totals, self.effort.events);
+                *has_trial = undivided;
             }
             let is_covered = |series: &Series| {
                 effective_points(&series.totals[before..], &points[before..])
-                    >= PILOT_ROUNDS.1 * size as f64
+                    >= MIN_EFFECTIVE_SHARE * size as f64
             };
             let needed = (POINTS_PER_INPUT * self.dimensions.len()).min(self.effort.first_points);
             if (round + 1) * size >= needed && measures.iter().all(is_covered) {
@@ -343,10 +351,8 @@ impl<'a> Sampler<'a> {
     }
 
     fn extend(&self, sample: &mut Sample, count: usize) -> Result<(), RunError> {
-        let (end, size) = (
-            sample.drawn + count,
-            BATCH * parallel::current_num_threads(),
-        );
+        let end = sample.drawn + count;
+        let size = BATCH * parallel::current_num_threads();
         for first in (sample.drawn..end).step_by(size) {
             for (point, result) in self.evaluate(first..end.min(first + size), &sample.plan)? {
                 match result {
@@ -386,7 +392,7 @@ impl<'a> Sampler<'a> {
         let PointEvaluator {
             observer, config, ..
         } = &self.evaluator;
-        let total = (PILOT_ROUNDS.0 * self.effort.pilot_points + self.effort.max_points) as u64;
+        let total = (MAX_PILOT_ROUNDS * self.effort.pilot_points + self.effort.max_points) as u64;
         parallel::try_count(numbers.len(), &|index| {
             let number = numbers.start + index;
             let (scores, weight) = plan.draw(config.seed, number, self.dimensions);
@@ -394,19 +400,15 @@ impl<'a> Sampler<'a> {
                 .evaluator
                 .evaluate(&scores, (number, weight), &plan.work);
             self.check_interrupted()?;
-            observer.progress(
-                (self.done.fetch_add(1, Ordering::Relaxed) + 1).min(total),
-                total,
-            );
-            Ok((
-                Point {
-                    number,
-                    scores,
-                    weight,
-                    services: Vec::new(),
-                },
-                result,
-            ))
+            let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
+            observer.progress(done.min(total), total);
+            let point = Point {
+                number,
+                scores,
+                weight,
+                services: Vec::new(),
+            };
+            Ok((point, result))
         })
     }
 }

@@ -23,18 +23,19 @@ pub(super) struct Summary<'a> {
 }
 
 impl Summary<'_> {
-    pub fn add_to(&self, all: &mut Forecasts) -> Result<(), RunError> {
+    pub fn add_to(&self, forecasts: &mut Forecasts) -> Result<(), RunError> {
         let Summary {
             sampler, sample, ..
         } = self;
-        all.events += sample.events();
+        forecasts.events += sample.events();
         if let Some((_, reason)) = sample.failures.first() {
             let share = sample.failed_share();
-            let warning = match share < MAX_FAILED {
-                true => Diagnostic::warning("forecast-cases-left-out"),
-                false => Diagnostic::warning("forecast-impossible"),
+            let warning = if share < MAX_FAILED {
+                Diagnostic::warning("forecast-cases-left-out")
+            } else {
+                Diagnostic::warning("forecast-impossible")
             };
-            all.diagnostics.push(
+            forecasts.diagnostics.push(
                 warning
                     .value("share", share)
                     .value("reason", reason.to_string()),
@@ -71,7 +72,8 @@ impl Summary<'_> {
                 },
             };
             if result.unavailability.mean <= 0.0 && !sample.is_solved() {
-                all.diagnostics
+                forecasts
+                    .diagnostics
                     .push(Diagnostic::warning("forecast-without-outages").service(name));
                 continue;
             }
@@ -91,12 +93,14 @@ impl Summary<'_> {
                     result.unavailability.sampling_error(),
                 ),
             ] {
-                all.diagnostics.extend(
-                    (error > IMPRECISE).then(|| warning.service(name).value("factor", 1.0 + error)),
-                );
+                if error > IMPRECISE {
+                    forecasts
+                        .diagnostics
+                        .push(warning.service(name).value("factor", 1.0 + error));
+                }
             }
 
-            all.services.insert(name.clone(), result);
+            forecasts.services.insert(name.clone(), result);
         }
         // An interruption would look like a surface that fails its check.
         sampler.check_interrupted()
@@ -117,21 +121,15 @@ impl Summary<'_> {
         let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
 
         let repeat = |index: usize, repetition: usize| {
-            Some(
-                sampler
-                    .repeat(&sample.points[index], repetition, &sample.plan)?
-                    .services[service]
-                    .total(measure),
-            )
+            let evaluation = sampler.repeat(&sample.points[index], repetition, &sample.plan)?;
+            Some(evaluation.services[service].total(measure))
         };
-        Forecast::new(
-            mean,
-            Response::fit(
-                (&sample.points, &series),
-                sample.is_solved(),
-                self.cases.clone(),
-                &repeat,
-            ),
-        )
+        let response = Response::fit(
+            (&sample.points, &series),
+            sample.is_solved(),
+            self.cases.clone(),
+            &repeat,
+        );
+        Forecast::new(mean, response)
     }
 }

@@ -147,7 +147,8 @@ impl Incidents<'_> {
             Ok::<_, RunError>(all.into_iter().collect::<Result<Vec<_>, Diagnostic>>())
         };
         let mut all = Vec::new();
-        let run = |(allocation, count): &(Allocation, u64), all: &mut Vec<IncidentTotals>| {
+        // Appends the replications of a stage, or returns why the method does not apply.
+        let run_stage = |(allocation, count): &(Allocation, u64), all: &mut Vec<IncidentTotals>| {
             let stage = replicate(all.len() as u64, *count, allocation)?;
             Ok::<_, RunError>(stage.map(|stage| all.extend(stage)).err())
         };
@@ -160,15 +161,17 @@ impl Incidents<'_> {
                     Ok(pilot) => Plan::new(pilot, config),
                     Err(reason) => return Ok(Err(reason)),
                 };
-                if let Some(reason) = run(&plan.stages[0], &mut all)? {
+                if let Some(reason) = run_stage(&plan.stages[0], &mut all)? {
                     return Ok(Err(reason));
                 }
                 plan.extend(&all, config);
                 Arc::new(plan)
             }
         };
-        for stage in &plan.stages[usize::from(!all.is_empty())..] {
-            if let Some(reason) = run(stage, &mut all)? {
+        // The first stage of a new plan has already run.
+        let stages_done = usize::from(!all.is_empty());
+        for stage in &plan.stages[stages_done..] {
+            if let Some(reason) = run_stage(stage, &mut all)? {
                 return Ok(Err(reason));
             }
         }
@@ -177,9 +180,10 @@ impl Incidents<'_> {
     }
 
     fn pilot_size(&self) -> (u64, Allocation) {
-        let (count, each) = match self.config.replications < FEW_RUNS {
-            true => SMALL_PILOT,
-            false => PILOT,
+        let (count, each) = if self.config.replications < FEW_RUNS {
+            SMALL_PILOT
+        } else {
+            PILOT
         };
         (count, Allocation::even(each))
     }
@@ -228,10 +232,7 @@ pub(crate) fn sampler<'m, const W: usize>(
     let limit = config.max_events.min(MAX_EVENTS);
     let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit)
         .staying_down(absorbing::is_possible(scenario, model, config));
-    match traces {
-        true => sampler.tracing(),
-        false => sampler,
-    }
+    if traces { sampler.tracing() } else { sampler }
 }
 
 /// Leaves a design that fails here to plain simulation, which reports the error if it meets it.
@@ -258,12 +259,9 @@ fn suitable(
     let is_permanent = |totals: &StratumTotals| {
         totals.longest_open.seconds() > PERMANENT * config.horizon.seconds()
     };
-    match pilot
-        .iter()
-        .flat_map(|totals| &totals.strata)
-        .any(is_permanent)
-    {
-        true => Err(message("incidents-permanent")),
-        false => Ok(pilot),
+    let mut strata = pilot.iter().flat_map(|totals| &totals.strata);
+    if strata.any(is_permanent) {
+        return Err(message("incidents-permanent"));
     }
+    Ok(pilot)
 }

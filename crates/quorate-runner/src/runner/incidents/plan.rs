@@ -5,8 +5,9 @@ use crate::engine::incidents::{Allocation, IncidentTotals};
 use crate::runner::RunConfig;
 use std::sync::Arc;
 
-/// Bounds on the replications. Few large ones stratify better, but an interval needs several.
-const REPLICATIONS: (u64, u64) = (8, 128);
+/// Few large replications stratify better, but an interval needs several.
+const MIN_REPLICATIONS: u64 = 8;
+const MAX_REPLICATIONS: u64 = 128;
 /// Incidents get this share of the events of the configured plain replications, and at least this
 /// many times the square root of their number.
 const RELATIVE_EVENTS: f64 = 0.15;
@@ -14,9 +15,10 @@ const MIN_EVENTS: f64 = 25_000.0;
 /// The relative half width that is aimed at, times the square root of the configured replications:
 /// 2.5% for the 300 of a template.
 const ERROR: f64 = 0.43;
-/// The minimum and maximum work of a second stage, relative to the first. The maximum quadruples
-/// the total, which halves the interval.
-const SECOND_STAGE: (f64, f64) = (0.5, 3.0);
+/// The work of a second stage, relative to the first. The maximum quadruples the total, which
+/// halves the interval.
+const MIN_SECOND_STAGE: f64 = 0.5;
+const MAX_SECOND_STAGE: f64 = 3.0;
 /// The interim plan of a variant has the replications of the first stage divided by this. Its standard
 /// error is then about 1.7 times as large.
 const INTERIM_DIVISOR: u64 = 3;
@@ -45,7 +47,7 @@ impl Plan {
             stages: Vec::new(),
         };
         plan.events = (plan.events).max(RELATIVE_EVENTS * runs * plan.plain_events());
-        let count = (runs.sqrt() as u64 * 3 / 2).clamp(REPLICATIONS.0, REPLICATIONS.1);
+        let count = (runs.sqrt() as u64 * 3 / 2).clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
         let allocation = Allocation::neyman(&plan.pilot, plan.events / count as f64);
         plan.stages.push((allocation, count));
         plan
@@ -60,7 +62,7 @@ impl Plan {
         if excess > 1.0 {
             let count = first.len() as f64;
             let allocation = Allocation::neyman(first, self.events / count);
-            let more = count * (excess * excess - 1.0).clamp(SECOND_STAGE.0, SECOND_STAGE.1);
+            let more = count * (excess * excess - 1.0).clamp(MIN_SECOND_STAGE, MAX_SECOND_STAGE);
             self.stages.push((allocation, more as u64));
         }
     }
@@ -73,7 +75,7 @@ impl Plan {
             events: self.events,
             stages: vec![(
                 allocation.clone(),
-                (count / INTERIM_DIVISOR).max(REPLICATIONS.0),
+                (count / INTERIM_DIVISOR).max(MIN_REPLICATIONS),
             )],
             is_interim: true,
         })

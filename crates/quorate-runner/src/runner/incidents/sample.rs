@@ -10,9 +10,10 @@ use std::sync::Arc;
 /// A difference allows for an unobserved incident of this fraction of the largest one. Most of an
 /// incident is the same in both designs.
 const UNPAIRED: f64 = 0.1;
-/// A difference is precise enough within this fraction of itself, or this fraction of the downtime.
-/// Without the second limit, a difference near zero would never be resolved.
-const PRECISE: (f64, f64) = (0.2, 0.005);
+/// A difference is precise enough within this fraction of itself.
+const ERROR_OF_DIFFERENCE: f64 = 0.2;
+/// This fraction of the downtime also suffices, or a difference near zero would never be resolved.
+const ERROR_OF_DOWNTIME: f64 = 0.005;
 
 /// The replications behind a service's means, as shares of the time.
 #[derive(Debug)]
@@ -83,7 +84,8 @@ impl Sample {
     /// Whether the difference from a `variant` needs no more replications.
     pub fn resolves_difference(&self, variant: &Sample) -> bool {
         let difference = self.minus(variant);
-        let allowed = (PRECISE.0 * difference.estimate.abs()).max(PRECISE.1 * self.mean.estimate);
+        let allowed = (ERROR_OF_DIFFERENCE * difference.estimate.abs())
+            .max(ERROR_OF_DOWNTIME * self.mean.estimate);
         difference.half_width() <= allowed
     }
 
@@ -91,9 +93,10 @@ impl Sample {
     /// precise.
     pub fn mean_of(&self, variant: &Sample) -> Estimate {
         let shifted = independent_difference(&self.mean, &self.minus(variant));
-        match shifted.low > 0.0 && shifted.half_width() < variant.mean.half_width() {
-            true => shifted,
-            false => variant.mean,
+        if shifted.low > 0.0 && shifted.half_width() < variant.mean.half_width() {
+            shifted
+        } else {
+            variant.mean
         }
     }
 

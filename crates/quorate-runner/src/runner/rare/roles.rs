@@ -41,8 +41,11 @@ fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Pee
     let mut groups: Vec<(Vec<bool>, Peers)> = Vec::new();
     let registry = model.registry();
     for (timer, stream) in registry.timer_streams().iter().enumerate() {
-        let failing = (stream.purpose == "fate").then(|| registry.node_named(&stream.component));
-        let Some(node) = failing.flatten() else {
+        // The stream "fate" of a node draws its time to failure.
+        if stream.purpose != "fate" {
+            continue;
+        }
+        let Some(node) = registry.node_named(&stream.component) else {
             continue;
         };
         let event = Event {

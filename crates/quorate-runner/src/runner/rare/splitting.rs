@@ -84,8 +84,15 @@ pub fn run<const W: usize>(
     let count = groups.len() as u64;
     for (index, group) in groups.into_iter().enumerate() {
         let before = index as u64 * target;
-        let size = (target, budget.map(|events| events / (count * target)));
-        let pass = runner.pass(&group, index == 0, size, (before, count * target))?;
+        let events_each = budget.map(|events| events / (count * target));
+        let with_tallies = index == 0;
+        let pass = runner.pass(
+            &group,
+            with_tallies,
+            target,
+            events_each,
+            (before, count * target),
+        )?;
         let interrupted = pass.interrupted;
         if interrupted && pass.rows.is_empty() {
             return Err(RunError::Interrupted);
@@ -182,9 +189,10 @@ impl<'a, const W: usize> Runner<'a, W> {
     fn pass(
         &self,
         group: &Group,
-        first: bool,
-        (target, events_each): (u64, Option<u64>),
-        (before, of): (u64, u64),
+        with_tallies: bool,
+        target: u64,
+        events_each: Option<u64>,
+        (before, total): (u64, u64),
     ) -> Result<Pass, RunError> {
         let model = self.model(group.needed)?;
         let levels = self.untuned(group, &model);
@@ -192,30 +200,27 @@ impl<'a, const W: usize> Runner<'a, W> {
             let max_events = events_each
                 .map_or(u64::MAX, |events| events * target / PILOT_DIVISOR)
                 .min(self.config.max_events);
-            splitter(
-                &model,
-                levels,
-                &RunConfig {
-                    max_events,
-                    ..*self.config
-                },
-            )
-            .cancellable(self.observer.stop())
-            .tune()
-            .map_err(|error| failed("the pilot run", error))?
+            let config = RunConfig {
+                max_events,
+                ..*self.config
+            };
+            splitter(&model, levels, &config)
+                .cancellable(self.observer.stop())
+                .tune()
+                .map_err(|error| failed("the pilot run", error))?
         } else {
             levels
         };
         if let Some(events_each) = events_each {
             self.check_cost(&model, &levels, events_each)?;
         }
-        let mut pass = self.empty_pass(group, &model, first, &levels);
+        let mut pass = self.empty_pass(group, &model, with_tallies, &levels);
         let mut check_at = match self.config.relative_error {
             Some(_) => FIRST_CHECK.max(self.config.replications).min(target),
             None => target,
         };
         loop {
-            self.simulate_until(&model, &levels, check_at, (before, of), &mut pass)?;
+            self.simulate_until(&model, &levels, check_at, (before, total), &mut pass)?;
             let done = pass.rows.len() as u64;
             let worst = self.worst_relative_error(&pass);
             let wanted = self.config.relative_error.unwrap_or(f64::INFINITY);
@@ -249,9 +254,15 @@ impl<'a, const W: usize> Runner<'a, W> {
         }
     }
 
-    fn empty_pass(&self, group: &Group, model: &Model<W>, first: bool, levels: &Levels) -> Pass {
+    fn empty_pass(
+        &self,
+        group: &Group,
+        model: &Model<W>,
+        with_tallies: bool,
+        levels: &Levels,
+    ) -> Pass {
         let causes = |service: &usize| model.services()[*service].blame.causes().len();
-        let tallies = model.tallies().iter().filter(|_| first);
+        let tallies = model.tallies().iter().filter(|_| with_tallies);
         Pass {
             services: (group.services.iter())
                 .map(|service| (*service, ServiceSum::new(causes(service))))
@@ -277,9 +288,10 @@ impl<'a, const W: usize> Runner<'a, W> {
             weight.value("factor", factor)
         };
         let weights: Vec<Diagnostic> = levels.describe().into_iter().map(weight).collect();
-        let note = match weights.is_empty() {
-            true => Diagnostic::note("splitting-without-clones"),
-            false => Diagnostic::note("splitting-levels").value("weights", weights),
+        let note = if weights.is_empty() {
+            Diagnostic::note("splitting-without-clones")
+        } else {
+            Diagnostic::note("splitting-levels").value("weights", weights)
         };
         note.services(names)
             .value("cuts", group.cuts.cuts.len())
@@ -291,7 +303,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         model: &Model<W>,
         levels: &Levels,
         until: u64,
-        (before, of): (u64, u64),
+        (before, total): (u64, u64),
         pass: &mut Pass,
     ) -> Result<(), RunError> {
         let length = CHUNK * 4 * parallel::current_num_threads() as u64;
@@ -300,9 +312,10 @@ impl<'a, const W: usize> Runner<'a, W> {
         let (sources, traces) = (&self.sources, self.scenario.traces_causes);
         let pool = Pool::new(|| {
             let splitter = splitter(model, levels.clone(), config).cancellable(stop);
-            match traces {
-                true => splitter.tracing(sources.clone()),
-                false => splitter,
+            if traces {
+                splitter.tracing(sources.clone())
+            } else {
+                splitter
             }
         });
         while (pass.rows.len() as u64) < until {
@@ -320,7 +333,8 @@ impl<'a, const W: usize> Runner<'a, W> {
             batch::in_order(results, from, |totals| {
                 pass.add(&totals, self.config.horizon);
             })?;
-            self.observer.progress(before + pass.rows.len() as u64, of);
+            self.observer
+                .progress(before + pass.rows.len() as u64, total);
             if stop.load(Ordering::Relaxed) {
                 pass.interrupted = true;
                 return Ok(());
@@ -360,9 +374,8 @@ impl<'a, const W: usize> Runner<'a, W> {
                 })
                 .expect("every service has a pass");
             let causes = self.whole.services()[index].blame.causes();
-            let service = pass.services[at]
-                .1
-                .outcome(spec, (causes, &names), maintained, &scale);
+            let (_, sum) = &pass.services[at];
+            let service = sum.outcome(spec, (causes, &names), maintained, &scale);
             outcome.services.push((spec.name.clone(), service));
             let totals: Vec<f64> = pass.rows.iter().map(|row| row[at].0).collect();
             outcome.diagnose(concentration(&totals).map(|warning| warning.service(&spec.name)));

@@ -28,14 +28,14 @@ const PILOT_DIVISORS: [usize; 2] = [64, 16];
 pub(super) struct Truncation {
     measure: usize,
     /// The unavailability of a service within the generated states; 1 for a tally.
-    of: f64,
+    value: f64,
     /// Steady-state probability of the truncated states.
     beyond: f64,
 }
 
 impl Truncation {
     pub(super) fn is_useless(&self) -> bool {
-        self.beyond > MAX_BOUND_WIDTH * self.of
+        self.beyond > MAX_BOUND_WIDTH * self.value
     }
 }
 
@@ -72,13 +72,15 @@ impl<const W: usize> Solver<'_, W> {
         // the decrease is downtime.
         let shrinks = (second.beyond / first.beyond).powi(2);
         let left = second.beyond * shrinks.min(1.0);
-        let best = match second.measure < model.services().len() {
-            true => 2.0 * (second.of + second.beyond - left),
-            false => second.of,
+        let best = if second.measure < model.services().len() {
+            2.0 * (second.value + second.beyond - left)
+        } else {
+            second.value
         };
-        match second.is_useless() && left > MAX_BOUND_WIDTH * best {
-            true => Err(self.too_large(needed, &second, true)),
-            false => Ok(()),
+        if second.is_useless() && left > MAX_BOUND_WIDTH * best {
+            Err(self.too_large(needed, &second, true))
+        } else {
+            Ok(())
         }
     }
 
@@ -118,14 +120,14 @@ impl<const W: usize> Solver<'_, W> {
             let help = "help: use a shorter horizon, or the engine `simulate`";
             return Err(SolveError::refused_with_help(reason, vec![help.to_owned()]));
         }
-        let both = |way: &[f64], run: &[f64]| -> Vec<f64> {
-            let each = way.iter().zip(run);
-            each.map(|(way, run)| way / horizon_s + (1.0 - part) * run)
+        let over_horizon = |transient_total: &[f64], run: &[f64]| -> Vec<f64> {
+            let each = transient_total.iter().zip(run);
+            each.map(|(transient_total, run)| transient_total / horizon_s + (1.0 - part) * run)
                 .collect()
         };
         Ok(Some(Span {
-            share: both(&transient.time_s, &run.share),
-            visits_per_s: both(&transient.visits, &run.visits_per_s),
+            share: over_horizon(&transient.time_s, &run.share),
+            visits_per_s: over_horizon(&transient.visits, &run.visits_per_s),
             at_end: run.share.clone(),
         }))
     }
@@ -145,13 +147,14 @@ impl<const W: usize> Solver<'_, W> {
         };
         let cut = measures.iter().map(|measure| Truncation {
             measure: *measure,
-            of: match *measure < model.services().len() {
-                true => down(*measure),
-                false => 1.0,
+            value: if *measure < model.services().len() {
+                down(*measure)
+            } else {
+                1.0
             },
             beyond,
         });
-        cut.min_by(|a, b| a.of.total_cmp(&b.of))
+        cut.min_by(|a, b| a.value.total_cmp(&b.value))
     }
 
     /// The refusal of a result whose truncation error is too large.
@@ -174,7 +177,7 @@ impl<const W: usize> Solver<'_, W> {
         let reason = match cut.measure < self.whole.services().len() {
             true => Diagnostic::note("truncated-beside-downtime")
                 .value("truncation", truncation)
-                .value("unavailability", cut.of),
+                .value("unavailability", cut.value),
             false => truncation,
         };
         let nodes = self.scenario.nodes.len();
