@@ -23,6 +23,24 @@ impl ServiceState {
     }
 }
 
+/// Folds any self-loop of a state into a longer sojourn time.
+pub(super) fn without_self_loop(
+    state: u32,
+    sojourn_s: f64,
+    mut next: Vec<(u32, f64)>,
+) -> (f64, Vec<(u32, f64)>) {
+    let Some(self_loop) = next.iter().position(|(to, _)| *to == state) else {
+        return (sojourn_s, next);
+    };
+    next.remove(self_loop);
+    if next.is_empty() {
+        return (f64::INFINITY, next);
+    }
+    let leaves: f64 = next.iter().map(|(_, p)| p).sum();
+    next.iter_mut().for_each(|(_, p)| *p /= leaves);
+    (sojourn_s / leaves, next)
+}
+
 /// A semi-Markov chain: the embedded chain in compressed sparse rows, and mean sojourn times.
 #[derive(Clone, Debug, Default)]
 pub struct Chain {

@@ -5,7 +5,7 @@
 //! `docs/explanation/methods.md`.
 
 use super::causes::{Edge, Trace};
-use super::chain::{Chain, ServiceState};
+use super::chain::{Chain, ServiceState, without_self_loop};
 pub use super::diagnosis::GenerateError;
 use super::diagnosis::{ChainError, approximations};
 use super::stop::heed;
@@ -163,7 +163,7 @@ pub fn generate_traced<const W: usize>(
     }
     let mut trace = builder.trace.take();
     if let Some(trace) = &mut trace {
-        trace.timed_states.clone_from(&builder.situations);
+        trace.timed_states.clone_from(&builder.timed_states);
     }
     Ok(Generated {
         approximations: builder.approximations(),
@@ -209,7 +209,7 @@ struct ChainBuilder<'m, const W: usize> {
     /// Symmetry reduction, if the model has interchangeable nodes.
     symmetry: Option<Symmetry<W>>,
     numbers: Numbers,
-    situations: Vec<Arc<TimedState<W>>>,
+    timed_states: Vec<Arc<TimedState<W>>>,
     /// Probability of the likeliest path to each state.
     weights: Vec<f64>,
     /// Class of each state. States that differ by a permutation of nodes share a class.
@@ -250,7 +250,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             symmetry: Symmetry::of(generator.model()),
             generator,
             numbers: Numbers::default(),
-            situations: Vec::new(),
+            timed_states: Vec::new(),
             weights: Vec::new(),
             classes: Vec::new(),
             class_indices: HashMap::default(),
@@ -293,7 +293,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
     }
 
     fn is_full(&self, limit: usize) -> bool {
-        self.situations.len() >= limit || self.bytes > self.max_bytes
+        self.timed_states.len() >= limit || self.bytes > self.max_bytes
     }
 
     fn expand_frontier(&mut self, limit: usize) -> Result<(), ChainError> {
@@ -347,7 +347,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             symmetry.settle(&mut situation);
         }
         let hash = hash_of(&situation);
-        let is_equal = |state: u32| *self.situations[state as usize] == situation;
+        let is_equal = |state: u32| *self.timed_states[state as usize] == situation;
         if let Some(state) = self.numbers.find(hash, is_equal) {
             if weight > self.weights[state as usize] {
                 self.set_weight(state, weight);
@@ -357,7 +357,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             }
             return state;
         }
-        let state = self.situations.len() as u32;
+        let state = self.timed_states.len() as u32;
         let next_class = self.class_weights.len() as u32;
         let class = *(self.class_indices.entry(situation.kind())).or_insert(next_class);
         if class == next_class {
@@ -366,7 +366,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         situation.pending.shrink_to_fit();
         self.bytes += situation.bytes() + OVERHEAD_BYTES;
         self.numbers.insert(hash, state);
-        self.situations.push(Arc::new(situation));
+        self.timed_states.push(Arc::new(situation));
         self.weights.push(weight);
         self.classes.push(class);
         self.set_weight(state, weight);
@@ -392,7 +392,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
     }
 
     fn expand(&mut self, state: u32) -> Result<Row, ChainError> {
-        let situation = self.situations[state as usize].clone();
+        let situation = self.timed_states[state as usize].clone();
         let clock = situation.next_clock().map(|(left, _)| left);
         let mut rates = if clock == Some(Nanos::ZERO) {
             Vec::new()
@@ -429,9 +429,12 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
                 self.step_to(successor, probability, (state, timer), &mut next);
             }
         }
-        let mut row = Row::without_self_loop(state, race.sojourn_s, next);
-        row.is_clock = race.clock_first > 0.5;
-        Ok(row)
+        let (sojourn_s, next) = without_self_loop(state, race.sojourn_s, next);
+        Ok(Row {
+            sojourn_s,
+            is_clock: race.clock_first > 0.5,
+            next,
+        })
     }
 
     fn step_to(
@@ -445,7 +448,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             return;
         }
         let weight = self.weights[from as usize] * probability;
-        let before = &self.situations[from as usize];
+        let before = &self.timed_states[from as usize];
         let edge = (self.trace.as_ref())
             .map(|trace| Edge::new(&trace.sources, before, timer, &successor, probability));
         let to = self.intern(successor.situation, weight);
@@ -484,11 +487,11 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             start: self.start,
             services: model.services().len(),
             tallies: model.tallies().len(),
-            beyond: frontier.then_some(self.situations.len() as u32),
+            beyond: frontier.then_some(self.timed_states.len() as u32),
             ..Chain::default()
         };
         let restart = chain.start.clone();
-        for (row, situation) in self.rows.into_iter().zip(&self.situations) {
+        for (row, situation) in self.rows.into_iter().zip(&self.timed_states) {
             for service in model.services() {
                 let reading = service.read(&situation.state);
                 let mut reading = ServiceState {
@@ -524,35 +527,6 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         }
         chain.approximations = approximations.iter().map(ToString::to_string).collect();
         chain
-    }
-}
-
-impl Row {
-    /// Builds a row, folding any self-loop into a longer sojourn time.
-    fn without_self_loop(state: u32, sojourn_s: f64, mut next: Vec<(u32, f64)>) -> Row {
-        let self_loop = next.iter().position(|(to, _)| *to == state);
-        let Some(index) = self_loop else {
-            return Row {
-                sojourn_s,
-                is_clock: false,
-                next,
-            };
-        };
-        next.remove(index);
-        let leaves: f64 = next.iter().map(|(_, p)| p).sum();
-        for (_, probability) in &mut next {
-            *probability /= leaves;
-        }
-        let sojourn_s = if next.is_empty() {
-            f64::INFINITY
-        } else {
-            sojourn_s / leaves
-        };
-        Row {
-            sojourn_s,
-            is_clock: false,
-            next,
-        }
     }
 }
 

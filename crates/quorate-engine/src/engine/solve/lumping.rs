@@ -9,7 +9,7 @@
 //! References: Kemeny and Snell, *Finite Markov Chains* (1960); Valmari and Franceschinis, "Simple
 //! O(m log n) time Markov chain lumping" (2010).
 
-use super::chain::Chain;
+use super::chain::{Chain, without_self_loop};
 use super::stationary::sum_by;
 use super::stop::{NEVER_CANCELLED, Stopped, heed};
 use std::collections::{HashMap, VecDeque};
@@ -256,24 +256,6 @@ impl Partition {
         }
         quotient
     }
-}
-
-/// Folds the self-loop of a block into a longer sojourn time.
-fn without_self_loop(
-    block: u32,
-    sojourn_s: f64,
-    mut next: Vec<(u32, f64)>,
-) -> (f64, Vec<(u32, f64)>) {
-    let Some(self_loop) = next.iter().position(|(to, _)| *to == block) else {
-        return (sojourn_s, next);
-    };
-    next.remove(self_loop);
-    if next.is_empty() {
-        return (f64::INFINITY, next);
-    }
-    let leaves: f64 = next.iter().map(|(_, p)| p).sum();
-    next.iter_mut().for_each(|(_, p)| *p /= leaves);
-    (sojourn_s / leaves, next)
 }
 
 /// Incoming transitions of each state: rates per second, or probabilities from vanishing states.

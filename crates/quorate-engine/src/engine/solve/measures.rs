@@ -4,7 +4,7 @@
 //! Reference: Trivedi and Bobbio, *Reliability and Availability Engineering* (2017).
 
 use super::chain::Chain;
-use super::stationary::{Components, SteadyState, visits};
+use super::stationary::{Components, SteadyState, class_rows, visits};
 use super::stop::{NEVER_CANCELLED, Stopped};
 use super::transient::{self, Span};
 use crate::model::measure::Condition;
@@ -229,18 +229,7 @@ fn mean_time_to_failure_s(
     if let [only] = part[..] {
         return Ok(begins_up * chain.sojourn_s[only as usize] / to_outage[only as usize]);
     }
-    let mut local = vec![0; rows.len()];
-    for (index, state) in part.iter().enumerate() {
-        local[*state as usize] = index as u32;
-    }
-    let class_rows = part
-        .iter()
-        .map(|state| {
-            let row = rows[*state as usize].iter();
-            row.map(|(to, p)| (local[*to as usize], *p)).collect()
-        })
-        .collect();
-    let solved = visits(class_rows, stop)?;
+    let solved = visits(class_rows(&rows, &part), stop)?;
     let (mut time_s, mut outages) = (0.0, 0.0);
     for (state, visits) in part.iter().zip(solved.visits) {
         let state = *state as usize;

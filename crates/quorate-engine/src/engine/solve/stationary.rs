@@ -137,18 +137,7 @@ fn solve_closed_class(
         run.share[*only as usize] += weight;
         return Ok(());
     }
-    let mut local = vec![0; rows.len()];
-    for (index, state) in part.iter().enumerate() {
-        local[*state as usize] = index as u32;
-    }
-    let class_rows = part
-        .iter()
-        .map(|state| {
-            let row = rows[*state as usize].iter();
-            row.map(|(to, p)| (local[*to as usize], *p)).collect()
-        })
-        .collect();
-    let solved = visits(class_rows, stop)?;
+    let solved = visits(class_rows(rows, part), stop)?;
     let times: Vec<f64> = part
         .iter()
         .zip(&solved.visits)
@@ -164,6 +153,19 @@ fn solve_closed_class(
         run.error = run.error.max(solved.error);
     }
     Ok(())
+}
+
+/// The rows of a closed class, with its states numbered from zero.
+pub(super) fn class_rows(rows: &[Vec<(u32, f64)>], class: &[u32]) -> Vec<Vec<(u32, f64)>> {
+    let mut local = vec![0; rows.len()];
+    for (index, state) in class.iter().enumerate() {
+        local[*state as usize] = index as u32;
+    }
+    let renumbered = class.iter().map(|state| {
+        let row = rows[*state as usize].iter();
+        row.map(|(to, p)| (local[*to as usize], *p)).collect()
+    });
+    renumbered.collect()
 }
 
 /// Sums in ascending order to reduce rounding error.

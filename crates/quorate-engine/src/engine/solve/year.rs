@@ -155,15 +155,18 @@ fn find_root(function: impl Fn(f64) -> f64, mut low: f64, mut high: f64) -> f64 
             return middle;
         }
         let is_low = value > 0.0;
-        let again = last_was_low == Some(is_low);
-        match is_low {
-            true => (low, at_low) = (middle, value),
-            false => (high, at_high) = (middle, value),
-        }
-        match (again, is_low) {
-            (true, true) => at_high *= 0.5,
-            (true, false) => at_low *= 0.5,
-            (false, _) => {}
+        // An end that stays twice in a row has its value halved.
+        let damping = if last_was_low == Some(is_low) {
+            0.5
+        } else {
+            1.0
+        };
+        if is_low {
+            (low, at_low) = (middle, value);
+            at_high *= damping;
+        } else {
+            (high, at_high) = (middle, value);
+            at_low *= damping;
         }
         last_was_low = Some(is_low);
     }
