@@ -58,52 +58,48 @@ pub fn times<const W: usize>(
     let mut since = Nanos::ZERO;
     let mut trace = CausalTrace::of(service);
     trace.begin(event_loop);
+    // The measured part of a period, in nanoseconds.
+    let measured = |from: Nanos, to: Nanos| to.since(from.max(replication.warm_up).min(to)).0;
     loop {
-        // Only outages are traced. `None` means that the horizon is reached.
-        let is_touched = match down {
-            true => trace.advance(event_loop, replication.end).then_some(true),
-            false => (event_loop.advance(replication.end))
-                .map(|touched| touched.measures >> service & 1 == 1),
+        // Only outages are traced.
+        let event = if down {
+            trace.advance(event_loop, replication.end).then_some(true)
+        } else {
+            let touched = event_loop.advance(replication.end);
+            touched.map(|touched| touched.measures >> service & 1 == 1)
         };
-        let has_event = is_touched.is_some();
-        let flips = is_touched == Some(true) && is_down(event_loop) != down;
-        if has_event && !flips && !watch.is_behind(event_loop.state()) {
+        let Some(may_flip) = event else { break };
+        let flips = may_flip && is_down(event_loop) != down;
+        if !flips && !watch.is_behind(event_loop.state()) {
             continue;
         }
         // Account for the period since the last change of the service or of a component.
-        let now = if has_event {
-            event_loop.now()
-        } else {
-            replication.end
-        };
-        let length = now.since(since.max(replication.warm_up).min(now)).0;
-        if length > 0 {
-            times.add(length, down, watch.works(), &order);
-        }
+        let now = event_loop.now();
+        times.add(measured(since, now), down, watch.works(), &order);
         since = now;
-        if !has_event {
-            if down {
-                let from = trace.began().max(replication.warm_up);
-                times.wait(trace.in_vain(event_loop), from, now);
+        watch.look(event_loop.state(), |index, works| {
+            if works {
+                order.retain(|failed| *failed != index as u16);
+            } else {
+                order.push(index as u16);
             }
-            break;
-        }
-        watch.look(event_loop.state(), |index, works| match works {
-            true => order.retain(|failed| *failed != index as u16),
-            false => order.push(index as u16),
         });
-        // An outage that begins starts a trace; one that ends is split along its critical path.
-        match (flips, down) {
-            (false, _) => {}
-            (true, false) => trace.begin(event_loop),
-            (true, true) => {
-                for wait in trace.waits(model) {
-                    let from = wait.from.max(replication.warm_up);
-                    times.wait(Some(wait.timer), from, wait.to);
-                }
+        // An outage that ends is split along its critical path; one that begins starts a trace.
+        if flips && down {
+            for wait in trace.waits(model) {
+                let from = wait.from.max(replication.warm_up);
+                times.wait(Some(wait.timer), from, wait.to);
             }
+        } else if flips {
+            trace.begin(event_loop);
         }
         down ^= flips;
+    }
+    let end = replication.end;
+    times.add(measured(since, end), down, watch.works(), &order);
+    if down {
+        let from = trace.began().max(replication.warm_up);
+        times.wait(trace.in_vain(event_loop), from, end);
     }
     event_loop.failure()?;
     Ok(times)
@@ -117,6 +113,9 @@ impl ComponentTimes {
     }
 
     fn add(&mut self, length: u64, down: bool, works: &[bool], order: &[u16]) {
+        if length == 0 {
+            return;
+        }
         if down {
             self.down_ns += length;
             *self.down_with_ns.entry(order.to_vec()).or_default() += length;

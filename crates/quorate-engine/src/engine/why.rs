@@ -35,11 +35,12 @@ pub struct Held<'a, const W: usize> {
 
 /// Finds the rules that keep a service of one model down.
 pub struct RuleFinder<const W: usize> {
+    /// For each set, the mask of the automata that write it.
     authors: Vec<u128>,
     /// For each automaton, the mask of all automata upstream of it.
     upstream: Vec<u128>,
     /// For each automaton, the timer that represents an operator.
-    somebody: Vec<Option<Timer>>,
+    operator_timers: Vec<Option<Timer>>,
     up: SetId,
     units: Units<W>,
     /// Cache of slices, keyed by the signals at fault.
@@ -79,6 +80,7 @@ impl<const W: usize> RuleFinder<W> {
                 upstream[position] = vms.map_or(0, |vms| 1 << vms);
             }
         }
+        // Transitive closure, by Warshall's algorithm.
         for by in 0..upstream.len() {
             for position in 0..upstream.len() {
                 if upstream[position] >> by & 1 == 1 {
@@ -86,17 +88,17 @@ impl<const W: usize> RuleFinder<W> {
                 }
             }
         }
-        let mut somebody = vec![None; upstream.len()];
+        let mut operator_timers = vec![None; upstream.len()];
         for (index, stream) in model.registry().timer_streams().iter().enumerate() {
             if stream.purpose == OPERATOR_WAIT {
                 let timer = Timer(index as u32);
-                somebody[model.registry().timer_info(timer).owner.0 as usize] = Some(timer);
+                operator_timers[model.registry().timer_info(timer).owner.0 as usize] = Some(timer);
             }
         }
         RuleFinder {
             authors,
             upstream,
-            somebody,
+            operator_timers,
             up: model.node_up(),
             units: Units::new(model),
             slices: RefCell::default(),
@@ -153,7 +155,7 @@ impl<const W: usize> RuleFinder<W> {
             result.extend(held.map(|reason| Held {
                 by: Some(part),
                 reason,
-                somebody: self.somebody[part].filter(|_| reason.needs_somebody),
+                somebody: self.operator_timers[part].filter(|_| reason.needs_somebody),
             }));
         }
         let restarted = |process: &str| {
@@ -168,10 +170,10 @@ impl<const W: usize> RuleFinder<W> {
             }
             Purpose::Attribution => self.units.reasons(&slice.units, state),
         };
-        result.extend(world.into_iter().map(|(reason, somebody)| Held {
+        result.extend(world.into_iter().map(|(reason, operator_timer)| Held {
             by: None,
             reason,
-            somebody,
+            somebody: operator_timer,
         }));
         result.order_by_key(|held| held.reason.is_consequence);
         result

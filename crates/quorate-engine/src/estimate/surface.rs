@@ -28,7 +28,8 @@ const SMALL_REST: f64 = 0.02;
 const KNOTS: [f64; 9] = [-2.0, -1.5, -1.0, -0.5, 0.0, 0.5, 1.0, 1.5, 2.0];
 /// A curved term in a noisy response needs this squared t statistic, and this robust one: a single
 /// outlier passes the first but not the second.
-const CURVED_THRESHOLDS: (f64, f64) = (10.0, 6.0);
+const CURVED_THRESHOLD: f64 = 10.0;
+const CURVED_ROBUST_THRESHOLD: f64 = 6.0;
 /// A term in a response without noise needs this squared t statistic: two standard errors.
 const EXACT_THRESHOLD: f64 = 4.0;
 /// A residual variance below this needs no further term: about 0.1% of error.
@@ -249,7 +250,7 @@ fn best_term(fit: &Fit, design: &Design<'_>, shape: Shape) -> Option<Term> {
         let is_significant = match term {
             _ if shape == Shape::Exact => plain > EXACT_THRESHOLD,
             Term::Linear(_) => plain > linear_threshold,
-            _ => plain > CURVED_THRESHOLDS.0 && robust > CURVED_THRESHOLDS.1,
+            _ => plain > CURVED_THRESHOLD && robust > CURVED_ROBUST_THRESHOLD,
         };
         is_significant.then_some((term, plain))
     });

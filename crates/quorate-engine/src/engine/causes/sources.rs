@@ -252,7 +252,7 @@ impl<const W: usize> Sources<W> {
             };
             let is_node = kind == Kind::Node;
             let source = match kind {
-                Kind::Unknown => 0,
+                Kind::Unknown => Root::UNKNOWN.source,
                 _ => self.source(kind, subject, is_node && is_single(scenario, position)),
             };
             if position == 0 {
@@ -472,11 +472,13 @@ fn protocol_subject<'a>(part: &'a str, purpose: &'a str) -> &'a str {
 
 fn peers<const W: usize>(scenario: &Scenario) -> Vec<NodeSet<W>> {
     let nodes = 0..scenario.nodes.len();
-    let set =
-        |members: &[usize]| -> NodeSet<W> { members.iter().map(|i| Node(*i as u16)).collect() };
     let singles: Vec<usize> = nodes.clone().filter(|i| is_single(scenario, *i)).collect();
-    let singles = set(&singles);
-    let groups: Vec<_> = scenario.groups.iter().map(|g| set(&g.members)).collect();
+    let singles = NodeSet::<W>::of_indices(&singles);
+    let groups: Vec<_> = scenario
+        .groups
+        .iter()
+        .map(|group| NodeSet::<W>::of_indices(&group.members))
+        .collect();
     let group_of = |node: usize| match is_single(scenario, node) {
         true => singles,
         false => groups[scenario.nodes[node].group],

@@ -5,7 +5,7 @@
 
 use super::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
 use crate::automaton::{Disturbance, Nanos, State, Timer};
-use crate::engine::critical_path::{LogEntry, Wait, walk};
+use crate::engine::critical_path::{LogEntry, walk};
 use crate::engine::event_queue::EventQueue;
 use crate::engine::why::RuleFinder;
 use crate::model::Model;
@@ -18,6 +18,15 @@ const MAX_LOG: usize = 1 << 16;
 /// Maximum number of failures per outage at which the tracer checks whether recovery had stalled.
 /// Later failures reuse the last answer, which bounds the cost of a long outage.
 const MAX_ACCIDENTS: usize = 8;
+
+/// What [`Tracer::before`] keeps for [`Tracer::after`].
+struct CurrentEvent {
+    /// Used only if the event turns out to be external.
+    origin: Origin,
+    arming: u64,
+    armings_before: u64,
+    may_stop_nodes: bool,
+}
 
 /// An outage in progress.
 #[derive(Clone)]
@@ -85,9 +94,7 @@ pub(crate) struct Tracer<'m, const W: usize> {
     down: u64,
     open: Vec<OpenOutage>,
     log: Vec<LogEntry>,
-    /// The current event: its origin if it turns out to be external, its arming number, the number
-    /// of armings before it, and whether it may stop nodes.
-    event: (Origin, u64, u64, bool),
+    event: CurrentEvent,
     rules: Option<(RuleFinder<W>, State<W>)>,
     /// Most recent critical path, as timer rows with weighted nanoseconds.
     path: Vec<(usize, f64)>,
@@ -114,7 +121,12 @@ impl<'m, const W: usize> Tracer<'m, W> {
             down: 0,
             open: vec![open; model.services().len()],
             log: Vec::new(),
-            event: (Origin::START, 0, 0, false),
+            event: CurrentEvent {
+                origin: Origin::START,
+                arming: 0,
+                armings_before: 0,
+                may_stop_nodes: false,
+            },
             rules: None,
             path: Vec::new(),
             sums: vec![Sums::default(); model.services().len()],
@@ -160,8 +172,9 @@ impl<'m, const W: usize> Tracer<'m, W> {
     /// Call before the next event in the queue, that of `timer` at `now`.
     #[inline]
     pub fn before(&mut self, timer: Timer, now: Nanos, queue: &EventQueue, state: &State<W>) {
-        (self.event.1, self.event.2) = (queue.next_arming(), queue.armings());
-        self.event.3 = false;
+        self.event.arming = queue.next_arming();
+        self.event.armings_before = queue.armings();
+        self.event.may_stop_nodes = false;
         if self.sources.kind(timer) != Kind::Unknown {
             self.before_external(timer, now, state);
         }
@@ -169,7 +182,7 @@ impl<'m, const W: usize> Tracer<'m, W> {
 
     /// Replaces the arming of the event announced by [`Tracer::before`].
     pub fn was_armed_by(&mut self, arming: u64) {
-        self.event.1 = arming;
+        self.event.arming = arming;
     }
 
     /// Tracks the cause of an overload. `demand` is the timer of the demand, if a change in demand
@@ -191,9 +204,9 @@ impl<'m, const W: usize> Tracer<'m, W> {
 
     #[inline(never)]
     fn before_external(&mut self, timer: Timer, now: Nanos, state: &State<W>) {
-        self.event.0 = self.sources.origin(timer, state);
-        self.event.3 = self.down != 0 && self.sources.may_stop_nodes(timer, state);
-        if !self.event.3 {
+        self.event.origin = self.sources.origin(timer, state);
+        self.event.may_stop_nodes = self.down != 0 && self.sources.may_stop_nodes(timer, state);
+        if !self.event.may_stop_nodes {
             return;
         }
         for service in bits(self.down) {
@@ -213,7 +226,7 @@ impl<'m, const W: usize> Tracer<'m, W> {
         queue: &EventQueue,
         state: &State<W>,
     ) {
-        let (origin, arming, armings, may_stop_nodes) = self.event;
+        let origin = self.event.origin;
         match self.sources.kind(timer) {
             Kind::Unknown => {}
             Kind::Load => self.load = Some((queue.now(), origin)),
@@ -238,13 +251,13 @@ impl<'m, const W: usize> Tracer<'m, W> {
         self.log.push(LogEntry {
             at: queue.now(),
             timer,
-            arming,
-            first_arming: armings + 1,
+            arming: self.event.arming,
+            first_arming: self.event.armings_before + 1,
             // An unsuccessful poll re-arms itself and wakes no other automaton.
             changed: others != 0 || !queue.is_armed(timer),
             restores: step.restorations() > 0,
             readers: u128::from(woken) << 64 | u128::from(woken),
-            accident: (may_stop_nodes && step.fault()).then_some(timer),
+            accident: (self.event.may_stop_nodes && step.fault()).then_some(timer),
         });
     }
 
@@ -308,15 +321,10 @@ impl<'m, const W: usize> Tracer<'m, W> {
                     open.accidents.iter().rfind(|(at, _)| *at <= event.at)?.1
                 };
                 self.path.clear();
-                for Wait {
-                    timer,
-                    from: began,
-                    to,
-                } in walk(&self.log[open.first..], open.began, self.model, stalled_on)
-                {
-                    let counted = to.since(began.max(from)).0 as i64;
+                for wait in walk(&self.log[open.first..], open.began, self.model, stalled_on) {
+                    let counted = wait.to.since(wait.from.max(from)).0 as i64;
                     self.path
-                        .push((sources.row_index(timer), weight * counted as f64));
+                        .push((sources.row_index(wait.timer), weight * counted as f64));
                 }
                 walked = key;
             }
@@ -341,10 +349,8 @@ impl<'m, const W: usize> Tracer<'m, W> {
     pub fn cut_off(&mut self, state: &State<W>, end: Nanos, weight: f64) {
         for service in bits(self.down) {
             let OpenOutage { root, began, .. } = self.open[service];
-            let (waited, rows) = (
-                self.waits_in_vain(service, state),
-                self.sources.rows().len(),
-            );
+            let waited = self.waits_in_vain(service, state);
+            let rows = self.sources.rows().len();
             let row = waited.map_or(rows, |timer| self.sources.row_index(timer));
             self.sums[service].of(root, rows)[row] +=
                 weight * end.since(began.max(self.from)).0 as f64;

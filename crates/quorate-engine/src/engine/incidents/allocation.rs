@@ -9,13 +9,15 @@ use std::collections::BTreeMap;
 
 /// A short pilot misses rare outages. So each incident is assumed to have a long one with this
 /// probability, on its usual course and after a deviation.
-const UNSEEN_PROBABILITY: (f64, f64) = (2e-5, 3e-3);
+const UNSEEN_IF_USUAL: f64 = 2e-5;
+const UNSEEN_IF_DEVIATED: f64 = 3e-3;
 /// That assumption gets at most this much work for each unit that the observed variance gets. In a
 /// very reliable design it would otherwise take nearly all.
 const MAX_UNSEEN_WORK: f64 = 0.5;
 /// A few replications may agree by chance, so this share of the second moment counts as variance:
 /// in a large replication, and in a small one.
-const VARIANCE_FLOOR: (f64, f64) = (0.03, 0.3);
+const VARIANCE_FLOOR: f64 = 0.03;
+const SMALL_VARIANCE_FLOOR: f64 = 0.3;
 /// A stratum gets at most this multiple of its count where its exposure is unusually large.
 const MAX_MULTIPLE: f64 = 16.0;
 /// The share of the work that is spread evenly over the strata, so that a stratum is still sampled
@@ -43,7 +45,7 @@ pub struct Allocation {
     /// By the name of the stratum.
     counts: BTreeMap<String, f64>,
     /// The count for a stratum that the pilot did not have.
-    otherwise: f64,
+    default_count: f64,
     /// If counts scale with the inputs, the exposure at which each count applies.
     exposures: BTreeMap<String, f64>,
 }
@@ -53,18 +55,14 @@ impl Allocation {
     pub fn even(count: u32) -> Allocation {
         Allocation {
             counts: BTreeMap::new(),
-            otherwise: f64::from(count),
+            default_count: f64::from(count),
             exposures: BTreeMap::new(),
         }
     }
 
     /// Divides a budget of `events` per replication among the strata, based on a pilot run.
     pub fn neyman(pilot: &[IncidentTotals], events: f64) -> Allocation {
-        Allocation::of(
-            pilot,
-            events,
-            Variance::BetweenReplications(VARIANCE_FLOOR.0),
-        )
+        Allocation::of(pilot, events, Variance::BetweenReplications(VARIANCE_FLOOR))
     }
 
     /// Like [`Self::neyman`], for a small replication that must show every cause. It gains less
@@ -73,7 +71,7 @@ impl Allocation {
         Allocation::of(
             pilot,
             events,
-            Variance::BetweenReplications(VARIANCE_FLOOR.1),
+            Variance::BetweenReplications(SMALL_VARIANCE_FLOOR),
         )
         .at_least_one()
     }
@@ -82,7 +80,7 @@ impl Allocation {
     /// inputs. Each usual course is simulated at least once: other inputs may make it an outage.
     pub fn over_ranges(pilot: &[IncidentTotals], events: f64) -> Allocation {
         let mut allocation = Allocation::of(pilot, events, Variance::PerExposure);
-        allocation.otherwise = allocation.otherwise.max(1.0);
+        allocation.default_count = allocation.default_count.max(1.0);
         for totals in pilot.iter().flat_map(|totals| &totals.strata) {
             if let Some(count) = allocation.counts.get_mut(&totals.name) {
                 *count = count.max(f64::from(totals.stratum.course == Course::Usual));
@@ -106,7 +104,7 @@ impl Allocation {
 
     fn at_least_one(mut self) -> Allocation {
         let counts = self.counts.values_mut();
-        (counts.chain([&mut self.otherwise])).for_each(|count| *count = count.max(1.0));
+        (counts.chain([&mut self.default_count])).for_each(|count| *count = count.max(1.0));
         self
     }
 
@@ -124,6 +122,7 @@ impl Allocation {
                 .map(|pilot| (variance(pilot) * pilot.cost).sqrt())
                 .sum()
         };
+        // The weight that keeps the work for a variance within `max_ratio` of that for downtime.
         let limited = |variance, max_ratio: f64| {
             let ratio = max_ratio * work(|pilot| pilot.variance) / work(variance);
             if ratio > 0.0 {
@@ -166,7 +165,7 @@ impl Allocation {
         let mut sorted = Vec::from_iter(counts.values().copied());
         sort_numbers(&mut sorted);
         Allocation {
-            otherwise: sorted.get(sorted.len() / 2).copied().unwrap_or(1.0),
+            default_count: sorted.get(sorted.len() / 2).copied().unwrap_or(1.0),
             counts,
             exposures: BTreeMap::new(),
         }
@@ -174,7 +173,7 @@ impl Allocation {
 
     /// Incidents of a stratum: a power of two. Below 1, the probability of a single incident.
     pub(super) fn count(&self, stratum: &str, exposure: f64) -> f64 {
-        let count = *self.counts.get(stratum).unwrap_or(&self.otherwise);
+        let count = *self.counts.get(stratum).unwrap_or(&self.default_count);
         self.exposures.get(stratum).map_or(count, |usual| {
             // Half the work scales with the exposure, for the mean. Percentiles need the rest.
             let multiple = (0.5 + 0.5 * exposure / usual).min(MAX_MULTIPLE);
@@ -262,8 +261,8 @@ impl<'a> Pilot<'a> {
             each * totals.variance() + floor * second_moment
         };
         let unseen = match all[0].stratum.course {
-            Course::Usual => UNSEEN_PROBABILITY.0,
-            _ => UNSEEN_PROBABILITY.1,
+            Course::Usual => UNSEEN_IF_USUAL,
+            _ => UNSEEN_IF_DEVIATED,
         };
         let long_moment = second_moment(&|totals| totals.unseen.squares);
         let unseen = unseen * long_moment;

@@ -61,7 +61,8 @@ impl FaultWindows {
         path: &Rc<Path>,
         windows: &[Window],
         weight: f64,
-        (guide, emphasis): (f64, f64),
+        guide: f64,
+        emphasis: f64,
     ) {
         let lengths = || windows.iter().map(|window| window.period.seconds());
         let root = |seconds: f64| seconds.sqrt().sqrt();

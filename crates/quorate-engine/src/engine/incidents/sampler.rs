@@ -147,12 +147,10 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
                     total_weight(&candidates),
                     allocation,
                 );
-                let (size, mut windows) = (
-                    (sums.count, seed_of(seed, &sums.name)),
-                    FaultWindows::default(),
-                );
+                let (count, seed) = (sums.count, seed_of(seed, &sums.name));
+                let mut windows = FaultWindows::default();
                 (sums.samples, sums.incidents) =
-                    self.deviate(&candidates, size, &mut sums, &mut windows)?;
+                    self.deviate(&candidates, count, seed, &mut sums, &mut windows)?;
                 later.push((totals.strata.len(), windows));
                 totals.strata.push(sums);
             }
@@ -169,7 +167,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
                 let sums = &mut totals.strata[*index];
                 for (open_faults, candidates, count) in windows.take(sums, &stakes) {
                     let seed = seed_of(seed ^ (depth << 8 | open_faults) as u64, &sums.name);
-                    self.deviate(&candidates, (count, seed), sums, windows)?;
+                    self.deviate(&candidates, count, seed, sums, windows)?;
                 }
             }
         }
@@ -219,14 +217,8 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
                 emphasis: 1.0,
             });
             self.simulate(&path, selection.each, &mut sums, &mut faults)?;
-            for (index, branch) in self
-                .simulator
-                .trajectory
-                .sampling
-                .branches
-                .iter()
-                .enumerate()
-            {
+            let passed = &self.simulator.trajectory.sampling.branches;
+            for (index, branch) in passed.iter().enumerate() {
                 let entry = branches.entry(branch.stream.place());
                 let (_, opportunities) = entry.or_insert((branch.stream, Vec::new()));
                 opportunities.push(Opportunity {
@@ -250,27 +242,21 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
     fn deviate(
         &mut self,
         candidates: &[Opportunity],
-        (count, seed): (f64, u64),
+        count: f64,
+        seed: u64,
         sums: &mut StratumTotals,
         windows: &mut FaultWindows,
     ) -> Result<(u32, f64), SimulationError> {
-        let selection = Selection::of(
-            candidates.iter().map(|candidate| candidate.weight),
-            count,
-            seed,
-        );
+        let weights = candidates.iter().map(|candidate| candidate.weight);
+        let selection = Selection::of(weights, count, seed);
         let mut incidents = 0.0;
         for &(index, point) in &selection.chosen {
             let candidate = &candidates[index];
             let mut path = Path::clone(&candidate.path);
             path.deviations.push((candidate.deviation, point));
             path.emphasis = candidate.emphasis;
-            incidents += self.simulate(
-                &Rc::new(path),
-                selection.each / candidate.guide,
-                sums,
-                windows,
-            )?;
+            let weight = selection.each / candidate.guide;
+            incidents += self.simulate(&Rc::new(path), weight, sums, windows)?;
         }
         Ok((selection.chosen.len() as u32, incidents))
     }
@@ -310,15 +296,9 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             .end_of_recoveries(&trajectory.background)
             .min(self.end);
         let faults = 1.0 + self.faults_per_s * end.since(trajectory.now()).seconds();
-        windows.add(
-            path,
-            &simulator.windows,
-            weight,
-            (
-                faults * trajectory.sampling.likelihood,
-                (path.emphasis * trajectory.sampling.emphasis).min(MAX_EMPHASIS),
-            ),
-        );
+        let guide = faults * trajectory.sampling.likelihood;
+        let emphasis = (path.emphasis * trajectory.sampling.emphasis).min(MAX_EMPHASIS);
+        windows.add(path, &simulator.windows, weight, guide, emphasis);
         windows.discarded += u32::from(ending.likelihood == 0.0);
         // Enough forced faults stop any cluster for good, so only likely courses count.
         let is_likely = path.deviations.len() < 2

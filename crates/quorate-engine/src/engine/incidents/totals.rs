@@ -205,12 +205,8 @@ impl StratumTotals {
         }
         self.requests
             .resize(other.requests.len(), Default::default());
-        for (sum, part) in self
-            .requests
-            .iter_mut()
-            .flatten()
-            .zip(other.requests.as_flattened())
-        {
+        let sums = self.requests.iter_mut().flatten();
+        for (sum, part) in sums.zip(other.requests.as_flattened()) {
             sum.add_all(*part, weight);
         }
         self.lost_seconds.add_all(other.lost_seconds, weight);
@@ -255,13 +251,8 @@ impl IncidentTotals {
         }
         for (sum, tracker) in all.losses.iter_mut().zip(&record.ledgers) {
             for seconds in tracker.losses.iter().map(|loss| loss.lost.seconds()) {
-                sum.add(
-                    Losses {
-                        events: 1.0,
-                        seconds,
-                    },
-                    1.0,
-                );
+                sum.events += 1.0;
+                sum.seconds += seconds;
                 all.lost_events.add(1.0);
                 all.lost_seconds.add(seconds);
             }
@@ -305,12 +296,8 @@ impl IncidentTotals {
         self.events += other.events;
         self.healthy_requests_s
             .resize(other.healthy_requests_s.len(), [0.0; 2]);
-        for (sum, part) in self
-            .healthy_requests_s
-            .iter_mut()
-            .flatten()
-            .zip(other.healthy_requests_s.as_flattened())
-        {
+        let sums = self.healthy_requests_s.iter_mut().flatten();
+        for (sum, part) in sums.zip(other.healthy_requests_s.as_flattened()) {
             *sum += weight * part;
         }
         for added in &other.strata {

@@ -28,13 +28,19 @@ const MONTH: Nanos = Nanos((Nanos::SECONDS_PER_YEAR * 1e9) as u64 / MONTHS as u6
 /// A backlog of more than this many seconds of demand is not a daily peak and never drains.
 const DAY_S: f64 = 86_400.0;
 
+// The `DEMAND_COLUMNS` of one demand in a chart and in `LoadRecorder::sums`.
+const REQUESTS: usize = 0;
+const FAILED: usize = 1;
+const DELAYED: usize = 2;
+const WAITED_S: usize = 3;
+
 /// Fluid state of one demand.
 #[derive(Clone, Copy, Debug, Default)]
 struct Backlog {
     /// Number of waiting requests.
     requests: f64,
     /// Whether they wait for the service to recover. If so, they are not yet counted as delayed.
-    for_return: bool,
+    awaits_recovery: bool,
     /// Their arrival rate in that case.
     arrivals_per_s: f64,
     /// Requests that could have been served so far.
@@ -66,6 +72,7 @@ pub struct LoadRecorder<const W: usize> {
     since: Nanos,
     /// Last work placement read by [`Self::update`].
     work: Work<W>,
+    /// The integral of each column: demands, nodes, then the time above the limit and in overload.
     sums: Vec<f64>,
     peaks: Vec<f64>,
     backlogs: Vec<Backlog>,
@@ -161,7 +168,7 @@ impl<const W: usize> LoadRecorder<W> {
 
     /// The requests of a demand so far that failed, and that missed its latency objective if it has one.
     pub(crate) fn bad_requests(&self, demand: usize) -> [f64; 2] {
-        let failed = self.sums[demand * DEMAND_COLUMNS + 1];
+        let failed = self.sums[demand * DEMAND_COLUMNS + FAILED];
         [
             failed,
             self.served[demand].slow().map_or(0.0, |slow| failed + slow),
@@ -255,12 +262,12 @@ impl<const W: usize> LoadRecorder<W> {
                     let slow = log.slow_by_month().unwrap_or_default();
                     let both = slow.iter().zip(&failed_by_month);
                     DemandRecord {
-                        requests: sums[0],
-                        failed: sums[1],
-                        delayed: sums[2],
-                        waited_s: sums[3],
+                        requests: sums[REQUESTS],
+                        failed: sums[FAILED],
+                        delayed: sums[DELAYED],
+                        waited_s: sums[WAITED_S],
                         troubles: troubles.clone(),
-                        missed: (sums[1] + slow.iter().sum::<f64>()).min(sums[0]),
+                        missed: (sums[FAILED] + slow.iter().sum::<f64>()).min(sums[REQUESTS]),
                         missed_by_month: both.map(|(slow, failed)| slow + failed).collect(),
                         failed_by_month,
                         served,
@@ -288,26 +295,30 @@ impl<const W: usize> LoadRecorder<W> {
             return backlog.requests;
         }
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
-        (sums[0] - sums[1] - backlog.capacity).clamp(0.0, backlog.requests.max(0.0))
+        (sums[REQUESTS] - sums[FAILED] - backlog.capacity).clamp(0.0, backlog.requests.max(0.0))
     }
 
     /// Empties a backlog, of which `requests` fail.
     fn fail_backlog(&mut self, demand: usize, requests: f64) {
         let sums = &mut self.sums[demand * DEMAND_COLUMNS..];
         let backlog = &mut self.backlogs[demand];
-        sums[1] += requests;
-        if !backlog.for_return {
+        sums[FAILED] += requests;
+        if !backlog.awaits_recovery {
             // They were counted as delayed when they arrived.
-            sums[2] = (sums[2] - requests).max(0.0);
+            sums[DELAYED] = (sums[DELAYED] - requests).max(0.0);
         }
-        self.served[demand].end_backlog(if backlog.for_return { 0.0 } else { requests });
+        self.served[demand].end_backlog(if backlog.awaits_recovery {
+            0.0
+        } else {
+            requests
+        });
         backlog.requests = 0.0;
         self.months[demand].backlog_failed(requests);
     }
 
     fn end_month(&mut self) {
         for (demand, months) in self.months.iter_mut().enumerate() {
-            let failed = self.sums[demand * DEMAND_COLUMNS + 1];
+            let failed = self.sums[demand * DEMAND_COLUMNS + FAILED];
             months.end_month(failed, self.backlogs[demand].requests);
         }
         self.served.iter_mut().for_each(ServedLog::end_month);
@@ -405,8 +416,9 @@ impl<const W: usize> LoadRecorder<W> {
         let chart = &self.charts[self.at];
         let profile = &chart.demands[demand];
         let flow = profile.flows[chart.hour_of_day(hour)];
-        let steady = demand * DEMAND_COLUMNS;
-        let rates = [0, 1, 2, 3].map(|column| chart.row(hour)[steady + column]);
+        let offset = demand * DEMAND_COLUMNS;
+        let rates =
+            [REQUESTS, FAILED, DELAYED, WAITED_S].map(|column| chart.row(hour)[offset + column]);
         let (is_open, reading) = (profile.is_open(), profile.reading);
         let is_disrupted = chart.is_disrupted(demand, hour);
         if is_disrupted {
@@ -423,26 +435,26 @@ impl<const W: usize> LoadRecorder<W> {
             self.fail_backlog(demand, self.backlogs[demand].requests);
         }
         let backlog = &mut self.backlogs[demand];
-        let sums = &mut self.sums[steady..steady + DEMAND_COLUMNS];
+        let sums = &mut self.sums[offset..offset + DEMAND_COLUMNS];
         let (log, index) = (&mut self.served[demand], self.in_log[self.at][demand]);
-        if std::mem::take(&mut backlog.for_return) && backlog.requests > 0.0 {
+        if std::mem::take(&mut backlog.awaits_recovery) && backlog.requests > 0.0 {
             // The first has waited longest, and the last waits for all the others.
             let waits_s =
                 [backlog.arrivals_per_s, flow.capacity_per_s].map(|rate| backlog.requests / rate);
             log.wait(index, hour, backlog.requests, waits_s);
             // Arrivals were uniform, so the mean wait is half the longest.
-            sums[2] += backlog.requests;
-            sums[3] += backlog.requests * backlog.requests / (2.0 * backlog.arrivals_per_s);
+            sums[DELAYED] += backlog.requests;
+            sums[WAITED_S] += backlog.requests * backlog.requests / (2.0 * backlog.arrivals_per_s);
         }
         let taken = flow.arrivals_per_s * reading.success;
         let mut rest = seconds;
         if flow.growth_per_s > 0.0 {
             let growth = flow.growth_per_s * reading.success;
-            sums[0] += flow.arrivals_per_s * seconds;
-            sums[1] += (flow.arrivals_per_s - taken) * seconds;
-            sums[2] += taken * flow.late * seconds;
+            sums[REQUESTS] += flow.arrivals_per_s * seconds;
+            sums[FAILED] += (flow.arrivals_per_s - taken) * seconds;
+            sums[DELAYED] += taken * flow.late * seconds;
             let grown = backlog.requests + growth * seconds;
-            sums[3] += (backlog.requests + grown) / 2.0 * seconds;
+            sums[WAITED_S] += (backlog.requests + grown) / 2.0 * seconds;
             let joining = taken * (1.0 - flow.lost) * log.backlogged(index, hour);
             let waits_s = [backlog.requests, grown].map(|ahead| match joining > growth {
                 true => ahead / (joining - growth),
@@ -466,10 +478,10 @@ impl<const W: usize> LoadRecorder<W> {
             } else {
                 backlog.requests - spare * busy
             };
-            sums[0] += flow.arrivals_per_s * busy;
-            sums[1] += (flow.arrivals_per_s - served) * busy;
-            sums[2] += served * busy;
-            sums[3] += (backlog.requests + left) / 2.0 * busy;
+            sums[REQUESTS] += flow.arrivals_per_s * busy;
+            sums[FAILED] += (flow.arrivals_per_s - served) * busy;
+            sums[DELAYED] += served * busy;
+            sums[WAITED_S] += (backlog.requests + left) / 2.0 * busy;
             let waits_s = [backlog.requests, left].map(|ahead| ahead / flow.capacity_per_s);
             log.wait(index, hour, served * busy, waits_s);
             backlog.requests = left;
@@ -482,7 +494,7 @@ impl<const W: usize> LoadRecorder<W> {
                 }
             }
         }
-        let sums = &mut self.sums[steady..steady + DEMAND_COLUMNS];
+        let sums = &mut self.sums[offset..offset + DEMAND_COLUMNS];
         for (sum, rate) in sums.iter_mut().zip(rates) {
             *sum += rate * rest;
         }
@@ -514,10 +526,10 @@ impl<const W: usize> LoadRecorder<W> {
         let max_backlog = timeout_s.map_or(0.0, |timeout| arrivals_per_s * timeout);
         // A drop in the arrival rate shrinks the existing backlog only gradually, by timeouts.
         let waiting = (before + arrived).min(max_backlog.max(before - arrived).max(0.0));
-        sums[0] += arrived;
-        sums[1] += before + arrived - waiting;
+        sums[REQUESTS] += arrived;
+        sums[FAILED] += before + arrived - waiting;
         backlog.requests = waiting;
-        backlog.for_return = true;
+        backlog.awaits_recovery = true;
         backlog.arrivals_per_s = arrivals_per_s;
         if let Some(disruption) = &mut backlog.disruption {
             disruption.queued = disruption.queued.max(backlog.requests);
@@ -528,8 +540,8 @@ impl<const W: usize> LoadRecorder<W> {
     fn open_disruption(&mut self, demand: usize) {
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
         self.backlogs[demand].disruption.get_or_insert(Disruption {
-            failed: sums[1],
-            delayed: sums[2],
+            failed: sums[FAILED],
+            delayed: sums[DELAYED],
             queued: 0.0,
         });
     }
@@ -539,8 +551,8 @@ impl<const W: usize> LoadRecorder<W> {
         let sums = &self.sums[demand * DEMAND_COLUMNS..];
         if let Some(begin) = self.backlogs[demand].disruption.take() {
             self.troubles[demand].push(Disruption {
-                failed: sums[1] - begin.failed,
-                delayed: (sums[2] - begin.delayed).max(0.0),
+                failed: sums[FAILED] - begin.failed,
+                delayed: (sums[DELAYED] - begin.delayed).max(0.0),
                 queued: begin.queued,
             });
         }

@@ -3,9 +3,11 @@
 
 /// A calibration must cut the cross-validated squared error to this fraction. On noise it raises it.
 const MAX_ERROR_RATIO: f64 = 0.25;
-/// Number of groups of neighbours, and the log error of a group (a factor of 1.5) that also
-/// justifies a calibration, if it is exceeded by three standard errors.
-const GROUPS: (usize, f64) = (8, 0.4);
+/// The number of groups of neighbours that are tested for bias.
+const GROUPS: usize = 8;
+/// A group that is off by three standard errors more than this (a factor of 1.5) also justifies
+/// a calibration.
+const MAX_LOG_BIAS: f64 = 0.4;
 /// Where many observations are zero, a mean needs this many others.
 const MIN_POSITIVE: usize = 6;
 /// A run of zeros that is less probable than this lies below a threshold.
@@ -55,7 +57,7 @@ impl Calibration {
     pub fn of(mut pairs: Vec<(f64, f64)>) -> Option<Calibration> {
         pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
         if !neighbours_predict_better(&pairs)
-            && !pairs.chunks(pairs.len().div_ceil(GROUPS.0)).any(is_biased)
+            && !pairs.chunks(pairs.len().div_ceil(GROUPS)).any(is_biased)
         {
             return None;
         }
@@ -108,7 +110,7 @@ fn is_biased(group: &[(f64, f64)]) -> bool {
         .map(|residual| residual * residual)
         .sum::<f64>()
         .sqrt();
-    observed > 0.0 && libm::log(observed / fitted).abs() > GROUPS.1 + 3.0 * error
+    observed > 0.0 && libm::log(observed / fitted).abs() > MAX_LOG_BIAS + 3.0 * error
 }
 
 fn between(below: (f64, f64), above: (f64, f64), mean: f64) -> f64 {

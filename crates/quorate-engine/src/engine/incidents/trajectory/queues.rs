@@ -13,11 +13,8 @@ impl<const W: usize> Trajectory<'_, W> {
         let Some(queues) = &self.current.queues else {
             return;
         };
-        let (events, timer, due) = (
-            &mut self.current.timers.queue,
-            queues.queue_timer(),
-            queues.fluid.due(),
-        );
+        let events = &mut self.current.timers.queue;
+        let (timer, due) = (queues.queue_timer(), queues.fluid.due());
         if due == Nanos::NEVER {
             events.cancel(timer);
         } else if events.time_of(timer) != Some(due) {
@@ -50,13 +47,9 @@ impl<const W: usize> Trajectory<'_, W> {
                 sampling: &mut self.sampling,
                 background: &self.background,
             };
-            effects.join(CallCache::fire(
-                self.calls.as_deref_mut(),
-                self.model,
-                state,
-                &mut driver,
-                timer,
-            ));
+            let calls = self.calls.as_deref_mut();
+            let step = CallCache::fire(calls, self.model, state, &mut driver, timer);
+            effects.join(step);
         }
         self.checked(effects)
     }

@@ -112,9 +112,8 @@ impl<'m> Controls<'m> {
             return false;
         }
         let is_in_tier = |(node, _): &&(usize, f64)| members[self.stage.on].contains(node);
-        let was_stalled =
-            std::mem::replace(&mut self.stalled, stalled.iter().find(is_in_tier).copied())
-                .is_some();
+        let was_stalled = self.stalled.is_some();
+        self.stalled = stalled.iter().find(is_in_tier).copied();
         let stall_s = self.stalled.map_or(0.0, |(_, stall_s)| stall_s);
         if !was_stalled || self.stalled.is_none() {
             self.cohorts = vec![(regime.added, stall_s)];
@@ -124,7 +123,9 @@ impl<'m> Controls<'m> {
             *count = left.min(*count);
             left -= *count;
         }
-        self.cohorts.extend((left > 0).then_some((left, 0.0)));
+        if left > 0 {
+            self.cohorts.push((left, 0.0));
+        }
         let fresh = self
             .cohorts
             .iter()
