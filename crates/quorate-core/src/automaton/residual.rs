@@ -31,6 +31,7 @@ pub struct Residual {
 /// The full lifetime distribution, with precomputed prefix sums for empirical values.
 #[derive(Clone, Debug, PartialEq)]
 enum Curve {
+    /// A parametric distribution.
     Law(Distribution),
     /// Sorted values, and for each the sum of those before it.
     Recorded(Arc<[f64]>, Arc<[f64]>),
@@ -69,10 +70,11 @@ impl Residual {
         if age_s <= 0.0 {
             return 0.0;
         }
-        let ended = self.curve.lived(age_s) / self.mean_s;
-        match ended < 0.5 {
-            true => -log1p(-ended),
-            false => -log(self.curve.left(age_s) / self.mean_s),
+        let ended = self.curve.limited_mean(age_s) / self.mean_s;
+        if ended < 0.5 {
+            -log1p(-ended)
+        } else {
+            -log(self.curve.expected_excess(age_s) / self.mean_s)
         }
     }
 
@@ -88,9 +90,10 @@ impl Residual {
             Distribution::Deterministic { value } => return value * ended,
             Distribution::Uniform { low, high } => {
                 let end_s = ended * self.mean_s;
-                return match end_s <= *low {
-                    true => end_s,
-                    false => high - (2.0 * (high - low) * left * self.mean_s).sqrt(),
+                return if end_s <= *low {
+                    end_s
+                } else {
+                    high - (2.0 * (high - low) * left * self.mean_s).sqrt()
                 };
             }
             _ => {}
@@ -98,9 +101,10 @@ impl Residual {
         // E[min(X, t)] is concave and at most t, so Newton's method converges from below.
         let mut age_s = ended * self.mean_s;
         for _ in 0..MAX_STEPS {
-            let missing_s = match ended < 0.5 {
-                true => ended * self.mean_s - self.curve.lived(age_s),
-                false => self.curve.left(age_s) - left * self.mean_s,
+            let missing_s = if ended < 0.5 {
+                ended * self.mean_s - self.curve.limited_mean(age_s)
+            } else {
+                self.curve.expected_excess(age_s) - left * self.mean_s
             };
             let next_s = age_s + missing_s / self.curve.survival(age_s);
             if !next_s.is_finite() || next_s <= age_s * (1.0 + PRECISION) {
@@ -143,15 +147,15 @@ impl Curve {
                 let longer = sorted.len() - sorted.partition_point(|value| *value <= t);
                 longer as f64 / sorted.len() as f64
             }
-            Curve::Parts(parts) => sum(parts, |part| part.survival(t)),
+            Curve::Parts(parts) => weighted_sum(parts, |part| part.survival(t)),
             Curve::Scaled(factor, base) => base.survival(t / factor),
         }
     }
 
     /// `E[min(X, t)]`: the mean time that is lived up to the age `t`.
-    fn lived(&self, t: f64) -> f64 {
+    fn limited_mean(&self, t: f64) -> f64 {
         match self {
-            Curve::Law(life) => lived(life, t),
+            Curve::Law(life) => limited_mean(life, t),
             Curve::Recorded(sorted, before) => {
                 let ended = sorted.partition_point(|value| *value <= t);
                 let (Some(last), Some(sum)) = (sorted.get(ended), before.get(ended)) else {
@@ -161,15 +165,15 @@ impl Curve {
                 debug_assert!(*last > t);
                 (sum + (sorted.len() - ended) as f64 * t) / sorted.len() as f64
             }
-            Curve::Parts(parts) => sum(parts, |part| part.lived(t)),
-            Curve::Scaled(factor, base) => factor * base.lived(t / factor),
+            Curve::Parts(parts) => weighted_sum(parts, |part| part.limited_mean(t)),
+            Curve::Scaled(factor, base) => factor * base.limited_mean(t / factor),
         }
     }
 
     /// `E[max(X - t, 0)]`: the mean time that is lived from the age `t` on.
-    fn left(&self, t: f64) -> f64 {
+    fn expected_excess(&self, t: f64) -> f64 {
         match self {
-            Curve::Law(life) => left(life, t),
+            Curve::Law(life) => expected_excess(life, t),
             Curve::Recorded(sorted, before) => {
                 let ended = sorted.partition_point(|value| *value <= t);
                 let Some(sum) = before.get(ended) else {
@@ -179,13 +183,13 @@ impl Curve {
                 let longer = before[last] + sorted[last] - sum;
                 (longer - (sorted.len() - ended) as f64 * t).max(0.0) / sorted.len() as f64
             }
-            Curve::Parts(parts) => sum(parts, |part| part.left(t)),
-            Curve::Scaled(factor, base) => factor * base.left(t / factor),
+            Curve::Parts(parts) => weighted_sum(parts, |part| part.expected_excess(t)),
+            Curve::Scaled(factor, base) => factor * base.expected_excess(t / factor),
         }
     }
 }
 
-fn sum(parts: &[(f64, Curve)], of: impl Fn(&Curve) -> f64) -> f64 {
+fn weighted_sum(parts: &[(f64, Curve)], of: impl Fn(&Curve) -> f64) -> f64 {
     parts.iter().map(|(weight, part)| weight * of(part)).sum()
 }
 
@@ -209,14 +213,15 @@ fn survival(life: &Distribution, t: f64) -> f64 {
     }
 }
 
-fn lived(life: &Distribution, t: f64) -> f64 {
+fn limited_mean(life: &Distribution, t: f64) -> f64 {
     match life {
         Distribution::Deterministic { value } => t.min(*value),
         Distribution::Uniform { low, high } => {
             let beyond = (t.min(*high) - low).max(0.0);
-            let shorter = match high > low {
-                true => 0.5 * beyond * beyond / (high - low),
-                false => 0.0,
+            let shorter = if high > low {
+                0.5 * beyond * beyond / (high - low)
+            } else {
+                0.0
             };
             t.min(*high) - shorter
         }
@@ -240,7 +245,7 @@ fn lived(life: &Distribution, t: f64) -> f64 {
     }
 }
 
-fn left(life: &Distribution, t: f64) -> f64 {
+fn expected_excess(life: &Distribution, t: f64) -> f64 {
     match life {
         Distribution::Deterministic { value } => (value - t).max(0.0),
         Distribution::Uniform { low, high } if t > *low && high > low => {

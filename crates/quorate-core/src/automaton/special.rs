@@ -29,10 +29,12 @@ pub fn normal_quantile(p: f64) -> f64 {
         return q * ratio(0.180_625 - q * q, &CENTRE);
     }
     let r = (-log(p.min(1.0 - p))).sqrt();
-    let size = match r <= 5.0 {
-        true => ratio(r - 1.6, &MIDDLE),
-        false if r.is_finite() => ratio(r - 5.0, &TAIL),
-        false => f64::INFINITY,
+    let size = if r <= 5.0 {
+        ratio(r - 1.6, &MIDDLE)
+    } else if r.is_finite() {
+        ratio(r - 5.0, &TAIL)
+    } else {
+        f64::INFINITY
     };
     size.copysign(q)
 }
@@ -41,12 +43,13 @@ pub fn normal_quantile(p: f64) -> f64 {
 type Ratio = [[f64; 8]; 2];
 
 #[inline(always)]
-fn ratio(x: f64, [above, below]: &Ratio) -> f64 {
-    let mut sums = (above[7], below[7]);
+fn ratio(x: f64, [numerator, denominator]: &Ratio) -> f64 {
+    let (mut top, mut bottom) = (numerator[7], denominator[7]);
     for power in (0..7).rev() {
-        sums = (sums.0 * x + above[power], sums.1 * x + below[power]);
+        top = top * x + numerator[power];
+        bottom = bottom * x + denominator[power];
     }
-    sums.0 / sums.1
+    top / bottom
 }
 
 #[allow(clippy::excessive_precision)] // As they are printed.
@@ -145,6 +148,7 @@ fn power(shape: f64, x: f64) -> f64 {
     exp(shape * log(x) - x - libm::lgamma(shape))
 }
 
+/// The power series of the lower incomplete gamma function.
 fn series(shape: f64, x: f64) -> f64 {
     let mut term = 1.0 / shape;
     let mut sum = term;

@@ -84,6 +84,7 @@ pub struct Disturbance {
     woken: u64,
 }
 
+// The flags of `Disturbance::marks`. `BY_ITSELF` stops the counting of returns.
 const FAULT: u64 = 1 << 32;
 const PLANNED: u64 = FAULT << 1;
 const RUNAWAY: u64 = FAULT << 2;
@@ -127,6 +128,7 @@ impl Disturbance {
     pub fn join(&mut self, mut later: Disturbance) {
         self.measures |= later.measures;
         self.blames |= later.blames;
+        // As in `mark`: `PLANNED`, shifted down, masks `FAULT`.
         later.marks &= !(FAULT & self.marks >> 1);
         let returns = u64::from(later.restorations());
         self.marks += returns * u64::from(self.marks & BY_ITSELF == 0);

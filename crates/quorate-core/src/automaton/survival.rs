@@ -36,6 +36,7 @@ impl Survival {
         Survival { knots }.closed()
     }
 
+    /// Ends the table with a jump to [`FLOOR`].
     fn closed(mut self) -> Survival {
         let last = self.knots[self.knots.len() - 1];
         if last.log > FLOOR {
@@ -52,14 +53,15 @@ impl Survival {
         Survival::through([(-FLOOR * mean, FLOOR)])
     }
 
-    /// Tabulates a survival function. `usual` is a time of its order of magnitude.
-    pub fn tabulate(usual: f64, above: &dyn Fn(f64) -> f64) -> Survival {
+    /// Tabulates a survival function by bisecting each segment until its logarithm is nearly
+    /// linear. `scale` is a time of its order of magnitude.
+    pub fn tabulate(scale: f64, above: &dyn Fn(f64) -> f64) -> Survival {
         let knot = |at: f64| {
             let share = above(at).min(1.0);
             let log = log(share.max(0.0)).max(FLOOR);
             Knot { at, log }
         };
-        let (first, mut last) = (knot(0.0), knot(4.0 * usual));
+        let (first, mut last) = (knot(0.0), knot(4.0 * scale));
         for _ in 0..64 {
             if last.log < log(NEGLIGIBLE) {
                 break;
@@ -69,11 +71,11 @@ impl Survival {
         last.log = last.log.min(first.log);
         let mut knots = Vec::with_capacity(128);
         knots.extend([Knot { at: 0.0, log: 0.0 }, first]);
-        let mut ahead = vec![last];
-        while let Some(&to) = ahead.last() {
+        let mut right_ends = vec![last];
+        while let Some(&to) = right_ends.last() {
             let from = knots[knots.len() - 1];
             let (width, drop) = (to.at - from.at, from.log - to.log);
-            let is_narrow = width <= RESOLUTION * to.at || to.at <= 1e-7 * usual;
+            let is_narrow = width <= RESOLUTION * to.at || to.at <= 1e-7 * scale;
             if !is_narrow && drop > 1e-4 && from.log > log(NEGLIGIBLE) + 4.0 {
                 let mut middle = knot(from.at + 0.5 * width);
                 middle.log = middle.log.min(from.log).max(to.log);
@@ -81,12 +83,12 @@ impl Survival {
                 // Deep in the tail, the time hardly depends on the probability.
                 let allowed = TOLERANCE * (0.1 - middle.log + 0.1 * from.log * from.log);
                 if error > allowed || (from.at == 0.0 && drop > 0.1) {
-                    ahead.push(middle);
+                    right_ends.push(middle);
                     continue;
                 }
                 knots.push(middle);
             }
-            knots.extend(ahead.pop());
+            knots.extend(right_ends.pop());
         }
         Survival { knots }.closed()
     }
@@ -124,9 +126,10 @@ impl Survival {
         let level = log(probability).max(FLOOR);
         let next = self.knots.partition_point(|knot| knot.log > level).max(1);
         let (from, to) = (self.knots[next - 1], self.knots[next]);
-        match from.log > level {
-            true => from.at + (to.at - from.at) * (from.log - level) / (from.log - to.log),
-            false => from.at,
+        if from.log > level {
+            from.at + (to.at - from.at) * (from.log - level) / (from.log - to.log)
+        } else {
+            from.at
         }
     }
 
@@ -152,21 +155,25 @@ impl Survival {
         let (mut mean, mut square) = (0.0, 0.0);
         for pair in self.knots.windows(2) {
             let (width, drop) = (pair[1].at - pair[0].at, pair[0].log - pair[1].log);
-            let centre = match drop < 1e-3 {
-                true => 0.5 - drop / 12.0,
-                false => 1.0 / drop - 1.0 / expm1(drop),
+            // The centroid of the segment, as a fraction of its width. The series avoids cancellation.
+            let centre = if drop < 1e-3 {
+                0.5 - drop / 12.0
+            } else {
+                1.0 / drop - 1.0 / expm1(drop)
             };
             let area = width * mean_of_exp(pair[0].log, pair[1].log);
             mean += area;
             square += 2.0 * area * (pair[0].at + centre * width);
         }
-        match mean > 0.0 {
-            true => (square / (mean * mean) - 1.0).max(0.0),
-            false => 0.0,
+        if mean > 0.0 {
+            (square / (mean * mean) - 1.0).max(0.0)
+        } else {
+            0.0
         }
     }
 
     /// The probability that this time and an independent one add up to more than `time`.
+    /// The convolution is integrated exactly over each interval in which both tables are exponential.
     pub fn sum_above(&self, other: &Survival, time: f64) -> f64 {
         let others = &other.knots;
         let mut next = others.partition_point(|knot| knot.at < time);
@@ -202,8 +209,8 @@ impl Survival {
 
     /// The sum of this time and an independent one.
     pub fn plus(&self, other: &Survival) -> Survival {
-        let usual = self.mean() + other.mean();
-        Survival::tabulate(usual, &|time| self.sum_above(other, time))
+        let scale = self.mean() + other.mean();
+        Survival::tabulate(scale, &|time| self.sum_above(other, time))
     }
 
     /// The sum of so many independent times, at least one.
@@ -231,6 +238,7 @@ fn mean_of_exp(a: f64, b: f64) -> f64 {
     if a.max(b) < FLOOR {
         0.0
     } else if square < 0.25 {
+        // sinh(x) / x at x = (a - b) / 2, because the difference below would cancel.
         let series = 1.0 / 24.0 + square * (1.0 / 1920.0 + square * (1.0 / 322_560.0));
         exp(0.5 * (a + b)) * (1.0 + square * series)
     } else {
@@ -249,17 +257,19 @@ pub fn zero_of(f: impl Fn(f64) -> f64, mut low: f64, mut high: f64, tolerance: f
             break;
         }
         let mut at = low + (high - low) * at_low / (at_low - at_high);
-        let is_slow =
-            step % 4 == 0 && high - low > 0.25 * std::mem::replace(&mut width, high - low);
+        // Four steps should narrow the bracket to a quarter.
+        let mut is_slow = false;
+        if step % 4 == 0 {
+            is_slow = high - low > 0.25 * width;
+            width = high - low;
+        }
         if is_slow || !(low..=high).contains(&at) {
             at = 0.5 * (low + high);
         }
         at = at.max(low + min_step).min(high - min_step);
         let value = f(at);
-        let damping = match moved_low.replace(value > 0.0) == Some(value > 0.0) {
-            true => 0.5,
-            false => 1.0,
-        };
+        let moves_same_end = moved_low.replace(value > 0.0) == Some(value > 0.0);
+        let damping = if moves_same_end { 0.5 } else { 1.0 };
         if value > 0.0 {
             (low, at_low, at_high) = (at, value, at_high * damping);
         } else {

@@ -80,21 +80,21 @@ impl Variable for Timers {
 /// ```
 ///
 /// A [`SetId`] and [`Sets`] (one for each node) are private node sets, [`Counter`] and
-/// [`Counters`] numbers, [`Timer`] and [`Timers`] reactions of the software. What is known before
-/// stands in brackets behind the name of the struct: `struct View(node: Node) { ... }`.
+/// [`Counters`] numbers, [`Timer`] and [`Timers`] reactions of the software. Fields that the caller
+/// passes to `register` follow the name of the struct: `struct View(node: Node) { ... }`.
 #[macro_export]
 macro_rules! variables {
     (
         $(#[$about:meta])*
         $vis:vis struct $name:ident $(($($given:ident: $kind:ty),+))? {
-            $($(#[$doc:meta])* $seen:vis $field:ident: $type:ty $(= $what:literal)?),* $(,)?
+            $($(#[$doc:meta])* $field_vis:vis $field:ident: $type:ty $(= $what:literal)?),* $(,)?
         }
     ) => {
         $(#[$about])*
         #[derive(Clone, Copy)]
         $vis struct $name {
             $($($given: $kind,)+)?
-            $($(#[$doc])* $seen $field: $type,)*
+            $($(#[$doc])* $field_vis $field: $type,)*
         }
 
         impl $name {
@@ -147,19 +147,19 @@ macro_rules! signals {
     (
         $(#[$about:meta])*
         $vis:vis struct $name:ident {
-            $($(#[doc = $says:literal])+ $seen:vis $field:ident $(= $what:literal)?),* $(,)?
+            $($(#[doc = $description:literal])+ $field_vis:vis $field:ident $(= $what:literal)?),* $(,)?
         }
     ) => {
         $(#[$about])*
         #[derive(Clone, Copy)]
         $vis struct $name {
-            $($(#[doc = $says])+ $seen $field: $crate::automaton::SetId,)*
+            $($(#[doc = $description])+ $field_vis $field: $crate::automaton::SetId,)*
         }
 
         impl $name {
             /// The name and description of each signal.
             pub const MEANINGS: &[(&str, &str)] = &[
-                $(($crate::variables!(@name $field $($what)?), concat!($($says),+)),)*
+                $(($crate::variables!(@name $field $($what)?), concat!($($description),+)),)*
             ];
 
             fn register<const WIDTH: usize>(

@@ -24,13 +24,9 @@ pub(super) fn fixed<const W: usize>(
             if signals.is_empty() && !nodes.is_empty() {
                 return Ok(nodes);
             }
-            let mut names = Vec::new();
-            part.names(&mut names);
-            let start = names.iter().map(|name| name.span.start).min().unwrap_or(0);
-            let end = names.iter().map(|name| name.span.end).max().unwrap_or(0);
             Err(LookupError {
                 message: "the groups of a quorum rule are nodes and groups of nodes".into(),
-                span: start..end,
+                span: super::span_of(part),
                 help: Some("the signal comes first, e.g. grid(node.up, column1, column2)".into()),
             })
         })

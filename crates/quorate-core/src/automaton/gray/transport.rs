@@ -39,6 +39,7 @@ impl Quality {
     }
 }
 
+/// The probability of at least one of two independent events.
 fn either(a: f64, b: f64) -> f64 {
     1.0 - (1.0 - a) * (1.0 - b)
 }
@@ -67,8 +68,8 @@ impl Path {
     /// The probability that a request on an open TCP connection is answered within this time.
     pub fn answers_within(&self, seconds: f64) -> f64 {
         let left = seconds - self.round_trip().delay_s;
-        let reply = |left| attempts(self.back.loss, self.rto(), left, &|_| 1.0);
-        attempts(self.forward.loss, self.rto(), left, &reply)
+        let reply = |left| delivery_probability(self.back.loss, self.rto(), left, &|_| 1.0);
+        delivery_probability(self.forward.loss, self.rto(), left, &reply)
     }
 
     /// The probability that a request on a new connection is answered within this time.
@@ -79,7 +80,7 @@ impl Path {
     /// Like [`Self::connects_within`], with a shorter timeout for the handshake.
     pub fn connects_in_stages(&self, handshake_s: f64, total_s: f64) -> f64 {
         let Quality { loss, delay_s } = self.round_trip();
-        attempts(loss, SYN_RTO, handshake_s - delay_s, &|left| {
+        delivery_probability(loss, SYN_RTO, handshake_s - delay_s, &|left| {
             self.answers_within(left + (total_s - handshake_s))
         })
     }
@@ -87,7 +88,7 @@ impl Path {
     /// The probability that a TCP connection is established within this time.
     pub fn opens_within(&self, seconds: f64) -> f64 {
         let Quality { loss, delay_s } = self.round_trip();
-        attempts(loss, SYN_RTO, seconds - delay_s, &|_| 1.0)
+        delivery_probability(loss, SYN_RTO, seconds - delay_s, &|_| 1.0)
     }
 
     /// Whether most requests on new connections are answered in time.
@@ -112,7 +113,7 @@ fn power(base: f64, exponent: u32) -> f64 {
 
 /// The probability that a packet gets through within `limit`, and that `rest` succeeds in the time
 /// that is then left.
-fn attempts(loss: f64, rto: f64, limit: f64, rest: &dyn Fn(f64) -> f64) -> f64 {
+fn delivery_probability(loss: f64, rto: f64, limit: f64, rest: &dyn Fn(f64) -> f64) -> f64 {
     let times = (0..).zip(attempt_times(rto).map(|time| limit - time));
     (times.take_while(|(_, left)| *left >= 0.0))
         .map(|(lost, left)| power(loss, lost) * (1.0 - loss) * rest(left))
@@ -168,12 +169,12 @@ impl Silences {
     /// Ends each stall after `limit` seconds, with connection attempts that take as long at most.
     fn reconnecting(mut self, path: &Path, limit: f64) -> Silences {
         let long = self.lengths.iter().filter(|(gap, _)| *gap > limit);
-        let closed: f64 = long.map(|(_, probability)| probability).sum();
+        let close_probability: f64 = long.map(|(_, probability)| probability).sum();
         let success = path.connects_within(limit).max(MIN_SUCCESS);
         self.lengths.retain(|(gap, _)| *gap <= limit);
         self.lengths.extend((0..=LENGTHS).map(|count| {
             let failed = f64::from(count);
-            let reached = closed * power(1.0 - success, count);
+            let reached = close_probability * power(1.0 - success, count);
             match count {
                 LENGTHS => (limit * (failed + 1.0 / success), reached),
                 _ => (limit * (failed + 1.0) + SYN_RTO, reached * success),
@@ -206,9 +207,10 @@ impl Detector {
 
     /// The gap in seconds that a delay opens when it sets in, if that exceeds the timeout.
     pub fn gap_of_delay(&self, path: &Path) -> Option<f64> {
-        let delay = match self.is_directed() {
-            true => path.forward.delay_s,
-            false => path.round_trip().delay_s,
+        let delay = if self.is_directed() {
+            path.forward.delay_s
+        } else {
+            path.round_trip().delay_s
         };
         let gap = self.interval.seconds() + delay;
         (delay > 0.0 && gap > self.timeout.seconds()).then_some(gap)
@@ -255,29 +257,30 @@ impl Detector {
                 _ => (interval * (missed + 1.0), pow(failure, missed) / mean_run),
             }
         };
-        let long = pow(failure, needed);
+        let long_probability = pow(failure, needed);
         // The mean gap, less the part that the long gaps contribute.
-        let short = interval * (mean_run - long * (needed + mean_run));
+        let short_gaps_s = interval * (mean_run - long_probability * (needed + mean_run));
         Silences {
-            rate: long / short.max(interval / mean_run),
+            rate: long_probability / short_gaps_s.max(interval / mean_run),
             lengths: (0..=LENGTHS).map(length).collect(),
         }
     }
 
     /// TCP loses nothing but stalls, twice as long with each failed retransmission.
     fn stalls(&self, path: &Path) -> Silences {
-        let (mut short, mut lengths) = (0.0, Vec::new());
+        let (mut short_gaps_s, mut lengths) = (0.0, Vec::new());
         for (count, backoff) in (0..).zip(attempt_times(path.rto())) {
             let gap = self.interval.seconds() + backoff;
             let probability = self.stall(path, count) - self.stall(path, count + 1);
-            match count > 0 && gap > self.timeout.seconds() {
-                true => lengths.push((gap, probability)),
-                false => short += gap * probability,
+            if count > 0 && gap > self.timeout.seconds() {
+                lengths.push((gap, probability))
+            } else {
+                short_gaps_s += gap * probability
             }
         }
-        let long: f64 = lengths.iter().map(|(_, probability)| probability).sum();
+        let long_probability: f64 = lengths.iter().map(|(_, probability)| probability).sum();
         Silences {
-            rate: long / short,
+            rate: long_probability / short_gaps_s,
             lengths,
         }
     }
@@ -292,20 +295,21 @@ impl Detector {
             ..*self
         };
         let stalls = first.stalls(path);
-        let closed: f64 = stalls.lengths.iter().map(|(_, share)| share).sum();
+        let close_probability: f64 = stalls.lengths.iter().map(|(_, share)| share).sum();
         let failure = 1.0 - path.connects_within(every);
         let length = |index: u32| self.timeout.seconds() * power(GROWTH, index);
+        // The probability that every retry within this length fails, the unfinished one included.
         let outlasts = |index: u32| {
             let spent = length(index) - first.timeout.seconds();
             let last = 1.0 - path.connects_within(spent % every);
             pow(failure, floor(spent / every)) * last
         };
-        let longer = Vec::from_iter((0..LENGTHS).map(outlasts).chain([0.0]));
-        let shares = longer
+        let survival = Vec::from_iter((0..LENGTHS).map(outlasts).chain([0.0]));
+        let shares = survival
             .windows(2)
-            .map(|pair| closed * (pair[0] - pair[1]).max(0.0));
+            .map(|pair| close_probability * (pair[0] - pair[1]).max(0.0));
         Silences {
-            rate: longer[0] / (1.0 / stalls.rate + (1.0 - longer[0]) * first.timeout.seconds()),
+            rate: survival[0] / (1.0 / stalls.rate + (1.0 - survival[0]) * first.timeout.seconds()),
             lengths: (1..).map(length).zip(shares).collect(),
         }
     }
