@@ -10,9 +10,9 @@ use crate::automaton::survival::Survival;
 /// about six per decade; a smaller ratio adds nearly collinear columns.
 const SPACING: f64 = 1.5;
 /// The fit minimises the relative error down to this probability.
-const DEPTH: f64 = 1e-5;
+const MIN_TAIL_PROBABILITY: f64 = 1e-5;
 /// The weight of the total and of the first two moments, against that of one time.
-const MOMENTS: f64 = 10.0;
+const MOMENT_WEIGHT: f64 = 10.0;
 
 /// One exponential distribution of a mixture.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -24,24 +24,23 @@ pub struct Phase {
 /// The phases by ascending rate, scaled to have this mean.
 pub(super) fn fit(target: &Survival, mean: f64) -> Vec<Phase> {
     let target_mean = target.mean();
-    let (first, last) = (
-        target.exceeded_by(0.8).min(target_mean),
-        target.exceeded_by(DEPTH),
-    );
+    let first = target.exceeded_by(0.8).min(target_mean);
+    let last = target.exceeded_by(MIN_TAIL_PROBABILITY);
     let times = std::iter::successors(Some(last), |time| Some(time / SPACING));
     let times: Vec<f64> = times.take_while(|time| *time > first).take(60).collect();
-    let half_square = 0.5 * target_mean * target_mean * (1.0 + target.scv());
-    let sizes: Vec<f64> = times.iter().map(|time| target.above(*time)).collect();
+    let half_second_moment = 0.5 * target_mean * target_mean * (1.0 + target.scv());
+    let target_tails: Vec<f64> = times.iter().map(|time| target.above(*time)).collect();
+    // One column for each candidate mean. Rows are divided by their targets, so errors are relative.
     let column = |scale: &f64| -> Vec<f64> {
-        let tails = times.iter().zip(&sizes);
-        let tails = tails.map(|(time, size)| exp(-time / scale) / size.max(DEPTH));
-        let moments = [1.0, scale / target_mean, scale * scale / half_square];
+        let tails = times.iter().zip(&target_tails);
+        let tails = tails.map(|(time, size)| exp(-time / scale) / size.max(MIN_TAIL_PROBABILITY));
+        let moments = [1.0, scale / target_mean, scale * scale / half_second_moment];
         tails
-            .chain(moments.map(|moment| MOMENTS * moment))
+            .chain(moments.map(|moment| MOMENT_WEIGHT * moment))
             .collect()
     };
     let mut wanted = vec![1.0; times.len()];
-    wanted.extend([MOMENTS; 3]);
+    wanted.extend([MOMENT_WEIGHT; 3]);
     let columns: Vec<Vec<f64>> = times.iter().map(column).collect();
     let weights = non_negative_least_squares(&columns, &wanted);
     let kept = || {
@@ -63,6 +62,7 @@ fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(a, b)| a * b).sum()
 }
 
+/// The active-set method of Lawson and Hanson. `active` holds the columns with a positive weight.
 fn non_negative_least_squares(columns: &[Vec<f64>], wanted: &[f64]) -> Vec<f64> {
     let mut weights = vec![0.0; columns.len()];
     let mut active: Vec<usize> = Vec::new();
@@ -72,21 +72,21 @@ fn non_negative_least_squares(columns: &[Vec<f64>], wanted: &[f64]) -> Vec<f64> 
             subtract(&mut residual, &columns[index], weights[index]);
         }
         let gain = |column: &Vec<f64>| dot(column, &residual) / dot(column, column).sqrt();
-        let idle = (0..columns.len()).filter(|index| !active.contains(index));
-        let best = idle.map(|index| (gain(&columns[index]), index));
+        let inactive = (0..columns.len()).filter(|index| !active.contains(index));
+        let best = inactive.map(|index| (gain(&columns[index]), index));
         match best.max_by(|a, b| a.0.total_cmp(&b.0)) {
             Some((gain, index)) if gain > 1e-3 => active.push(index),
             _ => break,
         }
         // Move towards the unconstrained solution, and drop each weight that reaches zero.
         loop {
-            let aim = least_squares(active.iter().map(|index| &columns[*index]), wanted);
-            let pairs = || active.iter().zip(&aim);
-            let blocked = pairs().filter(|(_, aim)| **aim < 0.0);
-            let steps = blocked.map(|(at, aim)| (weights[*at] / (weights[*at] - aim), *at));
+            let optimum = least_squares(active.iter().map(|index| &columns[*index]), wanted);
+            let pairs = || active.iter().zip(&optimum);
+            let blocked = pairs().filter(|(_, optimum)| **optimum < 0.0);
+            let steps = blocked.map(|(at, optimum)| (weights[*at] / (weights[*at] - optimum), *at));
             let first = steps.min_by(|a, b| a.0.total_cmp(&b.0));
-            for (at, aim) in pairs() {
-                weights[*at] += first.map_or(1.0, |(step, _)| step) * (aim - weights[*at]);
+            for (at, optimum) in pairs() {
+                weights[*at] += first.map_or(1.0, |(step, _)| step) * (optimum - weights[*at]);
             }
             let Some((_, dropped)) = first else { break };
             weights[dropped] = 0.0;
@@ -104,11 +104,11 @@ fn subtract(from: &mut [f64], column: &[f64], times: f64) {
 
 /// By modified Gram-Schmidt orthogonalisation.
 fn least_squares<'a>(columns: impl Iterator<Item = &'a Vec<f64>>, wanted: &[f64]) -> Vec<f64> {
-    let mut all: Vec<Vec<f64>> = columns.cloned().chain([wanted.to_vec()]).collect();
-    let count = all.len() - 1;
+    let mut augmented: Vec<Vec<f64>> = columns.cloned().chain([wanted.to_vec()]).collect();
+    let count = augmented.len() - 1;
     let mut upper = vec![vec![0.0; count + 1]; count];
     for (row, upper) in upper.iter_mut().enumerate() {
-        let (done, later) = all.split_at_mut(row + 1);
+        let (done, later) = augmented.split_at_mut(row + 1);
         let length = dot(&done[row], &done[row]).max(f64::MIN_POSITIVE);
         for (other, part) in later.iter_mut().zip(&mut upper[row + 1..]) {
             *part = dot(&done[row], other) / length;

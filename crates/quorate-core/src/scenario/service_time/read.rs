@@ -5,7 +5,7 @@ use super::{Balance, Basis, ServiceTime};
 use crate::automaton::special::{exp, log, normal_below, normal_quantile};
 use crate::automaton::survival::Survival;
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::reader::{self, Reader};
 use crate::sort::Sort;
 use std::sync::Arc;
@@ -98,6 +98,13 @@ fn time_s(item: &Item) -> Result<f64> {
     }
 }
 
+struct Percentile<'a> {
+    share: f64,
+    time_s: f64,
+    key: &'a str,
+    origin: &'a Origin,
+}
+
 /// The percentiles of a table by ascending share, each with its time in seconds.
 fn percentiles(table: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
     let mut points = Vec::new();
@@ -110,20 +117,31 @@ fn percentiles(table: &Reader<'_>) -> Result<Vec<(f64, f64)>> {
             let label = format!("the limit is {MAX_PERCENTILES}");
             return Err(ScenarioError::at(origin, "too many percentiles", label));
         }
-        points.push((share, time_s(item)?, key, origin));
+        let time_s = time_s(item)?;
+        points.push(Percentile {
+            share,
+            time_s,
+            key,
+            origin,
+        });
     }
-    points.order_by(|a, b| a.0.total_cmp(&b.0));
+    points.order_by(|a, b| a.share.total_cmp(&b.share));
     for pair in points.windows(2) {
-        let (lower, higher) = (pair[0], pair[1]);
-        let (what, label) = match (higher.0 - lower.0 < 1e-9, higher.1 < lower.1) {
-            (true, _) => ("is the same percentile as", "remove one of the two"),
-            (_, true) => ("is shorter than", "a higher percentile cannot be shorter"),
-            _ => continue,
+        let (lower, higher) = (&pair[0], &pair[1]);
+        let (what, label) = if higher.share - lower.share < 1e-9 {
+            ("is the same percentile as", "remove one of the two")
+        } else if higher.time_s < lower.time_s {
+            ("is shorter than", "a higher percentile cannot be shorter")
+        } else {
+            continue;
         };
-        let message = format!("`{}` {what} `{}`", higher.2, lower.2);
-        return Err(ScenarioError::at(higher.3, message, label));
+        let message = format!("`{}` {what} `{}`", higher.key, lower.key);
+        return Err(ScenarioError::at(higher.origin, message, label));
     }
-    Ok(points.iter().map(|point| (point.0, point.1)).collect())
+    Ok(points
+        .iter()
+        .map(|point| (point.share, point.time_s))
+        .collect())
 }
 
 /// The mean in seconds and the shape of a table of percentiles.
@@ -141,7 +159,7 @@ fn measured(item: &Item) -> Result<(f64, Shape)> {
                     .help("add a higher percentile, such as p999, or leave out the mean")
             })?
         }
-        (&[only], Some((mean, mean_s))) => through(only, mean_s).ok_or_else(|| {
+        (&[only], Some((mean, mean_s))) => fit_lognormal(only, mean_s).ok_or_else(|| {
             let label = "no lognormal distribution has both";
             ScenarioError::at(&mean.origin, "the mean does not fit the percentile", label)
                 .help("add a second percentile, such as p50")
@@ -164,8 +182,9 @@ fn measured(item: &Item) -> Result<(f64, Shape)> {
 }
 
 /// The narrowest lognormal distribution with one percentile and a mean.
-fn through((share, time_s): (f64, f64), mean_s: f64) -> Option<Survival> {
+fn fit_lognormal((share, time_s): (f64, f64), mean_s: f64) -> Option<Survival> {
     let score = normal_quantile(share);
+    // ln(time / mean) = score * sigma - sigma^2 / 2, solved for sigma.
     let root = (score * score - 2.0 * log(time_s / mean_s)).sqrt();
     let sigma = [score - root, score + root]
         .into_iter()

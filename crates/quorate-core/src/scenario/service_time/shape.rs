@@ -61,9 +61,10 @@ impl Ladder {
 impl Shape {
     /// The gamma distribution with this squared coefficient of variation.
     pub fn gamma(scv: f64) -> Shape {
-        let survival = match scv < 1e-5 {
-            true => Survival::constant(1.0),
-            false => Survival::tabulate(1.0, &|time| gamma_above(1.0 / scv, time / scv)),
+        let survival = if scv < 1e-5 {
+            Survival::constant(1.0)
+        } else {
+            Survival::tabulate(1.0, &|time| gamma_above(1.0 / scv, time / scv))
         };
         Shape::new(survival, scv)
     }
@@ -94,6 +95,13 @@ impl Shape {
 /// Measured percentiles: at least two shares, ascending, with their times.
 pub(super) struct Percentiles<'a>(pub &'a [(f64, f64)]);
 
+/// A point of a normal probability plot, in which a lognormal distribution is a line of slope sigma.
+#[derive(Clone, Copy)]
+struct Point {
+    score: f64,
+    log_time: f64,
+}
+
 impl Percentiles<'_> {
     /// The distribution that is lognormal between neighbouring percentiles and beyond them.
     pub fn lognormal(&self) -> Survival {
@@ -112,35 +120,46 @@ impl Percentiles<'_> {
 
     /// A positive `bend` shortens all times but the measured ones.
     fn bent(&self, bend: f64) -> Survival {
-        let point = |(share, time): &(f64, f64)| (normal_quantile(*share), log(*time));
-        let points: Vec<(f64, f64)> = self.0.iter().map(point).collect();
-        let slope = |pair: &[(f64, f64)]| (pair[1].1 - pair[0].1) / (pair[1].0 - pair[0].0);
+        let point = |(share, time): &(f64, f64)| Point {
+            score: normal_quantile(*share),
+            log_time: log(*time),
+        };
+        let points: Vec<Point> = self.0.iter().map(point).collect();
+        let slope =
+            |from: Point, to: Point| (to.log_time - from.log_time) / (to.score - from.score);
         let (first, last) = (points[0], points[points.len() - 1]);
         let power = exp(bend);
         let mut knots = Vec::new();
-        let mut add = |from: (f64, f64), to: f64, rise: f64, power: f64| {
-            let steps = ((to - from.0) / STEP).ceil();
+        let mut add_segment = |from: Point, to: f64, rise: f64, power: f64| {
+            let steps = ((to - from.score) / STEP).ceil();
             for step in 0..=steps as u32 {
                 let part = f64::from(step) / steps;
-                let at = exp(from.1 + rise * pow(part, power));
-                knots.push((at, log(normal_above(from.0 + part * (to - from.0)))));
+                let at = exp(from.log_time + rise * pow(part, power));
+                knots.push((at, log(normal_above(from.score + part * (to - from.score)))));
             }
         };
-        let begin = (first.0 - 0.5).min(-3.0);
-        let fall = slope(&points) * power * (first.0 - begin);
-        add((begin, first.1 - fall), first.0, fall, 1.0);
+        let begin = (first.score - 0.5).min(-3.0);
+        let fall = slope(first, points[1]) * power * (first.score - begin);
+        let start = Point {
+            score: begin,
+            log_time: first.log_time - fall,
+        };
+        add_segment(start, first.score, fall, 1.0);
         for pair in points.windows(2) {
-            add(pair[0], pair[1].0, pair[1].1 - pair[0].1, power);
+            let (from, to) = (pair[0], pair[1]);
+            add_segment(from, to.score, to.log_time - from.log_time, power);
         }
         // Nothing is known beyond the last percentile. A steep step before it, such as that to
         // a cache miss, must not be continued for ever.
-        let overall = slope(&[first, last]).min(MAX_SIGMA);
-        let steepness = slope(&points[points.len() - 2..]).min(overall) / power.max(1.0);
-        let end = LAST_SCORE.max(last.0 + 0.5);
-        add(last, end, steepness * (end - last.0), 1.0);
+        let overall = slope(first, last).min(MAX_SIGMA);
+        let steepness = slope(points[points.len() - 2], last).min(overall) / power.max(1.0);
+        let end = LAST_SCORE.max(last.score + 0.5);
+        add_segment(last, end, steepness * (end - last.score), 1.0);
+        // Keep the table monotonic despite rounding.
         for index in 1..knots.len() {
-            let before = knots[index - 1];
-            knots[index] = (knots[index].0.max(before.0), knots[index].1.min(before.1));
+            let (previous_time, previous_log) = knots[index - 1];
+            let (time, log_survival) = knots[index];
+            knots[index] = (time.max(previous_time), log_survival.min(previous_log));
         }
         Survival::through(knots)
     }
