@@ -53,6 +53,32 @@ impl Item {
         path.split('.').try_fold(self, Item::child)
     }
 
+    /// The entries of a table; none for any other value.
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (&str, &Item)> {
+        let entries = match &self.value {
+            Value::Table(table) => table.entries.as_slice(),
+            _ => &[],
+        };
+        entries
+            .iter()
+            .map(|entry| (entry.key.as_str(), &entry.item))
+    }
+
+    /// The entries of the table under a key, if there is one.
+    pub(crate) fn entries_of<'a>(
+        &'a self,
+        key: &str,
+    ) -> impl Iterator<Item = (&'a str, &'a Item)> + use<'a> {
+        self.child(key).into_iter().flat_map(Item::entries)
+    }
+
+    pub(crate) fn as_table_mut(&mut self) -> Option<&mut Table> {
+        match &mut self.value {
+            Value::Table(table) => Some(table),
+            _ => None,
+        }
+    }
+
     /// The text at a path.
     pub(crate) fn text_at(&self, path: &str) -> Option<&str> {
         match &self.at(path)?.value {
@@ -114,11 +140,12 @@ impl Item {
             }
             Value::Table(table) => {
                 let is_bare = |c: char| c.is_ascii_alphanumeric() || c == '_' || c == '-';
-                let pair = |Entry { key, item, .. }: &Entry| match !key.is_empty()
-                    && key.chars().all(is_bare)
-                {
-                    true => format!("{key} = {}", item.toml()),
-                    false => format!("{} = {}", quoted(key), item.toml()),
+                let pair = |Entry { key, item, .. }: &Entry| {
+                    if !key.is_empty() && key.chars().all(is_bare) {
+                        format!("{key} = {}", item.toml())
+                    } else {
+                        format!("{} = {}", quoted(key), item.toml())
+                    }
                 };
                 let pairs: Vec<String> = table.entries.iter().map(pair).collect();
                 format!("{{ {} }}", pairs.join(", "))
@@ -176,6 +203,17 @@ pub struct Entry {
     pub item: Item,
 }
 
+impl Entry {
+    /// An entry that the program adds. Errors about its key point at its value.
+    pub(crate) fn generated(key: &str, item: Item) -> Entry {
+        Entry {
+            key: key.to_owned(),
+            key_origin: item.origin.clone(),
+            item,
+        }
+    }
+}
+
 impl Table {
     /// The value under a key.
     pub fn get(&self, key: &str) -> Option<&Item> {
@@ -191,6 +229,12 @@ impl Table {
             .iter_mut()
             .find(|entry| entry.key == key)
             .map(|entry| &mut entry.item)
+    }
+
+    /// Removes and returns the entry with this key.
+    pub(crate) fn take(&mut self, key: &str) -> Option<Entry> {
+        let index = self.entries.iter().position(|entry| entry.key == key)?;
+        Some(self.entries.remove(index))
     }
 
     /// Lays `over` over this table: its values win, tables are merged.

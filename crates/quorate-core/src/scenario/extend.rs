@@ -31,14 +31,9 @@ fn resolve(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) ->
     let Value::Table(table) = &mut scenario.value else {
         return Ok(scenario);
     };
-    let Some(index) = table
-        .entries
-        .iter()
-        .position(|entry| entry.key == "extends")
-    else {
+    let Some(entry) = table.take("extends") else {
         return Ok(scenario);
     };
-    let entry = table.entries.remove(index);
     let path = reader::text(&entry.item)?;
     let path = &[if path.starts_with('@') { "" } else { family }, path].concat();
     let family = path
@@ -83,7 +78,7 @@ pub(super) fn merge_tables(below: &mut Table, over: &Table, files: &dyn Files) {
             {
                 merge_tables(below, over, files);
             }
-            (Value::Array(below), Value::Array(over)) if named(below) && named(over) => {
+            (Value::Array(below), Value::Array(over)) if all_named(below) && all_named(over) => {
                 merge_named(below, over, files);
             }
             _ => *item = entry.item.clone(),
@@ -98,29 +93,15 @@ fn is_distribution(item: &Item, files: &dyn Files) -> bool {
             .is_ok()
 }
 
-fn name(item: &Item) -> Option<&str> {
-    let Value::Table(table) = &item.value else {
-        return None;
-    };
-    let name = table.get("name").or_else(|| table.get("id"))?;
-    reader::text(name).ok()
-}
-
-fn named(items: &[Item]) -> bool {
-    !items.is_empty() && items.iter().all(|item| name(item).is_some())
+fn all_named(items: &[Item]) -> bool {
+    !items.is_empty() && items.iter().all(|item| item.name().is_some())
 }
 
 fn merge_named(below: &mut Vec<Item>, over: &[Item], files: &dyn Files) {
     for item in over {
-        let same = below.iter_mut().find(|old| name(old) == name(item));
-        match (same, &item.value) {
-            (
-                Some(Item {
-                    value: Value::Table(old),
-                    ..
-                }),
-                Value::Table(new),
-            ) => merge_tables(old, new, files),
+        let same = below.iter_mut().find(|old| old.name() == item.name());
+        match (same.and_then(Item::as_table_mut), &item.value) {
+            (Some(old), Value::Table(new)) => merge_tables(old, new, files),
             _ => below.push(item.clone()),
         }
     }

@@ -68,13 +68,11 @@ fn amount(item: &Item) -> Json {
         Toml::Float(number) => (*number).into(),
         Toml::Boolean(flag) => (*flag).into(),
         Toml::Array(items) => items.iter().map(amount).collect(),
-        Toml::Table(table) => {
-            let entries = table.entries.iter();
-            Json::Object(
-                entries
-                    .map(|entry| (entry.key.clone(), amount(&entry.item)))
-                    .collect(),
-            )
+        Toml::Table(_) => {
+            let fields = item
+                .entries()
+                .map(|(key, value)| (key.to_owned(), amount(value)));
+            Json::Object(fields.collect())
         }
     }
 }

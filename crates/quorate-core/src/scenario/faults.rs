@@ -346,7 +346,7 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
 
 fn verb_action(reader: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Action> {
     if let Some(item) = reader.item(DEPENDENCY) {
-        return dependency_action(reader, verb, (item, word_item));
+        return dependency_action(reader, verb, item, word_item);
     }
     let process = reader.item("process").map(name).transpose()?;
     let verb = match verb {
@@ -412,11 +412,7 @@ fn verb_action(reader: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Acti
     })
 }
 
-fn dependency_action(
-    reader: &Reader<'_>,
-    verb: Verb,
-    (item, word): (&Item, &Item),
-) -> Result<Action> {
+fn dependency_action(reader: &Reader<'_>, verb: Verb, item: &Item, word: &Item) -> Result<Action> {
     if let Some(other) = reader.item("nodes").or(reader.item("process")) {
         let message = "a fault applies either to a dependency or to nodes, and not to both";
         return Err(

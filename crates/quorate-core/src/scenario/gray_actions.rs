@@ -96,12 +96,10 @@ impl Scenario {
             .faults
             .iter()
             .filter(|fault| fault.arrival.is_none());
-        let mut all = warnings::all(&Vec::from_iter(scripted), self);
-        all.extend(
-            self.gray
-                .has_idle_repair
-                .then(|| Diagnostic::warning("gray-idle-repair")),
-        );
-        all
+        let mut diagnostics = warnings::all(&Vec::from_iter(scripted), self);
+        if self.gray.has_idle_repair {
+            diagnostics.push(Diagnostic::warning("gray-idle-repair"));
+        }
+        diagnostics
     }
 }

@@ -33,9 +33,7 @@ impl Work {
             Resource::Memory => self.memory,
         }
     }
-}
 
-impl Work {
     #[doc(hidden)]
     pub fn times(self, factor: f64) -> Work {
         Work {

@@ -98,13 +98,9 @@ pub fn expanded_path(path: &str) -> String {
 /// An exponential distribution, located where its mean was written.
 pub(super) fn exponential(mean: Item) -> Item {
     let origin = mean.origin.clone();
-    let field = |key: &str, value| Entry {
-        key: key.to_owned(),
-        key_origin: origin.clone(),
-        item: Item {
-            value,
-            origin: origin.clone(),
-        },
+    let field = |key: &str, value| {
+        let origin = origin.clone();
+        Entry::generated(key, Item { value, origin })
     };
     let entries = vec![
         field("dist", Value::Text("exponential".to_owned())),

@@ -195,22 +195,11 @@ impl<'a> Meaning<'a> {
     }
 }
 
-/// The top-level entries of a document.
-pub(crate) fn entries(item: &Item) -> impl Iterator<Item = (&str, &Item)> {
-    let entries = match &item.value {
-        Value::Table(table) => table.entries.as_slice(),
-        _ => &[],
-    };
-    entries
-        .iter()
-        .map(|entry| (entry.key.as_str(), &entry.item))
-}
-
 /// The hash of a fault script or a study, without its title and figures.
 pub fn of_text(text: &str) -> u64 {
     let mut meaning = Meaning::default();
     match document::parse("", text) {
-        Ok(item) => meaning.document(entries(&item), &["name", "figure"]),
+        Ok(item) => meaning.document(item.entries(), &["name", "figure"]),
         Err(_) => meaning.word(text),
     }
     meaning.hash()

@@ -113,7 +113,7 @@ fn spelled_out(
         } else if path == WITNESS && value == "false" && witness::all(scenario).is_empty() {
             all.retain(|(path, _)| path != WITNESS);
         } else if let Some(expansion) =
-            short_paths::expand(scenario, (path, value), &is_given).map_err(refused)?
+            short_paths::expand(scenario, path, value, &is_given).map_err(refused)?
         {
             all.extend(expansion.overrides);
             remarks.retain(|remark| !expansion.assumptions.contains(remark));
@@ -208,6 +208,7 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
             continue;
         }
         let (target, later) = (&paths[index], &overrides[index + 1..]);
+        // The index in `later` of the first override that replaces the value at a path.
         let replacing = |path: &str| {
             paths[index + 1..]
                 .iter()
@@ -217,6 +218,7 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
             .strip_prefix("node.")
             .and_then(|rest| rest.strip_suffix(".count"));
         if let Some(offset) = replacing(target) {
+            // A replaced count still matters if an override in between names the group.
             let is_used = |group| {
                 later[..offset]
                     .iter()
@@ -285,18 +287,12 @@ fn full_path(scenario: &Item, path: &str) -> Vec<String> {
         return segments;
     };
     if path == NODES
-        && let Some(Item {
-            value: Value::Array(groups),
-            ..
-        }) = table.get("node")
+        && let Some(Value::Array(groups)) = table.get("node").map(|item| &item.value)
         && let Some(name) = groups.first().and_then(Item::name)
     {
         return vec!["node".to_owned(), name.to_owned(), "count".to_owned()];
     }
-    if let Some(Item {
-        value: Value::Table(protocols),
-        ..
-    }) = table.get("protocol")
+    if let Some(Value::Table(protocols)) = table.get("protocol").map(|item| &item.value)
         && table.get(&segments[0]).is_none()
         && protocols.get(&segments[0]).is_some()
     {
@@ -318,7 +314,7 @@ fn set_at(at: &mut Item, segments: &[String], value: Item, argument: &Origin) ->
         Value::Array(items) => set_at(element(items, first, argument)?, rest, value, argument),
         Value::Table(table) => {
             shorthand::displace(table, first);
-            in_table(table, (first, rest), value, argument)
+            in_table(table, first, rest, value, argument)
         }
         other => Err(ScenarioError::at(
             argument,
@@ -335,7 +331,8 @@ fn is_new_element(items: &[Item], name: &str, value: &Item) -> bool {
 
 fn in_table(
     table: &mut Table,
-    (first, rest): (&str, &[String]),
+    first: &str,
+    rest: &[String],
     value: Item,
     argument: &Origin,
 ) -> Result<()> {

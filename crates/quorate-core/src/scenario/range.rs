@@ -3,6 +3,7 @@
 //! A range stays in the document while its layers are merged, and is replaced by one value just
 //! before the document is read. See docs/reference/scenario/values.md#ranges.
 
+use super::defaults::join;
 use super::document::{Entry, Item, Table, Value};
 use super::error::{Result, ScenarioError};
 use super::reader::{self, Reader};
@@ -151,15 +152,17 @@ impl Range {
         };
         let ((low, unit), (high, other)) = (end(low)?, end(high)?);
         let is_plain = |unit: &Unit| matches!(unit, Unit::Number | Unit::Probability);
-        let unit = match is_plain(&unit) && is_plain(&other) {
-            true if PROBABILITIES.contains(&key) => Unit::Probability,
-            true if high < 1.0 && !FACTORS.contains(&key) => Unit::Probability,
-            true => Unit::Number,
-            false if unit == other => unit,
-            false => {
-                let help = "give both ends the same kind of unit, e.g. [\"30min\", \"2h\"]";
-                return refuse("the ends of this range differ in kind", "mixed units", help);
-            }
+        let is_probability = PROBABILITIES.contains(&key) || high < 1.0 && !FACTORS.contains(&key);
+        let are_plain = is_plain(&unit) && is_plain(&other);
+        let unit = if are_plain && is_probability {
+            Unit::Probability
+        } else if are_plain {
+            Unit::Number
+        } else if unit == other {
+            unit
+        } else {
+            let help = "give both ends the same kind of unit, e.g. [\"30min\", \"2h\"]";
+            return refuse("the ends of this range differ in kind", "mixed units", help);
         };
         if low > high {
             let help = "write the smaller value first";
@@ -196,9 +199,10 @@ impl Range {
     /// What results call it. A multiplier shares the name of the input that it moves with, and
     /// must not be read as that input's value.
     pub fn label(&self) -> String {
-        match self.is_factor && !self.name.to_lowercase().contains("factor") {
-            true => format!("{} factor", self.name),
-            false => self.name.clone(),
+        if self.is_factor && !self.name.to_lowercase().contains("factor") {
+            format!("{} factor", self.name)
+        } else {
+            self.name.clone()
         }
     }
 
@@ -249,8 +253,8 @@ impl Range {
             Unit::Bytes => format!("{}MB", rounded(value / 1e6, digits)),
             // Near 100%, the digits that count are those of the complement.
             Unit::Probability if value > 0.5 => {
-                let lack = rounded(100.0 * (1.0 - value), digits - 1);
-                format!("{}%", rounded(100.0 - lack, 14))
+                let complement = rounded(100.0 * (1.0 - value), digits - 1);
+                format!("{}%", rounded(100.0 - complement, 14))
             }
             Unit::Probability => format!("{}%", rounded(100.0 * value, digits)),
             Unit::Number => rounded(value, digits).to_string(),
@@ -321,10 +325,6 @@ pub(super) fn occurs_in(item: &Item) -> bool {
 
 /// Names each unnamed range after its path, so that copies of it take the same value.
 pub(super) fn name_all(item: &mut Item, path: &str) {
-    let below = |key: &str| match path {
-        "" => key.to_owned(),
-        _ => format!("{path}.{key}"),
-    };
     if !occurs_in(item) {
         return;
     }
@@ -332,25 +332,22 @@ pub(super) fn name_all(item: &mut Item, path: &str) {
     match &mut item.value {
         Value::Table(table) if is_range && table.get("name").is_some() => {}
         Value::Table(table) if is_range => {
-            table.entries.push(Entry {
-                key: "name".to_owned(),
-                key_origin: origin.clone(),
-                item: Item {
-                    value: Value::Text(path.to_owned()),
-                    origin: origin.clone(),
-                },
-            });
+            let name = Item {
+                value: Value::Text(path.to_owned()),
+                origin: origin.clone(),
+            };
+            table.entries.push(Entry::generated("name", name));
         }
         Value::Table(table) => {
             for entry in &mut table.entries {
-                name_all(&mut entry.item, &below(&entry.key));
+                name_all(&mut entry.item, &join(path, &entry.key));
             }
         }
         Value::Array(items) => {
             for (index, item) in items.iter_mut().enumerate() {
                 let name = item.name().filter(|_| !self::is_range(item));
                 let key = name.map_or_else(|| (index + 1).to_string(), str::to_owned);
-                name_all(item, &below(&key));
+                name_all(item, &join(path, &key));
             }
         }
         _ => {}
@@ -456,9 +453,10 @@ fn normalise_weights(parts: &mut [Item], uncertain: &[bool]) -> Result<()> {
         chosen.map(|(weight, _)| weight).sum()
     };
     let (drawn, fixed) = (sum(true), sum(false));
-    let (on_drawn, on_fixed) = match fixed > 0.0 && drawn < 1.0 {
-        true => (1.0, (1.0 - drawn) / fixed),
-        false => (1.0 / drawn, 0.0),
+    let (on_drawn, on_fixed) = if fixed > 0.0 && drawn < 1.0 {
+        (1.0, (1.0 - drawn) / fixed)
+    } else {
+        (1.0 / drawn, 0.0)
     };
     for ((part, weight), is_drawn) in parts.iter_mut().zip(&weights).zip(uncertain) {
         let factor = if *is_drawn { on_drawn } else { on_fixed };

@@ -71,9 +71,10 @@ impl RateBasis {
             return RateBasis::User;
         };
         let mut measured = MEASURED.iter().filter(|(name, _)| *name == profile);
-        match measured.any(|(_, sections)| sections.contains(&section)) {
-            true => RateBasis::Measured,
-            false => RateBasis::Assumed,
+        if measured.any(|(_, sections)| sections.contains(&section)) {
+            RateBasis::Measured
+        } else {
+            RateBasis::Assumed
         }
     }
 }
@@ -88,7 +89,7 @@ pub struct EnvironmentRates {
     /// for the scenario's own.
     pub(super) added_by: BTreeMap<String, &'static str>,
     /// The processes and zones that have a rate of their own.
-    pub(super) own: Vec<String>,
+    pub(super) with_stated_rate: Vec<String>,
 }
 
 impl EnvironmentRates {
@@ -125,7 +126,9 @@ impl Scenario {
                 return self.rate_sources.profile_mtbf;
             }
             "process_hang" => "hangs",
-            _ if rates.own.iter().any(|name| name == subject) => return RateBasis::User,
+            _ if rates.with_stated_rate.iter().any(|name| name == subject) => {
+                return RateBasis::User;
+            }
             "process_crash" => "crashes",
             "failed_failover" => "failover",
             "component" if is_among(&self.placement.zones) => "zones",

@@ -77,17 +77,17 @@ pub(super) fn expand(
 ) -> Result<(Vec<Diagnostic>, Option<String>)> {
     let mut fragments = Vec::new();
     let mut remarks = Vec::new();
-    let Some(services) = scenario.at_mut("service").and_then(table) else {
+    let Some(services) = scenario.at_mut("service").and_then(Item::as_table_mut) else {
         return Ok((remarks, None));
     };
     for service in &mut services.entries {
-        let Some(demand) = service.item.at_mut("demand").and_then(table) else {
+        let Some(demand) = service.item.at_mut("demand").and_then(Item::as_table_mut) else {
             continue;
         };
-        let Some(index) = demand.entries.iter().position(|entry| entry.key == KEY) else {
+        let Some(series) = demand.take(KEY) else {
             continue;
         };
-        let mut fragment = Fragment::read(&service.key, &demand.entries.remove(index).item, files)?;
+        let mut fragment = Fragment::read(&service.key, &series.item, files)?;
         match RATES.into_iter().find(|key| demand.get(key).is_some()) {
             Some(stated) => {
                 remarks.push(fragment.replaced(&fragment.rate.key, stated));
@@ -139,13 +139,6 @@ fn date(item: &Item) -> Result<String> {
     }
 }
 
-fn table(item: &mut Item) -> Option<&mut Table> {
-    match &mut item.value {
-        Value::Table(table) => Some(table),
-        _ => None,
-    }
-}
-
 fn request(item: &Item) -> Result<SeriesRequest> {
     let mut options = Vec::new();
     let mut file = item;
@@ -153,11 +146,9 @@ fn request(item: &Item) -> Result<SeriesRequest> {
         let reader = Reader::new(item, "a series")?;
         file = reader.required("file")?;
         for key in OPTIONS {
-            options.extend(
-                reader
-                    .text_if_any(key)?
-                    .map(|value| (key, value.to_owned())),
-            );
+            if let Some(value) = reader.text_if_any(key)? {
+                options.push((key, value.to_owned()));
+            }
         }
         reader.finish()?;
     }
@@ -206,11 +197,7 @@ impl Fragment {
             end,
             service: service.to_owned(),
             rate_per_s: reader::rate(&range::central(rate, key)?)?,
-            rate: Entry {
-                key: key.to_owned(),
-                key_origin: rate.origin.clone(),
-                item: rate.clone(),
-            },
+            rate: Entry::generated(key, rate.clone()),
             load: load.cloned(),
             path: request.path,
             warnings,
@@ -223,18 +210,16 @@ impl Fragment {
     }
 
     fn add_load(&self, scenario: &mut Item) -> Vec<Diagnostic> {
-        let (Some(load), Some(scenario)) = (&self.load, table(scenario)) else {
+        let (Some(load), Some(scenario)) = (&self.load, scenario.as_table_mut()) else {
             return Vec::new();
         };
         let (Some(section), Value::Table(fitted)) = (scenario.get_mut("load"), &load.value) else {
-            scenario.entries.push(Entry {
-                key: "load".to_owned(),
-                key_origin: load.origin.clone(),
-                item: load.clone(),
-            });
+            scenario
+                .entries
+                .push(Entry::generated("load", load.clone()));
             return Vec::new();
         };
-        let Some(section) = table(section) else {
+        let Some(section) = section.as_table_mut() else {
             return Vec::new();
         };
         let is_hourly = |load: &Table| {

@@ -1,4 +1,4 @@
-//! Overrides that find their own place in any scenario, such as `mtbf=2y` or `sites=3`.
+//! Short overrides that expand to full paths in any scenario, such as `mtbf=2y` or `sites=3`.
 //! See docs/reference/commands/README.md#common-inputs.
 
 use super::document::Item;
@@ -29,7 +29,8 @@ impl Expansion {
 /// None for any other path. `is_given` says whether another override has this last key.
 pub(super) fn expand(
     scenario: &Item,
-    (path, value): (&str, &str),
+    path: &str,
+    value: &str,
     is_given: &dyn Fn(&str) -> bool,
 ) -> Result<Option<Expansion>, Box<Diagnostic>> {
     let mut expansion = Expansion::default();

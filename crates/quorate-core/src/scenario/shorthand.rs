@@ -36,12 +36,9 @@ pub fn profile(item: &mut Item, files: &dyn Files) -> Result<()> {
     range::name_all(item, "");
     mean_times::expand(item)?;
     expand_availabilities(item, "component", files)?;
-    match entry(item, "node") {
-        Some(Item {
-            value: Value::Table(node),
-            ..
-        }) => expand_availability(node, files),
-        _ => Ok(()),
+    match entry(item, "node").and_then(Item::as_table_mut) {
+        Some(node) => expand_availability(node, files),
+        None => Ok(()),
     }
 }
 
@@ -62,26 +59,17 @@ pub fn lists(item: &mut Item, names: &[&str]) {
 }
 
 fn entry<'i>(item: &'i mut Item, key: &str) -> Option<&'i mut Item> {
-    match &mut item.value {
-        Value::Table(table) => table.get_mut(key),
-        _ => None,
-    }
+    item.as_table_mut()?.get_mut(key)
 }
 
 fn expand_availabilities(item: &mut Item, key: &str, files: &dyn Files) -> Result<()> {
-    let Some(Item {
-        value: Value::Array(items),
-        ..
-    }) = entry(item, key)
-    else {
+    let Some(Value::Array(items)) = entry(item, key).map(|list| &mut list.value) else {
         return Ok(());
     };
     items
         .iter_mut()
-        .try_for_each(|element| match &mut element.value {
-            Value::Table(table) => expand_availability(table, files),
-            _ => Ok(()),
-        })
+        .filter_map(Item::as_table_mut)
+        .try_for_each(|table| expand_availability(table, files))
 }
 
 /// Converts `availability` and the repair time beside it to a time between failures. This happens

@@ -4,27 +4,37 @@ use super::series::{SeriesAnswer, SeriesRequest};
 use super::{Files, encoding};
 use std::cell::RefCell;
 
-/// Each path, whether it was typed on the command line, and what came of reading it; then the fits.
+/// The results of reading files and of fitting series.
 #[derive(Default)]
-pub struct Snapshot(
-    Vec<(String, bool, Content)>,
-    Vec<(SeriesRequest, SeriesAnswer)>,
-);
+pub struct Snapshot {
+    files: Vec<FileRead>,
+    fits: Vec<(SeriesRequest, SeriesAnswer)>,
+}
+
+struct FileRead {
+    path: String,
+    /// Whether the path comes from the command line.
+    typed: bool,
+    content: Content,
+}
 
 type Content = Result<Vec<u8>, String>;
 
 impl Snapshot {
     /// Keeps all that `work` reads of these files.
     pub fn of(files: &dyn Files, work: &dyn Fn(&dyn Files)) -> Snapshot {
-        let recorder = Recorder(files, RefCell::default());
+        let recorder = Recorder {
+            files,
+            snapshot: RefCell::default(),
+        };
         work(&recorder);
-        recorder.1.into_inner()
+        recorder.snapshot.into_inner()
     }
 
     /// `None` if the work did not ask for this file.
     pub fn find(&self, path: &str, typed: bool) -> Option<Content> {
-        let entry = self.0.iter().find(|file| file.0 == path && file.1 == typed);
-        entry.map(|file| file.2.clone())
+        let is_wanted = |file: &&FileRead| file.path == path && file.typed == typed;
+        Some(self.files.iter().find(is_wanted)?.content.clone())
     }
 }
 
@@ -39,13 +49,16 @@ impl Files for Snapshot {
     }
 
     fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
-        let entry = self.1.iter().find(|(key, _)| key == request);
+        let entry = self.fits.iter().find(|(key, _)| key == request);
         let unread = || Err(format!("{} was not read with the scenario", request.path));
         entry.map_or_else(unread, |(_, fit)| fit.clone())
     }
 }
 
-struct Recorder<'a>(&'a dyn Files, RefCell<Snapshot>);
+struct Recorder<'a> {
+    files: &'a dyn Files,
+    snapshot: RefCell<Snapshot>,
+}
 
 impl Files for Recorder<'_> {
     fn read(&self, path: &str) -> Result<String, String> {
@@ -53,10 +66,14 @@ impl Files for Recorder<'_> {
     }
 
     fn bytes(&self, path: &str, typed: bool) -> Content {
-        let mut snapshot = self.1.borrow_mut();
+        let mut snapshot = self.snapshot.borrow_mut();
         snapshot.find(path, typed).unwrap_or_else(|| {
-            let content = self.0.bytes(path, typed);
-            snapshot.0.push((path.to_owned(), typed, content.clone()));
+            let content = self.files.bytes(path, typed);
+            snapshot.files.push(FileRead {
+                path: path.to_owned(),
+                typed,
+                content: content.clone(),
+            });
             content
         })
     }
@@ -64,7 +81,8 @@ impl Files for Recorder<'_> {
     fn series(&self, request: &SeriesRequest) -> SeriesAnswer {
         // A design that is given the snapshot fits the series again, from its file.
         drop(self.bytes(&request.path, request.typed));
-        let (fit, fits) = (self.0.series(request), &mut self.1.borrow_mut().1);
+        let fit = self.files.series(request);
+        let fits = &mut self.snapshot.borrow_mut().fits;
         if fits.iter().all(|(key, _)| key != request) {
             fits.push((request.clone(), fit.clone()));
         }

@@ -108,8 +108,8 @@ impl Scenario {
             service.up.names(&mut names);
             (self.signals_behind(names).iter()).any(|signal| protocol.owns(signal))
         };
-        let users = self.services.iter().filter(uses);
-        users.map(|spec| self.clients_of(spec).is_some()).min() == Some(true)
+        let mut users = self.services.iter().filter(uses).peekable();
+        users.peek().is_some() && users.all(|spec| self.clients_of(spec).is_some())
     }
 
     /// These names, and those in the named signals and coverages among them, recursively.

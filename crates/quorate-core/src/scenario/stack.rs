@@ -90,28 +90,27 @@ pub fn parse(names: &str) -> Result<Vec<&'static Part>> {
 /// The parts in request order, or why they do not fit together.
 pub fn fitted(mut parts: Vec<&'static Part>) -> Result<Vec<&'static Part>> {
     parts.order_by_key(|part| part.tier);
+    let has_application = parts.iter().any(|part| part.tier == Tier::Application);
     for pair in parts.windows(2) {
         let (first, second) = (pair[0], pair[1]);
-        let error = match () {
-            () if first.tier == second.tier => Diagnostic::error("stack-same-tier"),
-            () if first.tier.forwards() && second.check.is_none() => {
-                Diagnostic::error("stack-no-check")
-            }
-            () if first.tier == Tier::Cache
-                && parts.iter().all(|part| part.tier != Tier::Application) =>
-            {
-                Diagnostic::error("stack-no-caller")
-            }
-            () => continue,
+        let error = if first.tier == second.tier {
+            Diagnostic::error("stack-same-tier")
+        } else if first.tier.forwards() && second.check.is_none() {
+            Diagnostic::error("stack-no-check")
+        } else if first.tier == Tier::Cache && !has_application {
+            Diagnostic::error("stack-no-caller")
+        } else {
+            continue;
         };
         return Err(error
             .value("first", &first.name)
             .value("second", &second.name)
             .into());
     }
-    match parts.iter().all(|part| part.tier.forwards()) {
-        true => Err(Diagnostic::error("stack-no-servers").into()),
-        false => Ok(parts),
+    if parts.iter().all(|part| part.tier.forwards()) {
+        Err(Diagnostic::error("stack-no-servers").into())
+    } else {
+        Ok(parts)
     }
 }
 

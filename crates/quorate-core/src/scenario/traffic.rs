@@ -83,6 +83,7 @@ pub struct Tier {
     pub work: Work,
     /// Likewise, what every member of a set does in full.
     pub each: Option<(LocatedSet, Work)>,
+    /// The queue limit of one node.
     pub places: Option<u32>,
     pub serving: Serving,
 }
@@ -212,10 +213,8 @@ impl Scenario {
     pub(super) fn service_time_near_timeout(&self, service: &ServiceSpec) -> Option<f64> {
         /// A timeout of this many mean service times fails one request in 500 million at an idle server.
         const AMPLE: f64 = 20.0;
-        let (demand, behaviour) = (
-            service.demand.as_ref()?,
-            self.traffic.demands.get(&service.name)?,
-        );
+        let demand = service.demand.as_ref()?;
+        let behaviour = self.traffic.demands.get(&service.name)?;
         let per_request = std::iter::once(demand.work.cpu / demand.rate_per_s)
             .chain(behaviour.further.iter().map(|tier| tier.work.cpu));
         let time_s: f64 = behaviour
@@ -226,7 +225,7 @@ impl Scenario {
         (AMPLE * time_s > demand.timeout?.seconds()).then_some(time_s)
     }
 
-    /// For a result with this highest utilisation: what it assumes of the work whose client has left.
+    /// If the highest utilisation exceeds 1: whether servers are assumed to cancel timed-out requests.
     #[doc(hidden)]
     pub fn overload_warnings(&self, utilisation: f64) -> Vec<Diagnostic> {
         let queues_until_timeout = |service: &&ServiceSpec| {

@@ -30,6 +30,10 @@ impl Edits {
         self.list.push((path, Some(value.into().to_string())));
     }
 
+    fn remove(&mut self, path: String) {
+        self.list.push((path, None));
+    }
+
     fn place(&mut self, software: &str, nodes: Vec<&str>) {
         match nodes[..] {
             [name] => self.set(format!("{software}.on"), name),
@@ -37,6 +41,7 @@ impl Edits {
         }
     }
 
+    /// Sets a flag, with a remark that it has changed.
     fn switch(&mut self, path: String, value: bool) {
         let remark = message("board-adjusted").value("path", path.trim_start_matches("protocol."));
         self.remarks.push(remark.value("value", value.to_string()));
@@ -75,6 +80,7 @@ impl<'a> Voting<'a> {
         format!("protocol.{}.{parameter}", self.name)
     }
 
+    /// The machine or process that the protocol's witness parameter names.
     fn stated(&self) -> Option<&'a str> {
         self.table
             .text_at(&self.rule.parameter)
@@ -85,8 +91,8 @@ impl<'a> Voting<'a> {
     fn process(&self) -> Option<&'a str> {
         match &self.rule.role {
             Role::Host => None,
-            Role::Member(usual) => self.stated().or(Some(usual)),
-            Role::Arbiter(usual) => self.table.text_at("process").or(Some(usual)),
+            Role::Member(default) => self.stated().or(Some(default)),
+            Role::Arbiter(default) => self.table.text_at("process").or(Some(default)),
             Role::Process(_) => self.stated(),
         }
     }
@@ -336,13 +342,9 @@ pub fn dismiss(scenario: &Item, machine: &Machine) -> Edits {
         if !is_last && matches!(protocol.rule.role, Role::Member(_) | Role::Process(_)) {
             continue;
         }
-        edits.list.extend(
-            protocol
-                .rule
-                .remove
-                .iter()
-                .map(|parameter| (protocol.path(parameter), None)),
-        );
+        for parameter in &protocol.rule.remove {
+            edits.remove(protocol.path(parameter));
+        }
         if let Some(flag) = &protocol.rule.restores
             && protocol.size() == 2
             && protocol.table.at(flag).is_some()
@@ -350,11 +352,9 @@ pub fn dismiss(scenario: &Item, machine: &Machine) -> Edits {
             edits.switch(protocol.path(flag), true);
         }
     }
-    edits.list.extend(
-        own_processes
-            .iter()
-            .map(|name| (format!("process.{name}"), None)),
-    );
+    for name in own_processes {
+        edits.remove(format!("process.{name}"));
+    }
     edits
 }
 
@@ -373,7 +373,7 @@ pub(super) fn remove(scenario: &Item, machine: &Machine) -> Edits {
                 .partition(|node| machine.is_named(node));
             match (gone.is_empty(), left.is_empty()) {
                 (true, _) => {}
-                (false, true) => edits.list.push((format!("{section}.{name}"), None)),
+                (false, true) => edits.remove(format!("{section}.{name}")),
                 (false, false) => edits.set(format!("{section}.{name}.{key}"), left),
             }
         }
@@ -384,11 +384,9 @@ pub(super) fn remove(scenario: &Item, machine: &Machine) -> Edits {
             .children(&format!("protocol.{name}"))
             .filter(|(_, value)| value.child(&machine.name).is_some())
         {
-            edits
-                .list
-                .push((format!("protocol.{name}.{key}.{}", machine.name), None));
+            edits.remove(format!("protocol.{name}.{key}.{}", machine.name));
         }
     }
-    edits.list.push((format!("node.{}", machine.group), None));
+    edits.remove(format!("node.{}", machine.group));
     edits
 }

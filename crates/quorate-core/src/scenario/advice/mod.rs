@@ -62,7 +62,9 @@ struct Change {
     kind: Option<String>,
     /// Whether it changes only the number of nodes.
     resizes: bool,
+    /// The Jinja condition under which it applies.
     when: String,
+    /// The Jinja template of its scenario fragment.
     over: String,
     cost: Vec<(String, Amount)>,
     origin: Origin,
@@ -103,7 +105,7 @@ const RISKS: [(&str, Risk); 4] = [
 
 enum Amount {
     Number(f64),
-    /// The length of this list of the surroundings.
+    /// The length of this list of the [`DesignFacts`].
     CountOf(String),
 }
 
@@ -236,9 +238,9 @@ impl Catalogue {
                 .of_kind(kind)
                 .zip(inputs.central.of_kind(kind));
             let of_kind: Vec<(&Instance, &Instance)> = instances.collect();
-            for instance in &of_kind {
-                let suffix = (of_kind.len() > 1).then_some(instance.0.name.as_str());
-                proposals.extend(change.propose(&inputs, Some(*instance), suffix)?);
+            for &(with_ranges, central) in &of_kind {
+                let suffix = (of_kind.len() > 1).then_some(with_ranges.name.as_str());
+                proposals.extend(change.propose(&inputs, Some((with_ranges, central)), suffix)?);
             }
         }
         Ok(proposals)
@@ -265,7 +267,7 @@ impl Catalogue {
                     let suffix = names.collect::<Vec<_>>().join("-");
                     let suffix = Some(suffix.as_str()).filter(|suffix| !suffix.is_empty());
                     let facts = context! { demand => Serde(demand), tier => tier.map(Serde) };
-                    proposals.extend(change.render([&facts; 2], &self.macros, suffix)?);
+                    proposals.extend(change.render(&facts, &facts, &self.macros, suffix)?);
                 }
             }
         }
@@ -376,16 +378,17 @@ impl Change {
             let all = minijinja::Value::from(Serde(design));
             context! { protocol => instance.map(Serde), ..all }
         };
-        let central = context_of(inputs.central, instance.map(|both| both.1));
-        let with_ranges = context_of(inputs.design, instance.map(|both| both.0));
+        let central = context_of(inputs.central, instance.map(|(_, central)| central));
+        let with_ranges = context_of(inputs.design, instance.map(|(ranged, _)| ranged));
 
-        self.render([&central, &with_ranges], inputs.macros, suffix)
+        self.render(&central, &with_ranges, inputs.macros, suffix)
     }
 
     /// The change, if it applies to these facts: at their central values, and as they are written.
     fn render(
         &self,
-        [central, with_ranges]: [&minijinja::Value; 2],
+        central: &minijinja::Value,
+        with_ranges: &minijinja::Value,
         macros: &str,
         suffix: Option<&str>,
     ) -> Result<Option<Proposal>> {

@@ -134,7 +134,7 @@ impl DesignFacts {
                 .filter_map(|(_, operator)| operator["action"].as_str().map(str::to_owned))
                 .collect()
         };
-        let all = || groups.iter().map(|group| group.name.clone()).collect();
+        let group_names = || groups.iter().map(|group| group.name.clone()).collect();
         let named = |name: &str, item: &Item| {
             let settings = json(item);
             // Processes say `on`, all others `nodes`.
@@ -144,8 +144,8 @@ impl DesignFacts {
             };
             NamedTable {
                 name: name.to_owned(),
-                nodes: on(written, &groups).unwrap_or_else(|| nodes.clone()),
-                on: words(written).unwrap_or_else(all),
+                nodes: resolve_nodes(written, &groups).unwrap_or_else(|| nodes.clone()),
+                on: words(written).unwrap_or_else(group_names),
                 actions: actions("process", name),
                 serves: false,
                 means: means(table(item), files),
@@ -169,8 +169,8 @@ impl DesignFacts {
             let kind = settings["kind"].as_str().unwrap_or(name).to_owned();
             Instance {
                 name: name.to_owned(),
-                nodes: on(&settings["on"], &groups).unwrap_or_else(|| nodes.clone()),
-                on: words(&settings["on"]).unwrap_or_else(all),
+                nodes: resolve_nodes(&settings["on"], &groups).unwrap_or_else(|| nodes.clone()),
+                on: words(&settings["on"]).unwrap_or_else(group_names),
                 actions: actions("protocol", name),
                 process: process(&settings["process"], &kind, &processes),
                 client_timeout_s: client_timeout_s(root, name, files),
@@ -194,7 +194,7 @@ impl DesignFacts {
         let (vms, servers): (Vec<_>, Vec<_>) = groups.iter().partition(is_vm);
         let spread = SITE_KEYS.map(|key| (key.to_owned(), root.get(key).map_or(Json::Null, json)));
         let spread = Json::Object(spread.into_iter().collect());
-        let data_sets = entries(root, "data").map(|entry| data_set(entry, files));
+        let data_sets = entries(root, "data").map(|(name, item)| data_set(name, item, files));
         let (data, backups): (_, Vec<_>) = data_sets.unzip();
         let sites = sites(&spread, &servers);
         let two_sites = sites.and_then(|(key, count)| (count == 2).then_some(key));
@@ -214,11 +214,7 @@ impl DesignFacts {
                 .collect(),
             groups: servers.into_iter().cloned().collect(),
             vms: vms.into_iter().cloned().collect(),
-            name: root
-                .get("name")
-                .map(json)
-                .and_then(|name| name.as_str().map(str::to_owned))
-                .unwrap_or_default(),
+            name: design.text_at("name").unwrap_or_default().to_owned(),
             operators: operators
                 .iter()
                 .map(|(name, _)| (*name).to_owned())
@@ -283,7 +279,7 @@ fn sites(spread: &Json, groups: &[&NodeGroup]) -> Option<(&'static str, usize)> 
             .chain([&spread[key]])
             .flat_map(|written| match written.as_u64() {
                 Some(count) => (1..=count)
-                    .map(|n| format!("{}{n}", &key[..key.len() - 1]))
+                    .map(|n| format!("{}{n}", key.trim_end_matches('s')))
                     .collect(),
                 None => words(written).unwrap_or_default(),
             });
@@ -292,10 +288,10 @@ fn sites(spread: &Json, groups: &[&NodeGroup]) -> Option<(&'static str, usize)> 
     SITE_KEYS
         .map(count_sites)
         .into_iter()
-        .find(|level| level.1 > 0)
+        .find(|(_, count)| *count > 0)
 }
 
-fn data_set((name, item): (&str, &Item), files: &dyn Files) -> (DataSet, Vec<Backup>) {
+fn data_set(name: &str, item: &Item, files: &dyn Files) -> (DataSet, Vec<Backup>) {
     let central = |of: &Item, key: &str| Some(ranges::central(of.child(key)?, "", files));
     let rpo_s = central(item, "rpo").and_then(|rpo| reader::duration_s(&rpo).ok());
     let backup = |(key, item): (&str, &Item)| {
@@ -376,14 +372,8 @@ fn table(item: &Item) -> &Table {
     }
 }
 
-fn entries<'t>(table_: &'t Table, key: &str) -> impl Iterator<Item = (&'t str, &'t Item)> {
-    let inner = table_.get(key).map(table);
-    inner.into_iter().flat_map(|inner| {
-        inner
-            .entries
-            .iter()
-            .map(|entry| (entry.key.as_str(), &entry.item))
-    })
+fn entries<'t>(parent: &'t Table, key: &str) -> impl Iterator<Item = (&'t str, &'t Item)> {
+    parent.get(key).into_iter().flat_map(Item::entries)
 }
 
 fn list<'t>(table: &'t Table, key: &str) -> impl Iterator<Item = &'t Item> {
@@ -437,7 +427,7 @@ fn words(written: &Json) -> Option<Vec<String>> {
 }
 
 /// The nodes that `on` stands for: a name of a node or group, or a list of them.
-fn on(written: &Json, groups: &[NodeGroup]) -> Option<Vec<String>> {
+fn resolve_nodes(written: &Json, groups: &[NodeGroup]) -> Option<Vec<String>> {
     let stands_for = |name: String| match groups.iter().find(|group| group.name == name) {
         Some(group) => group.nodes.clone(),
         None => vec![name],
@@ -466,11 +456,10 @@ fn json(item: &Item) -> Json {
         Value::Float(number) => Json::from(*number),
         Value::Boolean(flag) => Json::from(*flag),
         Value::Array(items) => items.iter().map(json).collect(),
-        Value::Table(table) => {
-            let pairs = table
-                .entries
-                .iter()
-                .map(|entry| (entry.key.clone(), json(&entry.item)));
+        Value::Table(_) => {
+            let pairs = item
+                .entries()
+                .map(|(key, item)| (key.to_owned(), json(item)));
             Json::Object(pairs.collect::<Map<_, _>>())
         }
     }

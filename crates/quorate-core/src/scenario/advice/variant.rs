@@ -2,6 +2,7 @@
 //! arguments that make the same tree, so that `run` can reproduce every variant.
 
 use super::Proposal;
+use crate::scenario::defaults::join;
 use crate::scenario::document::{self, Item, Table, Value};
 use crate::scenario::error::Result;
 use crate::scenario::read::settings::{self, Setting};
@@ -89,11 +90,7 @@ fn differences(path: &str, before: Option<&Item>, after: &Item, set: &mut Overri
         return set.push((path.to_owned(), value));
     };
     for (key, before, after) in children {
-        let path = match path {
-            "" => key.to_owned(),
-            _ => format!("{path}.{key}"),
-        };
-        differences(&path, before, after, set);
+        differences(&join(path, key), before, after, set);
     }
 }
 

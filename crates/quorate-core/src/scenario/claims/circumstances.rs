@@ -3,7 +3,7 @@
 //! The catalogue is data (`models/*/circumstances.toml`): nothing here knows what it is about.
 
 use crate::data;
-use crate::scenario::document::{self, Item, Value};
+use crate::scenario::document::{self, Item};
 use crate::scenario::error::Result;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProtocolSpec, Scenario};
@@ -116,19 +116,12 @@ fn expand_path(protocol: &ProtocolSpec, path: &str) -> Vec<String> {
     }
 }
 
-fn pairs(item: Option<&Item>) -> &[document::Entry] {
-    match item.map(|item| &item.value) {
-        Some(Value::Table(table)) => &table.entries,
-        _ => &[],
-    }
-}
-
 fn entry(item: &Item) -> Result<Entry> {
     let reader = Reader::new(item, "a circumstance")?;
-    let flags = pairs(reader.item("where")).iter();
-    let flags = flags.map(|entry| Ok((entry.key.clone(), reader::flag(&entry.item)?)));
-    let set = pairs(Some(reader.required("set")?)).iter();
-    let set = set.map(|entry| Ok((entry.key.clone(), reader::text(&entry.item)?.to_owned())));
+    let flags = reader.item("where").into_iter().flat_map(Item::entries);
+    let flags = flags.map(|(path, value)| Ok((path.to_owned(), reader::flag(value)?)));
+    let set = reader.required("set")?.entries();
+    let set = set.map(|(path, value)| Ok((path.to_owned(), reader::text(value)?.to_owned())));
     let entry = Entry {
         order: reader.order()?,
         words: reader.text("words")?.to_owned(),

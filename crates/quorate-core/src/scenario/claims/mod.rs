@@ -305,12 +305,7 @@ fn target_designs(reader: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usi
 
 fn cases(item: &Item, targets: &[usize], designs: &[DesignSpec]) -> Result<Vec<Case>> {
     let named: Vec<(&str, &Item)> = match &item.value {
-        Value::Table(table) => {
-            let entries = table.entries.iter();
-            entries
-                .map(|entry| (entry.key.as_str(), &entry.item))
-                .collect()
-        }
+        Value::Table(_) => item.entries().collect(),
         _ => vec![("", item)],
     };
     let mut cases = Vec::new();

@@ -227,8 +227,8 @@ impl Parser<'_> {
         self.expect("(")?;
         let service = self.name("the name of a service")?;
         self.expect(",")?;
-        let who = self.who()?;
-        let how = self.how()?;
+        let who = self.lost_nodes()?;
+        let how = self.failure_mode()?;
         self.expect(")")?;
         Ok(Statement::Loss(LossTest {
             asked: property,
@@ -239,7 +239,7 @@ impl Parser<'_> {
         }))
     }
 
-    fn who(&mut self) -> Parsed<Who> {
+    fn lost_nodes(&mut self) -> Parsed<Who> {
         if self.accept_word("any") {
             return Ok(Who::Any(self.count()?));
         }
@@ -254,7 +254,7 @@ impl Parser<'_> {
         Err(self.unexpected("the nodes that are lost, e.g. any 2 or {server1, server2}"))
     }
 
-    fn how(&mut self) -> Parsed<Option<LossOrder>> {
+    fn failure_mode(&mut self) -> Parsed<Option<LossOrder>> {
         let pairs = [
             ("at", Some("once"), Some(LossOrder::AtOnce)),
             ("in", Some("sequence"), Some(LossOrder::InSequence)),
@@ -309,9 +309,10 @@ impl Parser<'_> {
         };
         self.advance();
         let right = self.value()?;
-        let tolerance = match self.accept("+-") {
-            true => Some(self.value()?),
-            false => None,
+        let tolerance = if self.accept("+-") {
+            Some(self.value()?)
+        } else {
+            None
         };
         let span = self.since(start);
         let dimension = left.dimension();
@@ -498,9 +499,10 @@ impl Parser<'_> {
     }
 
     fn design(&mut self) -> Parsed<Option<Word>> {
-        match self.accept_word("in") {
-            true => self.name("the name of a design").map(Some),
-            false => Ok(None),
+        if self.accept_word("in") {
+            self.name("the name of a design").map(Some)
+        } else {
+            Ok(None)
         }
     }
 
@@ -550,18 +552,17 @@ fn one_or(mut parts: Vec<Statement>, combine: fn(Vec<Statement>) -> Statement) -
 }
 
 fn unknown_word(word: &str, span: Range<usize>) -> SyntaxError {
-    let names = |words: &mut dyn Iterator<Item = &'static str>| words.collect::<Vec<_>>();
-    let mut all = names(&mut LOSS_TESTS.iter().map(|(name, _)| *name));
-    all.extend(COURSE_TESTS.iter().map(|(name, _)| *name));
-    all.extend(OF_SERVICE.iter().map(|(name, _)| *name));
-    all.extend(LENGTHS.iter().map(|(name, _)| *name));
-    all.extend(LOAD.iter().map(|(name, _)| *name));
-    all.extend(COURSE_TIMES.iter().map(|(name, _)| *name));
-    all.push(TALLY);
+    let mut keywords = LOSS_TESTS.map(|(name, _)| name).to_vec();
+    keywords.extend(COURSE_TESTS.iter().map(|(name, _)| *name));
+    keywords.extend(OF_SERVICE.iter().map(|(name, _)| *name));
+    keywords.extend(LENGTHS.iter().map(|(name, _)| *name));
+    keywords.extend(LOAD.iter().map(|(name, _)| *name));
+    keywords.extend(COURSE_TIMES.iter().map(|(name, _)| *name));
+    keywords.push(TALLY);
     SyntaxError {
         message: format!("`{word}` is not a known measure"),
         span,
-        help: suggestion(word, all)
+        help: suggestion(word, keywords)
             .or_else(|| Some("e.g. availability(service), survives(service, any 1)".to_owned())),
     }
 }

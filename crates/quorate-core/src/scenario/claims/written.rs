@@ -99,12 +99,9 @@ fn gray(injection: &Injection) -> String {
         Change::DiskOk => vec![("do", quoted("disk")), ("state", quoted("ok"))],
         Change::Fix(_) => vec![("do", quoted("fix"))],
     };
-    keys.extend(
-        injection
-            .change
-            .process()
-            .map(|name| ("process", quoted(name))),
-    );
+    if let Some(name) = injection.change.process() {
+        keys.push(("process", quoted(name)));
+    }
     if !injection.place.names.is_empty() {
         let key = if is_link { "link" } else { "nodes" };
         keys.insert(1, (key, list(&injection.place.names)));
@@ -128,7 +125,9 @@ fn effect_keys(
         ),
         Effect::Flap { cycle, carrier } => {
             let mut keys = vec![("down", time(cycle.on_s)), ("up", time(cycle.off_s))];
-            keys.extend((!is_link).then(|| ("carrier", carrier.to_string())));
+            if !is_link {
+                keys.push(("carrier", carrier.to_string()));
+            }
             (Kind::Flap, keys)
         }
         Effect::Disk(Disk::Slow { latency_s }) => (

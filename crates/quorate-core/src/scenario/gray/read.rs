@@ -117,16 +117,18 @@ impl Place {
                 .help("model the affected part of the design with fewer nodes"));
         }
         let (effect, nodes, peer) = match &self.names[..] {
-            [from, to] if self.is_link => match (end(from, scenario)?, end(to, scenario)?) {
-                (Some(a), Some(b)) if a < b => (effect, vec![a], Peer::Node(b)),
-                (Some(a), Some(b)) if a > b => (effect.reversed(), vec![b], Peer::Node(a)),
-                (Some(a), None) => (effect, vec![a], Peer::Clients),
-                (None, Some(b)) => (effect.reversed(), vec![b], Peer::Clients),
-                _ => {
-                    let message = "a link needs two different nodes";
-                    return Err(ScenarioError::at(&to.1, message, "the same node twice"));
+            [from, to] if self.is_link => {
+                match (link_end(from, scenario)?, link_end(to, scenario)?) {
+                    (Some(a), Some(b)) if a < b => (effect, vec![a], Peer::Node(b)),
+                    (Some(a), Some(b)) if a > b => (effect.reversed(), vec![b], Peer::Node(a)),
+                    (Some(a), None) => (effect, vec![a], Peer::Clients),
+                    (None, Some(b)) => (effect.reversed(), vec![b], Peer::Clients),
+                    _ => {
+                        let message = "a link needs two different nodes";
+                        return Err(ScenarioError::at(&to.1, message, "the same node twice"));
+                    }
                 }
-            },
+            }
             _ => {
                 let nodes = self.nodes(effect.process(), scenario, at)?;
                 (effect, nodes, Peer::All)
@@ -157,16 +159,17 @@ fn members((name, origin): &(String, Origin), scenario: &Scenario) -> Result<Vec
 }
 
 /// A node, or `None` for the clients.
-fn end(name: &(String, Origin), scenario: &Scenario) -> Result<Option<usize>> {
-    if name.0 == CLIENTS {
+fn link_end(written: &(String, Origin), scenario: &Scenario) -> Result<Option<usize>> {
+    let (name, origin) = written;
+    if name == CLIENTS {
         return Ok(None);
     }
-    match members(name, scenario)?[..] {
+    match members(written, scenario)?[..] {
         [node] => Ok(Some(node)),
         ref nodes => {
-            let message = format!("`{}` stands for {} nodes", name.0, nodes.len());
+            let message = format!("`{}` stands for {} nodes", name, nodes.len());
             Err(ScenarioError::at(
-                &name.1,
+                origin,
                 message,
                 "one node is needed here",
             ))
@@ -339,9 +342,7 @@ pub(crate) fn random(
         return Err(ScenarioError::at(&item.origin, message, "together = false")
             .help("remove `together` or `stagger`"));
     }
-    let every = time(&reader, ("mtbf", "every"), &|item| {
-        delay::interval(item, files)
-    })?;
+    let every = time(&reader, "mtbf", "every", delay::interval, files)?;
     let key = if kind == Kind::Pause {
         "length"
     } else {
@@ -350,9 +351,7 @@ pub(crate) fn random(
     let fault = GrayFault {
         name: name.to_owned(),
         arrival: Some(Arrival { every, together }),
-        lasts: time(&reader, ("mttr", key), &|item| {
-            delay::distribution(item, files)
-        })?,
+        lasts: time(&reader, "mttr", key, delay::distribution, files)?,
         ..target.fault(effect, scenario, at)?
     };
     reader.flag_if_any("replaces")?;
@@ -363,8 +362,10 @@ pub(crate) fn random(
 /// The mean of an exponential time under the first key, or any distribution under the second.
 fn time(
     reader: &Reader<'_>,
-    (mean, any): (&str, &str),
-    distribution: &dyn Fn(&Item) -> Result<Distribution>,
+    mean: &str,
+    any: &str,
+    distribution: fn(&Item, &dyn Files) -> Result<Distribution>,
+    files: &dyn Files,
 ) -> Result<Distribution> {
     match (reader.item(mean), reader.item(any)) {
         (Some(item), None) if reader::text(item).is_ok_and(|text| text == "never") => {
@@ -373,7 +374,7 @@ fn time(
         (Some(item), None) => Ok(Distribution::Exponential {
             mean: delay::positive_mean(item)?,
         }),
-        (None, Some(item)) => distribution(item),
+        (None, Some(item)) => distribution(item, files),
         (None, None) => Err(reader.missing_both(mean, any)),
         (Some(_), Some(item)) => {
             let message = format!("`{mean}` and `{any}` give the same time");

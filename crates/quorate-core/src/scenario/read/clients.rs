@@ -15,24 +15,17 @@ use crate::scenario::{CLIENTS, ProtocolSpec};
 /// The settings of a service's clients: `[clients]`, overlaid with its own; none without a path.
 pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<Item> {
     let steps = service.child(path::KEY)?;
-    let entry = |key: &str, item: &Item| Entry {
-        key: key.to_owned(),
-        key_origin: item.origin.clone(),
-        item: item.clone(),
-    };
+    let entry = |key: &str, item: &Item| Entry::generated(key, item.clone());
     let mut table = Table::default();
-    (table.entries).extend(
-        service
-            .at("demand.timeout")
-            .map(|item| entry("timeout", item)),
-    );
-    let time = service
-        .at("demand.time")
-        .map(|time| time.child("mean").unwrap_or(time));
-    let time = time.filter(|time| matches!(time.value, Value::Text(_)));
-    table
-        .entries
-        .extend(time.map(|time| entry("request_time", time)));
+    if let Some(timeout) = service.at("demand.timeout") {
+        table.entries.push(entry("timeout", timeout));
+    }
+    if let Some(time) = service.at("demand.time") {
+        let mean = time.child("mean").unwrap_or(time);
+        if matches!(mean.value, Value::Text(_)) {
+            table.entries.push(entry("request_time", mean));
+        }
+    }
     for layer in [scenario, service].map(|owner| owner.child(CLIENTS)) {
         if let Some(Value::Table(layer)) = layer.map(|item| &item.value) {
             table.overlay(layer);
@@ -47,7 +40,8 @@ pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<I
 
 /// One instance for each service that has a path.
 pub(super) fn protocols(
-    (reader, scenario): (&Reader<'_>, &Item),
+    reader: &Reader<'_>,
+    scenario: &Item,
     resolver: &NodeNames<'_>,
     names: &mut Names,
     context: &ReadContext<'_>,
@@ -135,6 +129,7 @@ impl<'a> Conditions<'a> {
         }
     }
 
+    /// One condition for each step of the path. `last` replaces the servers of the last step.
     fn ending_at(&self, last: Option<SetExpression>) -> Vec<Condition> {
         let Path { first, calls } = &self.path;
         let legs = self.path.legs();

@@ -47,7 +47,9 @@ fn data_set(name: &str, table: &Reader<'_>, scenario: &Scenario) -> Result<DataS
     let mut defaults = Vec::new();
     // The defaults are assumptions, and results name those that they use.
     let mut number = |key, read: fn(&Item) -> Result<f64>, default: &'static str| {
-        defaults.extend(table.item(key).is_none().then_some((key, default)));
+        if table.item(key).is_none() {
+            defaults.push((key, default));
+        }
         let assumed = Item {
             value: Value::Text(default.to_owned()),
             origin: table.origin().clone(),
@@ -228,23 +230,24 @@ fn site_losses(data: &DataSet, rate_per_s: f64, scenario: &Scenario) -> Vec<Haza
         name: String::new(),
         members: elsewhere,
     });
-    let holders = match data.nodes.is_empty() {
-        true => &machines[..1],
-        false => &data.nodes[..],
+    let holders = if data.nodes.is_empty() {
+        &machines[..1]
+    } else {
+        &data.nodes[..]
     };
     sites.retain(|site| holders.iter().any(|node| site.members.contains(node)));
     let hazard = |site: Group| {
         let is_inside = |nodes: &[usize]| nodes.iter().all(|node| site.members.contains(node));
         let restore = is_inside(holders).then(|| {
-            let left = (data.backups.iter())
+            let surviving = (data.backups.iter())
                 .filter(|backup| backup.near.is_empty() || !is_inside(&backup.near));
             // Servers that stand beside the first backup can take over at once.
-            let has_servers = left
+            let has_servers = surviving
                 .clone()
                 .next()
                 .is_some_and(|first| !first.near.is_empty());
             let start_s = data.replace_site_s * f64::from(!has_servers);
-            Restore::new(left, 0.0, start_s)
+            Restore::new(surviving, 0.0, start_s)
         });
         Hazard {
             kind: HazardKind::SiteLoss(site),

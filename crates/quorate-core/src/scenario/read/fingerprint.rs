@@ -6,7 +6,7 @@ use crate::data::parameters;
 use crate::data::revision;
 use crate::scenario::document::Item;
 use crate::scenario::error::Result;
-use crate::scenario::meaning::{Meaning, entries};
+use crate::scenario::meaning::Meaning;
 use crate::scenario::overrides::Applied;
 use crate::scenario::series::{SeriesAnswer, SeriesRequest};
 use crate::scenario::{Files, ProtocolSpec, Scenario, encoding};
@@ -23,7 +23,7 @@ pub(super) fn fingerprint(
     context: &ReadContext<'_>,
 ) -> Result<u64> {
     let mut meaning = Meaning::with_files(context.files);
-    meaning.document(entries(merged), &["protocol"]);
+    meaning.document(merged.entries(), &["protocol"]);
     scenario
         .protocols
         .iter()
@@ -49,23 +49,25 @@ impl Scenario {
     #[doc(hidden)]
     pub fn revision(&self) -> u32 {
         let is_estimated = !self.ranges().is_empty() || !self.environment.applied.is_empty();
-        let is_tight = self
+        let has_tight_timeout = self
             .services
             .iter()
             .any(|service| self.service_time_near_timeout(service).is_some());
-        let of_vms = revision::OF_VMS * u32::from(!self.vms.is_empty());
-        let systems = self
+        let has_replicated_data = !self.data_sets.is_empty() && !self.protocols.is_empty();
+        let features = [
+            (is_estimated, revision::OF_ESTIMATORS),
+            (!self.vms.is_empty(), revision::OF_VMS),
+            (has_replicated_data, revision::OF_RECOVERY),
+            (has_tight_timeout, revision::OF_TIMEOUTS),
+        ];
+        let of_features = features
+            .into_iter()
+            .filter_map(|(is_used, revision)| is_used.then_some(revision));
+        let of_systems = self
             .protocols
             .iter()
             .map(|protocol| parameters::of(&protocol.kind).revision);
-        systems
-            .chain([
-                of_vms,
-                revision::OF_RECOVERY
-                    * u32::from(!self.data_sets.is_empty() && !self.protocols.is_empty()),
-                revision::OF_TIMEOUTS * u32::from(is_tight),
-            ])
-            .fold(revision::OF_ESTIMATORS * u32::from(is_estimated), u32::max)
+        of_systems.chain(of_features).max().unwrap_or(0)
     }
 }
 

@@ -34,14 +34,14 @@ pub(super) mod zones;
 use super::document::{self, Item, Value};
 use super::environment::Environment;
 use super::error::{Result, ScenarioError};
-use super::extend;
 use super::gray;
+use super::maintenance::MaintenanceSpec;
 use super::overrides::{self, Applied};
 use super::range::{self, Range, Scores, Uncertainty};
 use super::reader::{self, Reader};
 use super::resize::Cluster;
 use super::series;
-use super::{Files, Scenario, library, shorthand, unused};
+use super::{Files, ProcessSpec, Scenario, extend, library, shorthand, unused};
 use crate::diagnostic::Diagnostic;
 use fingerprint::{RecordingFiles, fingerprint};
 pub use names::WORLD;
@@ -184,6 +184,7 @@ pub fn scenario_and_inputs(
     Ok((scenario, inputs))
 }
 
+/// Reads a scenario with its ranges at `scores`. `inputs` is for [`scenario_and_inputs`].
 fn read_at(
     name: &str,
     text: &str,
@@ -223,43 +224,29 @@ fn read_at(
         nodes: &nodes,
         groups: &groups,
     };
-    let (of_profile, files) = (profile.document(), context.files);
+    let (profile_item, files) = (profile.document(), context.files);
     let mut layout =
-        zones::Layout::read((&reader, &item), of_profile, &resolver, &mut names, files)?;
+        zones::Layout::read(&reader, &item, profile_item, &resolver, &mut names, files)?;
     let node_sets = Vec::from_iter(groups.iter().cloned().chain(layout.node_sets()));
     let resolver = NodeNames {
         nodes: &nodes,
         groups: &node_sets,
     };
-    let mut trouble = trouble::SharedFaults::default();
+    let mut shared = trouble::SharedFaults::default();
     if let Some(base) = profile.reader()? {
-        trouble.read(&base, &resolver, &mut names, context)?;
+        shared.read(&base, &resolver, &mut names, context)?;
     }
-    let profile_shocks = trouble.shocks.len();
-    let local = layout.localise(trouble.components, nodes.len(), &mut names, reader.origin())?;
-    trouble.components = [common_causes, local].concat();
-    trouble.read(&reader, &resolver, &mut names, context)?;
+    let profile_shocks = shared.shocks.len();
+    let local = layout.localise(shared.components, nodes.len(), &mut names, reader.origin())?;
+    shared.components = [common_causes, local].concat();
+    shared.read(&reader, &resolver, &mut names, context)?;
     let processes = processes::processes(&reader, &resolver, context)?;
     let mut protocols = processes::protocols(&reader, &resolver, &mut names, context)?;
     protocols.extend(clients::protocols(
-        (&reader, &item),
-        &resolver,
-        &mut names,
-        context,
+        &reader, &item, &resolver, &mut names, context,
     )?);
     let human_errors = human_error::human_errors(&reader, &resolver, context)?;
-    let mut maintenances = maintenance::maintenances(&reader, &resolver, &processes, context)?;
-    let mut runbooks = maintenance::runbooks(&reader)?;
-    if let Some(base) = profile.reader()? {
-        let mut inherited = maintenance::maintenances(&base, &resolver, &processes, context)?;
-        inherited.retain(|task| maintenances.iter().all(|other| other.name != task.name));
-        runbooks.extend(
-            maintenance::runbooks(&base)?
-                .into_iter()
-                .filter(|name| inherited.iter().any(|task| task.name == *name)),
-        );
-        maintenances.extend(inherited);
-    }
+    let (maintenances, runbooks) = planned_work(&reader, &profile, &resolver, &processes, context)?;
     let coverages = coverage::coverages(&reader, &profile, &mut names, context)?;
     let counters = transition::counters(&reader, &mut names)?;
     let transitions = transition::transitions(&reader, &counters, &mut names, context)?;
@@ -274,7 +261,7 @@ fn read_at(
     traffic.series_end = series_end;
     traffic.sizes = nodes::sizes(&reader, &nodes)?;
     let (services, tallies) =
-        services::services_and_tallies(&reader, (&resolver, &protocols), &load, &mut traffic)?;
+        services::services_and_tallies(&reader, &resolver, &protocols, &load, &mut traffic)?;
     load::check_levels(&load, &services)?;
     let mut scenario = Scenario {
         name: title,
@@ -290,14 +277,14 @@ fn read_at(
         data_sets: Vec::new(),
         placement: Default::default(),
         dependencies: [
-            dependencies::dependencies(&reader, &mut names, &mut trouble.prices, files)?,
-            trouble.storage,
+            dependencies::dependencies(&reader, &mut names, &mut shared.prices, files)?,
+            shared.storage,
         ]
         .concat(),
         crews,
-        components: trouble.components,
-        shocks: trouble.shocks,
-        partitions: trouble.partitions,
+        components: shared.components,
+        shocks: shared.shocks,
+        partitions: shared.partitions,
         gray: gray::read::settings(&reader, &item)?,
         processes,
         human_errors,
@@ -315,7 +302,7 @@ fn read_at(
             .item("downtime_cost")
             .map(reader::per_hour)
             .transpose()?,
-        prices: trouble.prices,
+        prices: shared.prices,
         recovery_deadline: run::recovery_deadline(&reader)?,
         marked_service: services::marked(&reader)?,
         uncertainty: None,
@@ -338,34 +325,41 @@ fn read_at(
     if let Some(inputs) = inputs.as_deref_mut() {
         *inputs = recorder.inputs(text, context, &profile, &scenario.protocols, &applied);
     }
-    let of_vms = vms::read(&reader, &mut scenario, &node_sets, files)?;
+    // The remaining parts depend on the assembled scenario, and change it.
+    let vm_warnings = vms::read(&reader, &mut scenario, &node_sets, files)?;
     vms::remove_from_hardware(&mut scenario, &item);
-    let mut overlaps = Overlaps::new(&item, of_profile);
+    let mut overlaps = Overlaps::new(&item, profile_item);
     let own_shocks = profile_shocks..scenario.shocks.len();
-    let parts = (&mut layout, &mut names, &mut overlaps);
-    let of_software = environment::expand((&reader, &item), &mut scenario, parts, files)?;
-    let mut of_zones = Vec::from_iter(pending.unused_zone_count(&layout));
-    of_zones.extend(layout.finish(&mut scenario)?);
+    let software_warnings = environment::expand(
+        &reader,
+        &item,
+        &mut scenario,
+        &mut layout,
+        &mut names,
+        &mut overlaps,
+        files,
+    )?;
+    let mut zone_warnings = Vec::from_iter(pending.unused_zone_count(&layout));
+    zone_warnings.extend(layout.finish(&mut scenario)?);
     scenario.placement.cluster = Cluster::find(&item).map(|cluster| cluster.group(&scenario.nodes));
-    of_zones.extend(zones::one_zone_warning(&scenario, &item, of_profile));
+    zone_warnings.extend(zones::one_zone_warning(&scenario, &item, profile_item));
     let is_of_profile = |index| !own_shocks.contains(&index);
     zones::bursts::localise(&mut scenario, is_of_profile, &mut names, reader.origin())?;
-    let of_gray_failures =
-        gray_failures(&reader, &mut scenario, (&mut names, &mut overlaps), files)?;
+    let gray_warnings = gray_failures(&reader, &mut scenario, &mut names, &mut overlaps, files)?;
     data_sets::read(&reader, &mut scenario, &mut names)?;
     people::check_number_of_parts(&reader, number_of_parts(&scenario))?;
-    let unused_sections = pending.settle(&mut scenario, &mut ranges);
+    let unused_sections = pending.finish(&mut scenario, &mut ranges);
     scenario.uncertainty = uncertainty(ranges, name, text, context);
     scenario.resolve_ages();
     let mut warnings = [super::guess::warnings(&reader)?, warnings].concat();
     reader.finish()?;
     warnings.extend(overlaps.warnings());
     warnings.extend(unused_sections);
-    warnings.extend(of_software);
-    warnings.extend(of_vms);
+    warnings.extend(software_warnings);
+    warnings.extend(vm_warnings);
     warnings.extend(pools::of(&scenario).filter_map(|pool| pool.warning()));
-    warnings.extend(of_zones);
-    warnings.extend(of_gray_failures);
+    warnings.extend(zone_warnings);
+    warnings.extend(gray_warnings);
     warnings.extend(applied.superseded);
     warnings.extend(applied.remarks);
     warnings.extend(unused::warnings(&scenario, &item));
@@ -388,11 +382,34 @@ fn read_at(
     Ok(scenario)
 }
 
+/// The maintenance tasks of the scenario and its profile, and the names of those with a runbook. A
+/// task of the scenario replaces the profile's task of the same name.
+fn planned_work(
+    reader: &Reader<'_>,
+    profile: &Profile,
+    resolver: &NodeNames<'_>,
+    processes: &[ProcessSpec],
+    context: &ReadContext<'_>,
+) -> Result<(Vec<MaintenanceSpec>, Vec<String>)> {
+    let mut tasks = maintenance::maintenances(reader, resolver, processes, context)?;
+    let mut runbooks = maintenance::runbooks(reader)?;
+    if let Some(base) = profile.reader()? {
+        let mut inherited = maintenance::maintenances(&base, resolver, processes, context)?;
+        inherited.retain(|task| tasks.iter().all(|other| other.name != task.name));
+        let is_inherited = |name: &String| inherited.iter().any(|task| task.name == *name);
+        let of_profile = maintenance::runbooks(&base)?;
+        runbooks.extend(of_profile.into_iter().filter(is_inherited));
+        tasks.extend(inherited);
+    }
+    Ok((tasks, runbooks))
+}
+
 /// Adds the tables `[gray_failure.NAME]`, and returns the warnings about them.
 fn gray_failures(
     reader: &Reader<'_>,
     scenario: &mut Scenario,
-    (names, overlaps): (&mut Names, &mut Overlaps),
+    names: &mut Names,
+    overlaps: &mut Overlaps,
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
     let mut faults = Vec::new();
@@ -405,7 +422,7 @@ fn gray_failures(
         faults.push(fault);
     }
     let warnings = gray::warnings::all(&Vec::from_iter(&faults), scenario);
-    environment::gray::resolve_overlaps(&faults, scenario, (names, overlaps), reader.origin())?;
+    environment::gray::resolve_overlaps(&faults, scenario, names, overlaps, reader.origin())?;
     scenario.gray.faults.extend(faults);
     Ok(warnings)
 }

@@ -282,18 +282,19 @@ fn failure(
     repair: &Distribution,
     context: &ReadContext<'_>,
 ) -> Result<Distribution> {
-    let of = |key: &str| table.item(key);
-    let of_profile = |key: &str| profile.node_default(key);
     // `availability` is still unconverted if the repair time comes from another layer.
-    let stated = of("failure").map(|item| (item, false));
-    let stated = stated.or(of("availability").map(|item| (item, true)));
-    let default = of_profile("failure").map(|item| (item, false));
-    let default = default.or(of_profile("availability").map(|item| (item, true)));
-    match stated.or(default) {
-        Some((item, true)) => shorthand::between_failures(item, repair.mean()),
-        Some((item, false)) => delay::interval(item, context.files),
-        None => Ok(Distribution::Never),
+    let keys = ["failure", "availability"];
+    let stated = keys.map(|key| table.item(key));
+    let defaults = keys.map(|key| profile.node_default(key));
+    for [failure, availability] in [stated, defaults] {
+        if let Some(item) = failure {
+            return delay::interval(item, context.files);
+        }
+        if let Some(item) = availability {
+            return shorthand::between_failures(item, repair.mean());
+        }
     }
+    Ok(Distribution::Never)
 }
 
 fn repair(
@@ -363,9 +364,10 @@ fn without_common_part(failure: &Distribution, beta: f64) -> Distribution {
 /// Beta factor (Fleming 1974): the share `beta` of the failures hits all nodes
 /// of a kind: those of one table, or all whose failures come from the profile.
 fn add_common_cause(causes: &mut Vec<Component>, table: &NodeTable, members: &[usize], beta: f64) {
-    let name = match table.as_profile {
-        true => COMMON_CAUSE.to_owned(),
-        false => format!("{}_{COMMON_CAUSE}", table.name),
+    let name = if table.as_profile {
+        COMMON_CAUSE.to_owned()
+    } else {
+        format!("{}_{COMMON_CAUSE}", table.name)
     };
     if let Some(cause) = causes.iter_mut().find(|cause| cause.name == name) {
         cause.nodes.extend(members);

@@ -1,7 +1,7 @@
 //! `replaces`: whether a table stands in for a section of the environment, or adds to it.
 
 use crate::diagnostic::Diagnostic;
-use crate::scenario::document::{Item, Value};
+use crate::scenario::document::Item;
 use crate::scenario::reader;
 use std::collections::BTreeMap;
 
@@ -41,7 +41,7 @@ impl Overlaps {
         let documents = [(Some(scenario), false), (profile, true)];
         for (document, is_of_profile) in documents {
             for kind in TABLES {
-                let members = members(document.and_then(|root| root.child(kind))).into_iter();
+                let members = document.into_iter().flat_map(|root| root.children(kind));
                 tables.extend(members.map(|(name, item)| Table {
                     path: format!("{kind}.{name}"),
                     stated: stated(item),
@@ -82,6 +82,7 @@ impl Overlaps {
         names: impl Iterator<Item = &'n String>,
         section: &'static str,
     ) -> bool {
+        // Not `any`: each call records a replacement.
         let replacing = names.filter(|name| self.replaces((kind, name), section, true));
         replacing.count() > 0
     }
@@ -111,21 +112,4 @@ impl Overlaps {
 /// The value of `replaces` in a table, which its reader has checked.
 pub(super) fn stated(table: &Item) -> Option<bool> {
     reader::flag(table.child(REPLACES)?).ok()
-}
-
-/// The tables `[[KIND]]` or `[KIND.NAME]` with their names.
-fn members(tables: Option<&Item>) -> Vec<(&str, &Item)> {
-    match tables.map(|item| &item.value) {
-        Some(Value::Array(items)) => {
-            let named = items.iter().filter_map(|item| Some((item.name()?, item)));
-            named.collect()
-        }
-        Some(Value::Table(tables)) => {
-            let entries = tables.entries.iter();
-            entries
-                .map(|entry| (entry.key.as_str(), &entry.item))
-                .collect()
-        }
-        _ => Vec::new(),
-    }
 }

@@ -21,34 +21,36 @@ pub(super) struct Pool<'a> {
 /// The pools of a scenario. One with invalid parameters is left to its model, which refuses it.
 pub(super) fn of(scenario: &Scenario) -> impl Iterator<Item = Pool<'_>> {
     scenario.systems().filter_map(|system| {
-        let (names, params) = (
-            operations::of(&system.kind).pool.as_ref()?,
-            &system.parameters,
-        );
+        let names = operations::of(&system.kind).pool.as_ref()?;
+        let params = &system.parameters;
         let wanted = params.integer(&names.copies, 1, i64::MAX).ok()? as usize;
         let (hosts, copies) = (system.nodes.len() as f64, wanted.min(system.nodes.len()));
         let bytes = copies as f64 * params.bytes(&names.data).ok()?;
         let rate = units::bytes(params.text(&names.rate).ok()?.strip_suffix("/s")?).ok();
         let (parameter, never) = &names.never_rebuilds;
-        let sizes = scenario.zones().into_iter().map(|zone| {
+        let zone_sizes = scenario.zones().into_iter().map(|zone| {
             zone.members
                 .iter()
                 .filter(|node| system.nodes.contains(node))
                 .count()
         });
-        let sizes = Vec::from_iter(sizes.filter(|size| *size > 0));
+        let zone_sizes = Vec::from_iter(zone_sizes.filter(|size| *size > 0));
         // Without a spare zone, the others of a host's zone must take its data.
+        let (failure_domain, by_zone) = &names.by_zone;
         let is_confined =
-            params.text(&names.by_zone.0).ok()? == names.by_zone.1 && sizes.len() == wanted;
-        let smallest = sizes.iter().filter(|size| is_confined && **size > 1).min();
-        let sharing = smallest.map_or(hosts - 1.0, |size| ((size - 1) * wanted) as f64);
+            params.text(failure_domain).ok()? == by_zone && zone_sizes.len() == wanted;
+        let smallest = zone_sizes
+            .iter()
+            .filter(|size| is_confined && **size > 1)
+            .min();
+        let sharing_hosts = smallest.map_or(hosts - 1.0, |size| ((size - 1) * wanted) as f64);
         Some(Pool {
             system,
             names,
             wanted,
             copies,
             rebuild_s: bytes / hosts / rate.filter(|rate| *rate > 0.0)?,
-            filled: bytes / (sharing * params.bytes(&names.capacity).ok()?),
+            filled: bytes / (sharing_hosts * params.bytes(&names.capacity).ok()?),
             limit: params.share(&names.rebuilds_below).ok()?,
             is_paused: params.text(parameter).ok()? == never,
         })

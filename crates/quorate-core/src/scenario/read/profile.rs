@@ -55,10 +55,7 @@ impl Profile {
 
     /// Removes its `[environment]`, over which the scenario's is laid.
     pub(super) fn take_environment(&mut self) -> Option<Entry> {
-        match &mut self.item.as_mut()?.value {
-            Value::Table(table) => environment::take(table),
-            _ => None,
-        }
+        self.item.as_mut()?.as_table_mut()?.take(environment::KEY)
     }
 
     /// Moves its `[gray_failure.NAME]` tables into the scenario, where overrides reach them. A table
@@ -72,11 +69,8 @@ impl Profile {
         if profile.get(GRAY).is_none() {
             return;
         }
-        let take = |from: &mut Table| {
-            let index = from.entries.iter().position(|entry| entry.key == GRAY);
-            Table {
-                entries: Vec::from_iter(index.map(|index| from.entries.remove(index))),
-            }
+        let take = |from: &mut Table| Table {
+            entries: from.take(GRAY).into_iter().collect(),
         };
         let (mut merged, stated) = (take(profile), take(top));
         if let Some(Value::Table(faults)) = merged.get_mut(GRAY).map(|item| &mut item.value) {
@@ -113,14 +107,7 @@ impl Profile {
 
     /// The value that the profile has for all nodes.
     pub fn node_default(&self, key: &str) -> Option<&Item> {
-        let Some(Item {
-            value: Value::Table(table),
-            ..
-        }) = &self.item
-        else {
-            return None;
-        };
-        match &table.get("node")?.value {
+        match &self.top("node")?.value {
             Value::Table(node) => node.get(key),
             _ => None,
         }
@@ -169,11 +156,8 @@ impl Profile {
                 continue;
             }
             // Part of a distribution, and what `--set` gives, is meant to go with the profile.
-            let is_whole = |stated: &Item| {
-                let is_part = range::mergeable(stated).is_some() && stated.child("dist").is_none();
-                !is_part && !stated.origin.is_typed()
-            };
-            let wins = |node: &&Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
+            let replaces = |stated: &Item| is_complete(stated) && !stated.origin.is_typed();
+            let wins = |node: &&Item| keys.iter().any(|key| node.child(key).is_some_and(replaces));
             let groups = Vec::from_iter(nodes.iter().copied().filter(wins).filter_map(Item::name));
             is_used |= groups.len() < nodes.len();
             if !groups.is_empty() {
@@ -186,11 +170,8 @@ impl Profile {
             let warning = Diagnostic::warning("design-profile-overridden").value("profile", name);
             warnings.push(warning.value("fields", overridden));
         }
-        let takes_default = |coverage: &Entry| coverage.item.child("works").is_none();
-        let uses_coverage = match scenario.child("coverage").map(|item| &item.value) {
-            Some(Value::Table(coverages)) => coverages.entries.iter().any(takes_default),
-            _ => false,
-        };
+        let mut coverages = scenario.entries_of("coverage");
+        let uses_coverage = coverages.any(|(_, table)| table.child("works").is_none());
         let is_chosen = is_option || library::profile(name).is_none();
         if self.top("coverage").is_some() && !uses_coverage && is_chosen {
             warnings
@@ -286,10 +267,16 @@ fn is_overridden(scenario: &Item, key: &str) -> bool {
         "failure" | "availability" => &["failure", "availability"],
         _ => &[key],
     };
-    let is_whole =
-        |stated: &Item| range::mergeable(stated).is_none() || stated.child("dist").is_some();
-    let has_own = |node: &Item| keys.iter().any(|key| node.child(key).is_some_and(is_whole));
+    let has_own = |node: &Item| {
+        keys.iter()
+            .any(|key| node.child(key).is_some_and(is_complete))
+    };
     servers(scenario).into_iter().all(has_own)
+}
+
+/// Whether a value stands alone, unlike a distribution without `dist`, which the profile completes.
+fn is_complete(stated: &Item) -> bool {
+    range::mergeable(stated).is_none() || stated.child("dist").is_some()
 }
 
 /// The `[[node]]` tables that a profile applies to.
@@ -358,14 +345,9 @@ fn load(
     let Value::Table(table) = &mut item.value else {
         return Ok((item, vec![text]));
     };
-    let Some(index) = table
-        .entries
-        .iter()
-        .position(|entry| entry.key == "extends")
-    else {
+    let Some(Entry { item: base, .. }) = table.take("extends") else {
         return Ok((item, vec![text]));
     };
-    let base = table.entries.remove(index).item;
     if depth == MAX_CHAIN {
         let message = format!("more than {MAX_CHAIN} profiles extend each other");
         return Err(

@@ -54,13 +54,14 @@ pub fn signals(reader: &Reader<'_>, names: &mut Names) -> Result<Vec<SignalSpec>
 /// Reads all `[service.NAME]` and `[tally.NAME]` tables.
 pub fn services_and_tallies(
     reader: &Reader<'_>,
-    scope: (&NodeNames<'_>, &[ProtocolSpec]),
+    resolver: &NodeNames<'_>,
+    protocols: &[ProtocolSpec],
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<(Vec<ServiceSpec>, Vec<TallySpec>)> {
     let mut services: Vec<ServiceSpec> = Vec::new();
     for (name, _, item) in named_tables(reader, "service")? {
-        services.push(service(name, item, scope, load, traffic)?);
+        services.push(service(name, item, resolver, protocols, load, traffic)?);
     }
     let mut tallies = Vec::new();
     for (name, origin, item) in named_tables(reader, "tally")? {
@@ -189,7 +190,8 @@ pub fn changing_condition(item: &Item, resolver: &NodeNames<'_>) -> Result<Condi
 fn service(
     name: &str,
     item: &Item,
-    (resolver, protocols): (&NodeNames<'_>, &[ProtocolSpec]),
+    resolver: &NodeNames<'_>,
+    protocols: &[ProtocolSpec],
     load: &LoadSettings,
     traffic: &mut Traffic,
 ) -> Result<ServiceSpec> {

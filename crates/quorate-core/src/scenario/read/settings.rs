@@ -287,15 +287,12 @@ pub fn settings(
         }
     }
     // Another kind of fault or of component is no variation of this one.
-    (collected.list).retain(|setting| {
-        !(setting.path.starts_with("gray_failure.") && setting.path.ends_with(".do"))
-    });
-    (collected.list).retain(|setting| {
-        !(setting.path.starts_with("component.")
-            && [".kind", ".price"]
-                .iter()
-                .any(|key| setting.path.ends_with(key)))
-    });
+    let is_excluded = |path: &str| {
+        path.starts_with("gray_failure.") && path.ends_with(".do")
+            || path.starts_with("component.")
+                && (path.ends_with(".kind") || path.ends_with(".price"))
+    };
+    collected.list.retain(|setting| !is_excluded(&setting.path));
     for protocol in &scenario.protocols {
         // The instance that follows a service's path has no table under `protocol`.
         let service = scenario
@@ -389,11 +386,9 @@ pub(crate) fn with_uncertain_repairs(
             if let Value::Table(table) = &mut group.value
                 && table.get("repair").is_none()
             {
-                table.entries.push(Entry {
-                    key: "repair".to_owned(),
-                    key_origin: repair.origin.clone(),
-                    item: repair.clone(),
-                });
+                table
+                    .entries
+                    .push(Entry::generated("repair", repair.clone()));
             }
         }
     }
@@ -558,9 +553,10 @@ mod tests {
             ]
         );
         for setting in &collected.list {
-            let to = match setting.is_continuous() {
-                true => setting.scaled(1.25).expect("a time"),
-                false => setting.others(Vec::new).remove(0),
+            let to = if setting.is_continuous() {
+                setting.scaled(1.25).expect("a time")
+            } else {
+                setting.others(Vec::new).remove(0)
             };
             let (turned, _) = read(&[(setting.path.clone(), to)]).expect(&setting.path);
             if setting.path == "node.server.count" {

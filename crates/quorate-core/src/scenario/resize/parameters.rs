@@ -50,15 +50,6 @@ pub(super) fn kind(protocol: &Item) -> Option<&str> {
     reader::text(protocol.child("kind")?).ok()
 }
 
-fn protocols(scenario: &Item) -> Vec<(&str, &Item)> {
-    match scenario.child("protocol").map(|item| &item.value) {
-        Some(Value::Table(table)) => (table.entries.iter())
-            .map(|entry| (entry.key.as_str(), &entry.item))
-            .collect(),
-        _ => Vec::new(),
-    }
-}
-
 /// Adapts quorums, and lists that have one number for each member.
 pub(super) fn adapt(
     before: &Item,
@@ -67,12 +58,12 @@ pub(super) fn adapt(
     stated: &dyn Fn(&str) -> bool,
     resize: &mut Resize,
 ) -> Result<()> {
-    for (name, old) in protocols(before) {
+    for (name, old) in before.entries_of("protocol") {
         let prefix = join("protocol", name);
         let Some(new) = after.at(&prefix) else {
             continue;
         };
-        let mut changes = quorums_of(&prefix, (before, old), (after, new));
+        let mut changes = quorums_of(&prefix, before, old, after, new);
         let (old_nodes, new_nodes) = (members(before, old), members(after, new));
         let mut lists = Vec::new();
         number_lists(old, &prefix, old_nodes.len(), &mut lists);
@@ -82,7 +73,7 @@ pub(super) fn adapt(
         {
             // A list on the command line is meant as typed, whatever the size.
             if !stated(&path) && !list.origin.is_typed() {
-                let value = by_member(list, &path, (&old_nodes, &new_nodes), sources, resize)?;
+                let value = by_member(list, &path, &old_nodes, &new_nodes, sources, resize)?;
                 changes.push((path, value));
             }
         }
@@ -94,7 +85,13 @@ pub(super) fn adapt(
 }
 
 /// The value for the new number of members, if it changes.
-fn follow(protocol: &Item, path: &str, rule: Rule, (from, to): (usize, usize)) -> Option<Value> {
+fn resized_quorum(
+    protocol: &Item,
+    path: &str,
+    rule: Rule,
+    from: usize,
+    to: usize,
+) -> Option<Value> {
     let count = |members: usize| match rule {
         Rule::Majority => members as i64 / 2 + 1,
         Rule::All | Rule::AtMost | Rule::TwoNode => members as i64,
@@ -152,7 +149,8 @@ pub(super) fn whole_numbers<'a>(items: impl Iterator<Item = &'a Item>) -> Option
 fn by_member(
     list: &Item,
     path: &str,
-    (old_nodes, new_nodes): (&[String], &[String]),
+    old_nodes: &[String],
+    new_nodes: &[String],
     sources: &[usize],
     resize: &Resize,
 ) -> Result<Value> {
@@ -166,9 +164,10 @@ fn by_member(
     // A single node without a number is the first of the group that it becomes.
     let of_member = |index: usize| value_of(&resize.node(index)).or(value_of(&resize.group));
     let existing: Vec<&Item> = (0..resize.from).filter_map(of_member).collect();
-    let mut added = match resize.to > resize.from {
-        true => continued(&existing, resize, path, &list.origin)?.into_iter(),
-        false => Vec::new().into_iter(),
+    let mut added = if resize.to > resize.from {
+        extrapolate(&existing, resize, path, &list.origin)?.into_iter()
+    } else {
+        Vec::new().into_iter()
     };
     let value = |name: &String| match resize.index(name).filter(|node| *node < resize.to) {
         Some(node) if node >= resize.from => added.next(),
@@ -179,7 +178,7 @@ fn by_member(
 }
 
 /// The values of the new nodes, where those of the members are equal or differ by a constant step.
-pub(super) fn continued(
+pub(super) fn extrapolate(
     values: &[&Item],
     resize: &Resize,
     path: &str,
@@ -206,27 +205,28 @@ pub(super) fn continued(
 
 /// The paths and new values of all quorum settings that follow a change of members.
 pub fn quorums(before: &Item, after: &Item) -> Vec<(String, Value)> {
-    let changes = protocols(before).into_iter().filter_map(|(name, old)| {
+    let mut changes = Vec::new();
+    for (name, old) in before.entries_of("protocol") {
         let prefix = join("protocol", name);
-        Some(quorums_of(
-            &prefix,
-            (before, old),
-            (after, after.at(&prefix)?),
-        ))
-    });
-    changes.flatten().collect()
+        if let Some(new) = after.at(&prefix) {
+            changes.extend(quorums_of(&prefix, before, old, after, new));
+        }
+    }
+    changes
 }
 
-/// The quorum changes of one protocol, given with its scenario before and after the resize.
+/// The quorum changes of one protocol, whose table is `old` in `before` and `new` in `after`.
 fn quorums_of(
     prefix: &str,
-    (before, old): (&Item, &Item),
-    (after, new): (&Item, &Item),
+    before: &Item,
+    old: &Item,
+    after: &Item,
+    new: &Item,
 ) -> Vec<(String, Value)> {
     let mut changes = Vec::new();
     for quorum in &parameters::of(kind(old).unwrap_or_default()).quorum {
-        let sizes = (voters(before, old, quorum), voters(after, new, quorum));
-        let value = follow(old, &quorum.parameter, quorum.rule, sizes);
+        let (from, to) = (voters(before, old, quorum), voters(after, new, quorum));
+        let value = resized_quorum(old, &quorum.parameter, quorum.rule, from, to);
         changes.extend(value.map(|value| (join(prefix, &quorum.parameter), value)));
     }
     changes

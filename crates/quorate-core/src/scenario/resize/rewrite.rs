@@ -2,7 +2,7 @@
 
 use super::Resize;
 use super::mention::{Form, Mention, Role};
-use super::parameters::continued;
+use super::parameters::extrapolate;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{Entry, Item, Table, Value};
 use crate::scenario::error::Result;
@@ -188,12 +188,10 @@ impl Rewriter<'_> {
             by_member.order_by_key(|(member, _)| *member);
             let values: Vec<&Item> = by_member.iter().map(|(_, entry)| &entry.item).collect();
             let path = &self.mention.path;
-            let added = continued(&values, self.resize, path, &self.mention.item.origin)?;
-            entries.extend((self.resize.from..).zip(added).map(|(node, item)| Entry {
-                key: self.resize.node(node),
-                key_origin: item.origin.clone(),
-                item,
-            }));
+            let added = extrapolate(&values, self.resize, path, &self.mention.item.origin)?;
+            for (node, item) in (self.resize.from..).zip(added) {
+                entries.push(Entry::generated(&self.resize.node(node), item));
+            }
         }
         Ok(Table { entries })
     }

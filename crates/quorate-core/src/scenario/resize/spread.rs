@@ -115,20 +115,21 @@ impl<'a> Spread<'a> {
 
     /// The members that remain, in their order within each declared zone.
     pub fn shrink(&self, to: usize) -> Vec<usize> {
-        let mut left: Vec<usize> = (0..self.size).collect();
-        while left.len() > to {
-            let crowding = self.crowding(&left, &left);
-            let zone = (left.len() - 1) % self.period;
-            let in_zone = (0..left.len()).filter(|index| left[*index] % self.period == zone);
+        let mut remaining: Vec<usize> = (0..self.size).collect();
+        while remaining.len() > to {
+            let crowding = self.crowding(&remaining, &remaining);
+            let zone = (remaining.len() - 1) % self.period;
+            let in_zone =
+                (0..remaining.len()).filter(|index| remaining[*index] % self.period == zone);
             let last = in_zone.max_by_key(|index| &crowding[*index]);
-            left.remove(last.unwrap_or_default());
+            remaining.remove(last.unwrap_or_default());
         }
         let rank = |node: &usize| {
             let is_before =
                 |other: &&usize| *other < node && (node - **other).is_multiple_of(self.period);
-            left.iter().filter(is_before).count() * self.period + node % self.period
+            remaining.iter().filter(is_before).count() * self.period + node % self.period
         };
-        let mut dealt = left.clone();
+        let mut dealt = remaining.clone();
         dealt.sort_by_cached_key(rank);
         dealt
     }
@@ -138,11 +139,11 @@ impl<'a> Spread<'a> {
         let members: Vec<usize> = (0..self.size).collect();
         self.check_even(&members, resize)?;
         let mut sources = members.clone();
-        let mut special = vec![false; self.size];
+        let mut has_role = vec![false; self.size];
         for mention in self
             .mentions
             .iter()
-            .filter(|mention| !self.follows(mention))
+            .filter(|mention| !self.is_inherited(mention))
         {
             let refuse = |why| resize.refusal(&mention.path, &mention.item.origin, why);
             let path = &mention.path;
@@ -158,13 +159,13 @@ impl<'a> Spread<'a> {
                 )));
             }
             for member in &mention.members {
-                special[*member] = true;
+                has_role[*member] = true;
             }
             let is_alone = |node: &usize| {
                 let mut peers = members
                     .iter()
                     .filter(|peer| self.are_colocated(*node, **peer));
-                peers.all(|peer| special[*peer])
+                peers.all(|peer| has_role[*peer])
             };
             let alone = mention.members.iter().find(|node| is_alone(node));
             // `master = "db1"` of a group of one says nothing of a second node.
@@ -180,7 +181,7 @@ impl<'a> Spread<'a> {
             let crowding = self.crowding(&members, &sources);
             let is_elsewhere = |node: usize| node % self.period != sources.len() % self.period;
             let first = (0..self.size)
-                .min_by_key(|node| (is_elsewhere(*node), &crowding[*node], special[*node]));
+                .min_by_key(|node| (is_elsewhere(*node), &crowding[*node], has_role[*node]));
             sources.push(first.unwrap_or_default());
         }
         Ok(sources)
@@ -213,7 +214,7 @@ impl<'a> Spread<'a> {
 
     /// Whether a new node joins this value if the node that it copies is in it. That holds if the
     /// value names all members, or all members of some failure domains.
-    fn follows(&self, mention: &Mention) -> bool {
+    fn is_inherited(&self, mention: &Mention) -> bool {
         let named = &mention.members;
         if named.len() == self.size {
             return mention.form != Form::Text;

@@ -189,19 +189,23 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
     let mut at = reader
         .item("at")
         .map_or(Ok(Vec::new()), |at| fixed(at, study))?;
-    let axes = match kind {
-        FigureKind::Lines { x, panels } if !study.is_sampled => [Some(x), panels, by],
-        FigureKind::Heat { x, y } => [Some(x), Some(y), by],
-        _ => {
-            return Ok(FigureSpec {
-                kind,
-                measure,
-                by,
-                at,
-            });
+    match kind {
+        FigureKind::Lines { x, panels } if !study.is_sampled => {
+            fix_other_paths(&mut at, [Some(x), panels, by], study)
         }
-    };
-    // A line has one point for each x: fix the other paths as in the first point that is shown.
+        FigureKind::Heat { x, y } => fix_other_paths(&mut at, [Some(x), Some(y), by], study),
+        _ => {}
+    }
+    Ok(FigureSpec {
+        kind,
+        measure,
+        by,
+        at,
+    })
+}
+
+/// A line has one point for each x, so paths on no axis are fixed as in the first point that is shown.
+fn fix_other_paths(at: &mut Vec<(usize, u32)>, axes: [Option<usize>; 3], study: &Study) {
     let fits = |point: &&[u32]| at.iter().all(|(path, value)| point[*path] == *value);
     let first = study
         .points
@@ -214,12 +218,6 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
             at.push((path, *value));
         }
     }
-    Ok(FigureSpec {
-        kind,
-        measure,
-        by,
-        at,
-    })
 }
 
 fn index_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {

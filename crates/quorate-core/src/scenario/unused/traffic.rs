@@ -1,7 +1,7 @@
 //! Keys of demands and of `[load]` that have no effect, or less than they suggest.
 
 use crate::diagnostic::Diagnostic;
-use crate::scenario::document::{Entry, Item, Value};
+use crate::scenario::document::Item;
 use crate::scenario::expression::words;
 use crate::scenario::traffic::Behaviour;
 use crate::scenario::{Scenario, ServiceSpec, reader};
@@ -80,13 +80,6 @@ fn tight_timeout(scenario: &Scenario, service: &ServiceSpec) -> Option<Diagnosti
     })
 }
 
-fn entries(item: Option<&Item>) -> &[Entry] {
-    match item.map(|item| &item.value) {
-        Some(Value::Table(table)) => &table.entries,
-        _ => &[],
-    }
-}
-
 fn of_demand(scenario: &Scenario, demand: &Item, behaviour: &Behaviour) -> Vec<Diagnostic> {
     let mut warnings = Vec::new();
     let is_flat = |hours: &[f64]| hours.iter().all(|factor| *factor == hours[0]);
@@ -94,10 +87,8 @@ fn of_demand(scenario: &Scenario, demand: &Item, behaviour: &Behaviour) -> Vec<D
         warnings.push(Diagnostic::note("design-peak-all-day"));
     }
     let retry = behaviour.clients.retry;
-    let written = entries(demand.child("retry"))
-        .iter()
-        .map(|entry| entry.key.as_str());
-    let (code, idle): (_, Vec<&str>) = match retry.attempts {
+    let written = demand.entries_of("retry").map(|(key, _)| key);
+    let (code, unused): (_, Vec<&str>) = match retry.attempts {
         1 => (
             "design-retry-unused",
             written.filter(|key| *key != "attempts").collect(),
@@ -105,12 +96,12 @@ fn of_demand(scenario: &Scenario, demand: &Item, behaviour: &Behaviour) -> Vec<D
         _ => {
             let scales =
                 |key: &&str| (*key == "jitter" && retry.jitter > 0.0) || *key == "multiplier";
-            let idle = written.filter(|key| retry.backoff_s == 0.0 && scales(key));
-            ("design-backoff-missing", idle.collect())
+            let unused = written.filter(|key| retry.backoff_s == 0.0 && scales(key));
+            ("design-backoff-missing", unused.collect())
         }
     };
-    if !idle.is_empty() {
-        let keys = Vec::from_iter(idle.iter().map(|key| format!("`retry.{key}`")));
+    if !unused.is_empty() {
+        let keys = Vec::from_iter(unused.iter().map(|key| format!("`retry.{key}`")));
         warnings.push(Diagnostic::warning(code).value("keys", keys));
     }
     for tier in behaviour.tiers() {

@@ -93,7 +93,8 @@ impl Expansion<'_> {
 pub(in crate::scenario::read) fn resolve_overlaps(
     stated: &[GrayFault],
     scenario: &mut Scenario,
-    (names, overlaps): (&mut Names, &mut Overlaps),
+    names: &mut Names,
+    overlaps: &mut Overlaps,
     at: &Origin,
 ) -> Result<()> {
     for mut fault in std::mem::take(&mut scenario.gray.faults) {

@@ -40,7 +40,7 @@ impl Expansion<'_> {
                 if protocol.parameters.is_own(&format!("{prefix}failure")) {
                     self.with_own_crashes.push(name.clone());
                 }
-                added.push(process(name, (protocol, &prefix), hosts, self.files)?);
+                added.push(process(name, protocol, &prefix, hosts, self.files)?);
             }
         }
         self.scenario.processes.extend(added);
@@ -65,7 +65,8 @@ fn has_process(protocol: &ProtocolSpec, prefix: &str) -> bool {
 
 fn process(
     name: String,
-    (protocol, prefix): (&ProtocolSpec, &str),
+    protocol: &ProtocolSpec,
+    prefix: &str,
     hosts: &Hosts,
     files: &dyn Files,
 ) -> Result<ProcessSpec> {
@@ -87,13 +88,15 @@ fn process(
         start: fixed(if is_in_place { 0.0 } else { start_s }),
         origin: parameters.origin().clone(),
         stop: fixed(0.0),
-        restart: match hosts.monitors && !is_in_place {
-            true => RestartRule::No,
-            false => RestartRule::Always,
+        restart: if hosts.monitors && !is_in_place {
+            RestartRule::No
+        } else {
+            RestartRule::Always
         },
-        restart_delay: match is_in_place {
-            true => Nanos::from_seconds(start_s),
-            false => SYSTEMD_DELAY,
+        restart_delay: if is_in_place {
+            Nanos::from_seconds(start_s)
+        } else {
+            SYSTEMD_DELAY
         },
         start_limit_burst: 0,
         start_limit_interval: Nanos::ZERO,

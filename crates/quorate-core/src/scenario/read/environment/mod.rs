@@ -69,13 +69,14 @@ const MISHAPS: [&str; 2] = ["bad.probability", "wrong_node"];
 /// The sections that apply to software.
 const OF_SOFTWARE: [&str; 4] = ["crashes", "hangs", "deploys", "upgrades"];
 
-/// What merging leaves to be settled once it is known which sections apply.
+/// What is kept from merging until it is known which sections apply.
 #[derive(Default)]
 pub(super) struct Pending {
     /// The sections that the scenario or an override sets.
-    own: Vec<String>,
+    stated_sections: Vec<String>,
     /// Whether they set the number of zones.
     has_zone_count: bool,
+    /// The ranges of each section.
     ranges: Vec<(String, Vec<Range>)>,
 }
 
@@ -90,14 +91,14 @@ impl Pending {
             entries: profile.into_iter().collect(),
         };
         let mut stated = Table {
-            entries: take(top).into_iter().collect(),
+            entries: top.take(KEY).into_iter().collect(),
         };
         if let Some(Value::Table(sections)) = stated.get(KEY).map(|item| &item.value) {
             let set = sections
                 .entries
                 .iter()
                 .filter(|entry| !is_flag(entry, false));
-            pending.own = set.map(|entry| entry.key.clone()).collect();
+            pending.stated_sections = set.map(|entry| entry.key.clone()).collect();
         }
         pending.has_zone_count = stated
             .get(KEY)
@@ -131,8 +132,8 @@ impl Pending {
             .then(|| Diagnostic::warning("design-zone-count-unused"))
     }
 
-    /// Adds the ranges of the sections that apply, and warns about those set in vain.
-    pub fn settle(self, scenario: &mut Scenario, ranges: &mut Vec<Range>) -> Vec<Diagnostic> {
+    /// Adds the ranges of the sections that apply, and warns about stated sections that do not.
+    pub fn finish(self, scenario: &mut Scenario, ranges: &mut Vec<Range>) -> Vec<Diagnostic> {
         let environment = &mut scenario.environment;
         // In a design with one node to each zone, no burst is left.
         if scenario.shocks.is_empty() {
@@ -150,17 +151,14 @@ impl Pending {
             }
         }
         let is_section = |key: &str| SECTIONS.iter().any(|(name, _)| *name == key);
-        let unused = (self.own.iter()).filter(|key| is_section(key) && !is_applied(key));
+        let unused = self
+            .stated_sections
+            .iter()
+            .filter(|key| is_section(key) && !is_applied(key));
         unused
             .map(|key| Diagnostic::warning("design-environment-unused").value("section", key))
             .collect()
     }
-}
-
-/// Removes the `environment` entry of a scenario or a profile.
-pub(super) fn take(top: &mut Table) -> Option<Entry> {
-    let index = top.entries.iter().position(|entry| entry.key == KEY)?;
-    Some(top.entries.remove(index))
 }
 
 fn is_flag(entry: &Entry, value: bool) -> bool {
@@ -201,9 +199,12 @@ struct Expansion<'a> {
 /// Adds the environment of `document` to the scenario that was read from it.
 /// Returns the warnings about software that it leaves alone.
 pub(super) fn expand(
-    (reader, document): (&Reader<'_>, &Item),
+    reader: &Reader<'_>,
+    document: &Item,
     scenario: &mut Scenario,
-    (layout, names, overlaps): (&mut Layout, &mut Names, &mut Overlaps),
+    layout: &mut Layout,
+    names: &mut Names,
+    overlaps: &mut Overlaps,
     files: &dyn Files,
 ) -> Result<Vec<Diagnostic>> {
     let usage = Usage::of(scenario, document)?;
@@ -218,7 +219,9 @@ pub(super) fn expand(
     };
     let mut nodes = resolver.resolve(sections.item("nodes"))?;
     nodes.order();
-    nodes.retain(|_| scenario.has_nodes);
+    if !scenario.has_nodes {
+        nodes.clear();
+    }
     if sections.flag_if_any("needs_software")?.unwrap_or(false) && usage.is_bare() {
         return Ok(Vec::new());
     }
@@ -248,7 +251,7 @@ pub(super) fn expand(
     let zones = expansion.layout.rated_zones().map(|zone| zone.name.clone());
     let own_coverages = coverages.iter().filter(|(.., item)| has(item, "works"));
     let mut rates = EnvironmentRates {
-        own: (zones.chain(own_coverages.map(|(name, ..)| (*name).to_owned())))
+        with_stated_rate: (zones.chain(own_coverages.map(|(name, ..)| (*name).to_owned())))
             .chain(expansion.with_own_crashes.iter().cloned())
             .collect(),
         ..EnvironmentRates::default()

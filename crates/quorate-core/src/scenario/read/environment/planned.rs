@@ -124,9 +124,10 @@ fn restarting(
 /// rollback.
 fn only_bad_releases(task: MaintenanceSpec, bad: BadVersion) -> MaintenanceSpec {
     let mean = task.every.mean() / bad.probability;
-    let every = match mean.is_finite() {
-        true => Distribution::Exponential { mean },
-        false => Distribution::Never,
+    let every = if mean.is_finite() {
+        Distribution::Exponential { mean }
+    } else {
+        Distribution::Never
     };
     MaintenanceSpec {
         first: every.clone(),
@@ -148,9 +149,10 @@ impl Expansion<'_> {
     fn role_of_nodes(&self) -> Option<Role> {
         let mut protocols = self.used_protocols();
         let forwards = protocols.all(|spec| !operations::of(&spec.kind).backends.is_empty());
-        let role = match forwards && self.scenario.vms.is_empty() {
-            true => Role::Application,
-            false => Role::Platform,
+        let role = if forwards && self.scenario.vms.is_empty() {
+            Role::Application
+        } else {
+            Role::Platform
         };
         self.usage.software.is_empty().then_some(role)
     }
@@ -208,10 +210,9 @@ impl Expansion<'_> {
         }
         let tasks = &self.scenario.maintenances;
         let name = free_name(wanted, |name| tasks.iter().any(|task| task.name == name));
-        self.scenario
-            .environment
-            .runbooks
-            .extend(has_runbook.then(|| name.clone()));
+        if has_runbook {
+            self.scenario.environment.runbooks.push(name.clone());
+        }
         let watched = self.scenario.vms.with_guests(&nodes);
         let check = LocatedCondition {
             expression: healthy(self.scenario, &self.usage, &watched, &name)?,

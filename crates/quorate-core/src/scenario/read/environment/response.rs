@@ -55,22 +55,22 @@ fn process_duties(scenario: &Scenario, watched: &[String]) -> Vec<Duty> {
     for process in &scenario.processes {
         let name = &process.name;
         let target = Target::Process(name.clone());
-        let mut troubles = Vec::new();
+        let mut symptoms = Vec::new();
         if hangs.is_some_and(|hangs| hangs.processes.contains(name)) {
-            troubles.push(Condition::Any(signal(&format!("proc.{name}.frozen"))));
+            symptoms.push(Condition::Any(signal(&format!("proc.{name}.frozen"))));
         }
         if watched.contains(name) && scenario.operators.iter().all(|spec| spec.target != target) {
             let present = signal(&format!("proc.{name}.present"));
             let missing = without(running(scenario, &process.nodes), present);
             let tasks = scenario.maintenances.iter();
             let at_work = tasks.map(|task| signal(&format!("maintenance.{}", task.name)));
-            troubles.push(Condition::Any(at_work.fold(missing, without)));
+            symptoms.push(Condition::Any(at_work.fold(missing, without)));
         }
-        if !troubles.is_empty() {
+        if !symptoms.is_empty() {
             duties.push(Duty {
                 target,
                 action: RECOVER.to_owned(),
-                when: Condition::Or(troubles),
+                when: Condition::Or(symptoms),
             });
         }
     }
@@ -95,13 +95,13 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
             if !applies || scenario.operators.iter().any(is_stated) {
                 continue;
             }
-            let troubles =
+            let symptoms =
                 (each.iter()).map(|member| of_instance(&recovery.when, protocol, member));
             duties.push(Duty {
                 target,
                 action: recovery.action.clone(),
                 when: Condition::And(vec![
-                    Condition::Or(troubles.collect::<Result<_>>()?),
+                    Condition::Or(symptoms.collect::<Result<_>>()?),
                     Condition::Any(reachable(scenario, &protocol.nodes)),
                 ]),
             });
@@ -148,8 +148,8 @@ pub(super) fn operator_error(env: &mut Expansion<'_>, table: &Reader<'_>) -> Res
     let stated = env.scenario.human_errors.iter().map(|spec| &spec.name);
     let is_applied = error.nodes.len() > 1
         && !(env.overlaps).any_replaces("human_error", stated, "operator_error");
-    env.scenario
-        .human_errors
-        .extend(is_applied.then_some(error));
+    if is_applied {
+        env.scenario.human_errors.push(error);
+    }
     Ok(is_applied)
 }

@@ -6,7 +6,7 @@
 
 use super::KEY;
 use crate::data::operations;
-use crate::scenario::document::{Item, Value};
+use crate::scenario::document::Item;
 use crate::scenario::environment::Role;
 use crate::scenario::error::Result;
 use crate::scenario::unused::collect_words;
@@ -105,7 +105,7 @@ impl Search<'_> {
                 self.add(protocol.name.clone(), Role::Platform);
             }
         }
-        for service in tables(document, "service") {
+        for (_, service) in document.entries_of("service") {
             for key in ["path", "up", "needs", "read_only", "success", "demand"] {
                 self.add_words(service.child(key), Role::Application);
             }
@@ -114,7 +114,7 @@ impl Search<'_> {
         for key in ["node", "load", "transition", "maintenance"] {
             self.add_words(document.child(key), Role::Platform);
         }
-        for operator in tables(document, "operator") {
+        for (_, operator) in document.entries_of("operator") {
             // Looking after a process does not make it matter.
             if operator.child("process").is_none() {
                 self.add_words(operator.child("when"), Role::Platform);
@@ -130,7 +130,9 @@ impl Search<'_> {
 
     fn add_words(&mut self, item: Option<&Item>, role: Role) {
         let mut words = BTreeSet::new();
-        item.inspect(|item| collect_words(item, &mut words));
+        if let Some(item) = item {
+            collect_words(item, &mut words);
+        }
         for word in words {
             self.add(word.to_owned(), role);
         }
@@ -184,20 +186,12 @@ impl Search<'_> {
         }
         let backends = &operations::of(&protocol.kind).backends;
         for (path, parameter) in protocol.parameters.iter() {
-            let role = match backends.iter().any(|key| path.ends_with(key)) {
-                true => Role::Application,
-                false => Role::Platform,
+            let role = if backends.iter().any(|key| path.ends_with(key)) {
+                Role::Application
+            } else {
+                Role::Platform
             };
             self.add_words(Some(&parameter.item), role);
         }
     }
-}
-
-/// The tables `[KEY.NAME]`.
-fn tables<'a>(document: &'a Item, key: &str) -> impl Iterator<Item = &'a Item> {
-    let entries = match document.child(key).map(|item| &item.value) {
-        Some(Value::Table(table)) => &table.entries[..],
-        _ => &[],
-    };
-    entries.iter().map(|entry| &entry.item)
 }

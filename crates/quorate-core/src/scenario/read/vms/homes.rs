@@ -23,9 +23,11 @@ pub(super) fn assign(vms: &Vms, tables: &[&Item], scenario: &Scenario) -> Result
     let placed = place(vms, nodes, Strategy::Spread).or_else(|_| place(vms, nodes, Strategy::Pack));
     placed.map_err(|(index, node, allocation)| {
         let group = &vms.groups[index];
-        let (key, message, help) = over_rule(group)
-            .or_else(|| over_total(vms, group))
-            .unwrap_or_else(|| over_gaps(group, &scenario.nodes[node].name, &allocation));
+        let (key, message, help) = anti_affinity_refusal(group)
+            .or_else(|| capacity_refusal(vms, group))
+            .unwrap_or_else(|| {
+                fragmentation_refusal(group, &scenario.nodes[node].name, &allocation)
+            });
         let item = tables[index].child(key).unwrap_or(tables[index]);
         ScenarioError::at(&item.origin, message, "does not fit with all hosts up").help(help)
     })
@@ -61,7 +63,7 @@ fn place(
 /// The key to point at, what is wrong, and what to do.
 type Refusal = (&'static str, String, String);
 
-fn over_rule(group: &VmGroup) -> Option<Refusal> {
+fn anti_affinity_refusal(group: &VmGroup) -> Option<Refusal> {
     let (count, hosts) = (group.nodes.len(), group.hosts.len());
     (group.anti_affinity == AntiAffinity::Hard && count > hosts).then(|| {
         let name = &group.name;
@@ -72,7 +74,7 @@ fn over_rule(group: &VmGroup) -> Option<Refusal> {
 }
 
 /// The VMs that can run only on the hosts of `group` need more than those have.
-fn over_total(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
+fn capacity_refusal(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
     let is_confined = |other: &&VmGroup| other.hosts.iter().all(|host| group.hosts.contains(host));
     let confined = || vms.groups.iter().filter(is_confined);
     (0..KEYS.len()).find_map(|resource| {
@@ -102,7 +104,7 @@ fn over_total(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
     })
 }
 
-fn over_gaps(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal {
+fn fragmentation_refusal(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal {
     let max_free = |resource: usize| {
         let free = group.hosts.iter().map(|host| allocation.free(*host));
         free.map(|free| free.amounts()[resource]).max().unwrap_or(0)
@@ -123,7 +125,9 @@ fn over_gaps(group: &VmGroup, vm: &str, allocation: &Allocation<'_>) -> Refusal 
 /// A warning if the loss of one host leaves VMs without room that would be restarted elsewhere.
 pub(super) fn without_one_host(vms: &Vms, scenario: &Scenario) -> Option<Diagnostic> {
     let is_limited = |host: &Resources| host.amounts() != [Resources::UNLIMITED; 2];
-    vms.capacity.iter().any(is_limited).then_some(())?;
+    if !vms.capacity.iter().any(is_limited) {
+        return None;
+    }
     let hosts = (0..vms.capacity.len()).rev();
     let losses = hosts.map(|host| (host, left_down(vms, host)));
     let (host, down) = losses.max_by_key(|(_, down)| down.len())?;
@@ -186,7 +190,7 @@ pub(super) fn majorities(vms: &Vms, scenario: &Scenario) -> Vec<Diagnostic> {
     }
     let name = |node: usize| &scenario.nodes[node].name;
     let warning = |(members, systems): (&[usize], Vec<&str>)| {
-        let crowded = |homes: &[usize], code: &str, lost: Option<usize>| {
+        let majority_warning = |homes: &[usize], code: &str, lost: Option<usize>| {
             let on = |host: usize| members.iter().filter(|node| homes[**node] == host).count();
             let mut hosts = members.iter().map(|node| homes[*node]);
             let host = hosts.find(|host| Some(*host) != lost && 2 * on(*host) > members.len())?;
@@ -194,16 +198,16 @@ pub(super) fn majorities(vms: &Vms, scenario: &Scenario) -> Vec<Diagnostic> {
             let warning = warning.value("host", name(host)).value("count", on(host));
             Some(warning.value("members", members.len()))
         };
-        let later = |lost: usize| {
+        let after_failover = |lost: usize| {
             let homes = after_loss(vms, lost);
-            let warning = crowded(&homes, "design-majority-after-failover", Some(lost))?;
+            let warning = majority_warning(&homes, "design-majority-after-failover", Some(lost))?;
             Some(warning.value("lost", name(lost)))
         };
         // With two members, a failover is expected to put both on one host.
         let hosts = members.iter().filter(|_| members.len() > 2);
         let mut hosts = hosts.filter(|node| vms.group_of(**node).is_some());
-        crowded(&vms.homes, "design-majority-on-one-host", None)
-            .or_else(|| hosts.find_map(|node| later(vms.homes[*node])))
+        majority_warning(&vms.homes, "design-majority-on-one-host", None)
+            .or_else(|| hosts.find_map(|node| after_failover(vms.homes[*node])))
     };
     clusters.into_iter().filter_map(warning).collect()
 }

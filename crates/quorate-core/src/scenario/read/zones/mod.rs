@@ -108,7 +108,8 @@ fn find<'a>(areas: &'a mut [Area], name: &str) -> Option<&'a mut Area> {
 impl Layout {
     /// Reads the zones and regions of the nodes in `document`.
     pub fn read(
-        (reader, document): (&Reader<'_>, &Item),
+        reader: &Reader<'_>,
+        document: &Item,
         profile: Option<&Item>,
         resolver: &NodeNames<'_>,
         names: &mut Names,
@@ -132,17 +133,12 @@ impl Layout {
             let has_site = sites.any(|site| site.child("nodes").is_none());
             spread::check_regions(&spreads, resolver)?;
             layout.in_sites = spread::in_own_sites(document, resolver, machines);
-            spread::assume(
-                &mut spreads,
-                (document, resolver),
-                &layout.in_sites,
-                has_site,
-            );
+            spread::assume(&mut spreads, document, resolver, &layout.in_sites, has_site);
             for spread in &spreads {
                 layout.declare(spread, names)?;
             }
             layout.spreads = spreads;
-            layout.deal(resolver.groups);
+            layout.assign_round_robin(resolver.groups);
         }
         layout.read_rates(reader, "zone", files)?;
         layout.read_rates(reader, "region", files)?;
@@ -189,7 +185,7 @@ impl Layout {
 
     /// A group with a spread of its own begins in its first zone. The others are dealt out by
     /// node number, so that small groups do not all end up in one zone.
-    fn deal(&mut self, groups: &[Group]) {
+    fn assign_round_robin(&mut self, groups: &[Group]) {
         for (spread, group) in self.spreads.iter().zip(groups) {
             for (rank, node) in group.members.iter().enumerate() {
                 let turn = if spread.is_own { rank } else { *node };

@@ -134,7 +134,8 @@ pub(in crate::scenario) fn period(scenario: &Item, table: &Item) -> usize {
 /// a group out would spare it those outages. `has_profile_site` says that the profile has a zone.
 pub(super) fn assume(
     spreads: &mut [Spread],
-    (scenario, resolver): (&Item, &NodeNames<'_>),
+    scenario: &Item,
+    resolver: &NodeNames<'_>,
     in_sites: &[usize],
     has_profile_site: bool,
 ) {

@@ -1,6 +1,6 @@
 //! Adds hosts to the values that name the members of a cluster, or takes one out of them.
 
-use super::{Cluster, with};
+use super::{Cluster, with_value};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::defaults::join;
 use crate::scenario::document::{Entry, Item, Value};
@@ -85,9 +85,10 @@ impl Edit<'_> {
             Value::Table(table) => {
                 let is_of_host =
                     |entry: &Entry| self.is_host(&entry.key) && reader::number(&entry.item).is_ok();
-                match is_parameter && table.entries.iter().all(is_of_host) {
-                    true => self.by_name(&mut table.entries, path),
-                    false => self.table(&mut table.entries, path)?,
+                if is_parameter && table.entries.iter().all(is_of_host) {
+                    self.edit_values_by_name(&mut table.entries, path)
+                } else {
+                    self.table(&mut table.entries, path)?
                 }
                 true
             }
@@ -119,7 +120,9 @@ impl Edit<'_> {
                 .and_then(|item| reader::text(item).ok());
             let target = targets.unwrap_or_default().trim_matches(['{', '}', ' ']);
             if self.is_member(target) {
-                entries.extend((target != self.removed).then(|| entry.clone()));
+                if target != self.removed {
+                    entries.push(entry.clone());
+                }
                 if self
                     .cluster
                     .members
@@ -135,19 +138,21 @@ impl Edit<'_> {
         Ok(())
     }
 
+    /// Gives each new host a copy of a fence device.
     fn copy_device(&mut self, device: &Entry, devices: &mut Vec<Entry>, path: &str) {
         for host in self.added {
             devices.push(Entry {
                 key: format!("{}_{host}", device.key),
                 key_origin: device.key_origin.clone(),
-                item: with(&device.item, TARGETS, Value::Text(format!("{{{host}}}"))),
+                item: with_value(&device.item, TARGETS, Value::Text(format!("{{{host}}}"))),
             });
             self.note("design-resized-device-copied", path, &device.key);
         }
     }
 
-    /// Adds what becomes of the server under a single member's container. False for anything else.
-    fn server(&self, server: &Item, components: &mut Vec<Item>) -> bool {
+    /// If `server` is the component that hosts one member's container, pushes it, without the removed
+    /// member, and its copies for new members to `components`. Returns whether it is such a host.
+    fn edit_container_host(&self, server: &Item, components: &mut Vec<Item>) -> bool {
         let is_server = server
             .name()
             .is_some_and(|name| name.ends_with(HOST_SUFFIX));
@@ -161,13 +166,13 @@ impl Edit<'_> {
                 .flatten()
                 .map(|(name, _)| name.to_owned()),
         );
-        let named = self.named(&guests);
+        let named = self.named_members(&guests);
         if named.len() != 1 || self.cluster.members.len() == 1 {
             return false;
         }
         guests.retain(|guest| guest != self.removed);
         if !guests.is_empty() {
-            components.push(with(
+            components.push(with_value(
                 server,
                 "nodes",
                 Value::Array(texts(guests, &server.origin)),
@@ -178,8 +183,8 @@ impl Edit<'_> {
             .iter()
             .filter(|_| named.last() == self.cluster.members.last())
         {
-            let copy = with(server, "name", Value::Text(format!("{host}{HOST_SUFFIX}")));
-            components.push(with(
+            let copy = with_value(server, "name", Value::Text(format!("{host}{HOST_SUFFIX}")));
+            components.push(with_value(
                 &copy,
                 "nodes",
                 Value::Array(texts(vec![host.clone()], &server.origin)),
@@ -192,7 +197,7 @@ impl Edit<'_> {
         let names = items.iter().filter_map(|item| reader::text(item).ok());
         let names = Vec::from_iter(names.map(str::to_owned));
         if names.iter().any(|name| self.is_member(name)) {
-            let named = self.named(&names);
+            let named = self.named_members(&names);
             // One member may run something besides, but a new host needs its failure domains.
             let is_role = named.len() == 1 && path.ends_with(".on");
             if path.ends_with(".masters") {
@@ -201,13 +206,13 @@ impl Edit<'_> {
             if named.len() < self.cluster.members.len() && !is_role {
                 return Err(self.refusal(path, origin, &format!("has only {}", named.join(", "))));
             }
-            *items = texts(self.set(names, path), origin);
+            *items = texts(self.edit_set(names, path), origin);
             return Ok(!items.is_empty());
         }
-        self.by_position(items, path);
+        self.edit_values_by_position(items, path);
         for mut item in std::mem::take(items) {
             let path = item.name().map_or(path.to_owned(), |name| join(path, name));
-            if !self.server(&item, items) && self.visit(&mut item, &path)? {
+            if !self.edit_container_host(&item, items) && self.visit(&mut item, &path)? {
                 items.push(item);
             }
         }
@@ -215,7 +220,7 @@ impl Edit<'_> {
     }
 
     /// The members among these names, each once.
-    fn named(&self, names: &[String]) -> Vec<String> {
+    fn named_members(&self, names: &[String]) -> Vec<String> {
         let mut members = self.cluster.members.clone();
         members.retain(|member| names.contains(member));
         members
@@ -230,8 +235,8 @@ impl Edit<'_> {
     }
 
     /// New hosts join what all members are in, and the backups of a single active server.
-    fn set(&mut self, mut names: Vec<String>, path: &str) -> Vec<String> {
-        let named = self.named(&names);
+    fn edit_set(&mut self, mut names: Vec<String>, path: &str) -> Vec<String> {
+        let named = self.named_members(&names);
         let missing = self.cluster.members.len() - named.len();
         if missing == 0 || missing == 1 && path.ends_with(".backup") {
             let end = self.end_of_members(&names);
@@ -254,7 +259,7 @@ impl Edit<'_> {
         let (mut rewritten, mut roles, mut remains) = (String::new(), Vec::new(), true);
         for piece in text.split_inclusive(['{', '}']) {
             let names = Vec::from_iter(words(piece).map(|span| piece[span].to_owned()));
-            let named = self.named(&names);
+            let named = self.named_members(&names);
             if piece.ends_with('}') && !named.is_empty() {
                 // The threshold may stand for a majority, or for all but one.
                 if named.len() > 1 && text.contains("count(") {
@@ -264,7 +269,7 @@ impl Edit<'_> {
                         "needs a fixed number of them, which is unknown for another size",
                     ));
                 }
-                let names = self.set(names, path);
+                let names = self.edit_set(names, path);
                 remains &= !names.is_empty();
                 rewritten += &(names.join(", ") + "}");
             } else {
@@ -277,7 +282,7 @@ impl Edit<'_> {
             }
         }
         // New hosts would have no part in such a condition.
-        let is_each_named = roles.len() > 1 && self.named(&roles) == self.cluster.members;
+        let is_each_named = roles.len() > 1 && self.named_members(&roles) == self.cluster.members;
         if is_each_named && !path.ends_with(".location") {
             return Err(self.refusal(path, origin, "has a separate condition for each member"));
         }
@@ -286,21 +291,18 @@ impl Edit<'_> {
     }
 
     /// A table with a number for each host. Hosts that it omits have the default.
-    fn by_name(&mut self, entries: &mut Vec<Entry>, path: &str) {
+    fn edit_values_by_name(&mut self, entries: &mut Vec<Entry>, path: &str) {
         let of_members = entries.iter().filter(|entry| self.is_member(&entry.key));
         let values = Vec::from_iter(of_members.map(|entry| &entry.item));
-        for (host, item) in self.added.iter().zip(self.continued(&values, path)) {
-            entries.push(Entry {
-                key: host.clone(),
-                key_origin: item.origin.clone(),
-                item,
-            });
+        let new_values = self.values_of_new_hosts(&values, path);
+        for (host, item) in self.added.iter().zip(new_values) {
+            entries.push(Entry::generated(host, item));
         }
         entries.retain(|entry| entry.key != self.removed);
     }
 
     /// A list with a number for each host of its protocol.
-    fn by_position(&mut self, items: &mut Vec<Item>, path: &str) -> Option<()> {
+    fn edit_values_by_position(&mut self, items: &mut Vec<Item>, path: &str) -> Option<()> {
         let name = path.strip_prefix("protocol.")?.split('.').next()?;
         let protocol = self.before.child("protocol")?.child(name)?;
         let hosts = nodes_of(self.before, protocol);
@@ -315,7 +317,8 @@ impl Edit<'_> {
             .iter()
             .zip(&hosts)
             .filter(|(_, host)| self.is_member(host));
-        let added = self.continued(&Vec::from_iter(of_members.map(|(item, _)| item)), path);
+        let added =
+            self.values_of_new_hosts(&Vec::from_iter(of_members.map(|(item, _)| item)), path);
         for (index, item) in (self.end_of_members(&hosts)..).zip(added) {
             items.insert(index, item);
         }
@@ -323,9 +326,9 @@ impl Edit<'_> {
         Some(())
     }
 
-    /// New hosts get the members' lowest value above zero, which switches a member off. Where
+    /// New hosts get the members' lowest positive value; zero would switch them off. Where
     /// priorities rank all members, each new host ranks one lower, down to 1.
-    fn continued(&mut self, values: &[&Item], path: &str) -> Vec<Item> {
+    fn values_of_new_hosts(&mut self, values: &[&Item], path: &str) -> Vec<Item> {
         if values.len() < self.cluster.members.len() || self.added.is_empty() {
             return Vec::new();
         }
@@ -335,7 +338,9 @@ impl Edit<'_> {
         let are_distinct = (1..numbers.len()).all(|at| !numbers[..at].contains(&numbers[at]));
         let (mut items, mut stated) = (Vec::new(), Vec::new());
         for host in self.added {
-            number -= i64::from(are_distinct && path.ends_with("priority") && number > 1);
+            if are_distinct && path.ends_with("priority") && number > 1 {
+                number -= 1;
+            }
             items.push(Item {
                 value: Value::Integer(number),
                 origin: values[0].origin.clone(),

@@ -3,7 +3,6 @@
 use crate::data::operations;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::expression::words;
-use crate::scenario::meaning::entries;
 use crate::scenario::resize::parameters::{kind, members as nodes_of};
 use crate::scenario::{Group, NodeSpec, reader, zones};
 
@@ -20,7 +19,7 @@ impl Cluster {
         let tables = reader::list(list).ok()?;
         let is_single = |table: &Item| table.child("count").is_none();
         let first = tables.first().filter(|table| is_single(table))?.name()?;
-        let (system, mut members) = serving(scenario).unwrap_or_else(|| {
+        let (system, mut members) = main_system(scenario).unwrap_or_else(|| {
             let mut namesakes = nodes_of(scenario, list);
             namesakes.retain(|name| stem(name) == stem(first));
             (first, namesakes)
@@ -64,8 +63,8 @@ fn stem(name: &str) -> &str {
 }
 
 /// The protocol or process at the end of the main service's path, or the first in its condition.
-fn serving(scenario: &Item) -> Option<(&str, Vec<String>)> {
-    let section = |key| Vec::from_iter(scenario.child(key).into_iter().flat_map(entries));
+fn main_system(scenario: &Item) -> Option<(&str, Vec<String>)> {
+    let section = |key| Vec::from_iter(scenario.entries_of(key));
     let services = section("service");
     let main = services
         .iter()
@@ -85,7 +84,7 @@ fn serving(scenario: &Item) -> Option<(&str, Vec<String>)> {
         let mut parts = signal.split('.');
         let (owner, part) = (parts.next()?, parts.next().unwrap_or_default());
         if owner == "proc" {
-            return Some((part, running(scenario, part)?));
+            return Some((part, hosts_of_process(scenario, part)?));
         }
         let is_balancer = |protocol: &Item| protocol.child("servers").is_some();
         let (_, first) = protocols
@@ -98,7 +97,7 @@ fn serving(scenario: &Item) -> Option<(&str, Vec<String>)> {
             .filter(|(_, other)| kind(other) == kind(first))
         {
             if *name == owner || signals.contains(&format!("{name}.{part}").as_str()) {
-                let mut more = working(scenario, protocol, part);
+                let mut more = providers(scenario, protocol, part);
                 more.retain(|host| !members.contains(host));
                 members.extend(more);
             }
@@ -107,7 +106,7 @@ fn serving(scenario: &Item) -> Option<(&str, Vec<String>)> {
     })
 }
 
-fn running(scenario: &Item, process: &str) -> Option<Vec<String>> {
+fn hosts_of_process(scenario: &Item, process: &str) -> Option<Vec<String>> {
     Some(nodes_of(
         scenario,
         scenario.child("process")?.child(process)?,
@@ -115,7 +114,7 @@ fn running(scenario: &Item, process: &str) -> Option<Vec<String>> {
 }
 
 /// The members of a protocol that provide its `signal`.
-fn working(scenario: &Item, protocol: &Item, signal: &str) -> Vec<String> {
+fn providers(scenario: &Item, protocol: &Item, signal: &str) -> Vec<String> {
     let mut members = nodes_of(scenario, protocol);
     // This flag makes the last member a witness.
     if is_set(protocol, "arbiter") {
@@ -123,7 +122,10 @@ fn working(scenario: &Item, protocol: &Item, signal: &str) -> Vec<String> {
     }
     remove_witnesses(scenario, protocol, &mut members);
     let process = &operations::of(kind(protocol).unwrap_or_default()).server_process;
-    if let Some(servers) = process.as_ref().and_then(|name| running(scenario, name)) {
+    if let Some(servers) = process
+        .as_ref()
+        .and_then(|name| hosts_of_process(scenario, name))
+    {
         // A workload runs beside the servers that manage it.
         let is_workload = protocol.at(&format!("workload.{signal}")).is_some();
         let works = |name: &String| servers.contains(name) != is_workload;
@@ -135,14 +137,14 @@ fn working(scenario: &Item, protocol: &Item, signal: &str) -> Vec<String> {
 }
 
 fn remove_witnesses(scenario: &Item, parameters: &Item, members: &mut Vec<String>) {
-    for (key, item) in entries(parameters) {
+    for (key, item) in parameters.entries() {
         let Value::Text(text) = &item.value else {
             remove_witnesses(scenario, item, members);
             continue;
         };
-        let apart = words(text).filter(|_| ["diskless", "learners"].contains(&key));
-        for witness in zones::witnesses_in(key, text).chain(apart.map(|span| &text[span])) {
-            let hosts = running(scenario, witness).unwrap_or_default();
+        let auxiliary = words(text).filter(|_| ["diskless", "learners"].contains(&key));
+        for witness in zones::witnesses_in(key, text).chain(auxiliary.map(|span| &text[span])) {
+            let hosts = hosts_of_process(scenario, witness).unwrap_or_default();
             members.retain(|name| name != witness && !hosts.contains(name));
         }
     }

@@ -10,7 +10,6 @@ use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::expression::words;
-use crate::scenario::meaning::entries;
 use crate::scenario::reader;
 use crate::sort::Sort;
 use edit::Edit;
@@ -19,18 +18,17 @@ pub(in crate::scenario) use members::Cluster;
 impl Cluster {
     /// Gives the cluster `count` members. At its present size the scenario stays as it is.
     pub fn resize(mut self, scenario: &mut Item, count: &Item) -> Result<Option<Resize>> {
-        let (from, to) = (
-            self.members.len(),
-            reader::integer(count, 1, MAX_NODES as i64)? as usize,
-        );
+        let from = self.members.len();
+        let to = reader::integer(count, 1, MAX_NODES as i64)? as usize;
         if from == to {
             return Ok(None);
         }
         self.check_tables(scenario)?;
         let before = scenario.clone();
-        let adjusted = match to > from {
-            true => self.grow(scenario, to)?,
-            false => self.shrink(scenario, to)?,
+        let adjusted = if to > from {
+            self.grow(scenario, to)?
+        } else {
+            self.shrink(scenario, to)?
         };
         let mut resize = Resize {
             group: self.name,
@@ -59,7 +57,7 @@ impl Cluster {
     fn check_tables(&self, scenario: &Item) -> Result<()> {
         for pair in self.members.windows(2) {
             for (host, other) in [(&pair[0], &pair[1]), (&pair[1], &pair[0])] {
-                for (key, item) in table(scenario, host).into_iter().flat_map(entries) {
+                for (key, item) in table(scenario, host).into_iter().flat_map(Item::entries) {
                     let value = item.toml();
                     if !["name", "zones"].contains(&key) && field(scenario, other, key) != value {
                         let why = format!("`{host}` has {key} = {value}, and `{other}` does not");
@@ -96,7 +94,7 @@ impl Cluster {
         );
         for host in added {
             let source = table(scenario, &self.by_crowding(scenario)[0]);
-            let copy = source.map(|table| with(table, "name", Value::Text(host.clone())));
+            let copy = source.map(|table| with_value(table, "name", Value::Text(host.clone())));
             tables(scenario).extend(copy);
             self.members.push(host);
         }
@@ -163,7 +161,7 @@ fn tables(scenario: &mut Item) -> &mut Vec<Item> {
 }
 
 /// A copy of a table with another value under one of its keys.
-fn with(table: &Item, key: &str, value: Value) -> Item {
+fn with_value(table: &Item, key: &str, value: Value) -> Item {
     let mut copy = table.clone();
     if let Some(item) = copy.at_mut(key) {
         item.value = value;
