@@ -94,7 +94,7 @@ pub(super) struct Event {
     pub cause: Option<u32>,
     pub is_planned: bool,
     /// Hashes of the ID and the description, which may distinguish the faults of a node.
-    pub marks: [u64; 2],
+    pub fault_keys: [u64; 2],
 }
 
 #[derive(Default)]
@@ -104,14 +104,15 @@ pub(super) struct Pairs {
     pub lone_ends: usize,
 }
 
+/// Pairs the starts and ends of each fault, first in, first out.
 pub(super) fn paired(mut events: Vec<Event>) -> Pairs {
-    // A mark tells faults apart if end events repeat that of their start.
-    let is_repeated = |mark: &usize| {
+    // A key identifies faults if at least 80% of the end events have the key of some start event.
+    let is_repeated = |key: &usize| {
         let keys = |begins| {
             let events = events
                 .iter()
                 .filter(move |event| event.kind.begins() == begins);
-            events.map(|event| (event.node, event.marks[*mark]))
+            events.map(|event| (event.node, event.fault_keys[*key]))
         };
         let starts: BTreeSet<_> = keys(true).collect();
         let is_present = starts.iter().any(|(_, hash)| *hash != fnv1a([]));
@@ -121,8 +122,9 @@ pub(super) fn paired(mut events: Vec<Event>) -> Pairs {
     };
     // A node that is up has no fault left, whatever the event says about its cause.
     let is_of_states = events.iter().any(|event| event.kind == Kind::Up);
-    let mark = (0..if is_of_states { 1 } else { 2 }).find(is_repeated);
-    let fault = |event: &Event| (event.node, mark.map(|mark| event.marks[mark]));
+    let usable_keys = if is_of_states { 1 } else { 2 };
+    let key = (0..usable_keys).find(is_repeated);
+    let fault = |event: &Event| (event.node, key.map(|key| event.fault_keys[key]));
     // Events at the same time keep their order, which in many logs is the newest first.
     if events
         .first()

@@ -8,6 +8,8 @@ use crate::diagnostic::Diagnostic;
 
 /// No record counts this many seconds (19 years) from its own start, so more is Unix time.
 pub(super) const UNIX_FROM_S: f64 = 6e8;
+/// The year 2191. A larger number of seconds is not a time.
+pub(super) const MAX_UNIX_S: f64 = 7e9;
 
 /// The columns of a table that the user has named.
 #[derive(Clone, Debug, Default)]
@@ -69,9 +71,10 @@ impl ReadOptions {
         self.time(text).ok_or_else(|| {
             let is_ambiguous =
                 Stamp::parse(text).is_some_and(|stamp| stamp.only_wall_s().is_none());
-            let error = match is_ambiguous {
-                true => Diagnostic::error("record-option-date-ambiguous"),
-                false => Diagnostic::error("record-option-not-a-date"),
+            let error = if is_ambiguous {
+                Diagnostic::error("record-option-date-ambiguous")
+            } else {
+                Diagnostic::error("record-option-not-a-date")
             };
             error.value("option", option).value("value", text)
         })
@@ -106,17 +109,19 @@ impl ReadOptions {
         let is_unix =
             |unit_s: &f64| (UNIX_FROM_S..10.0 * UNIX_FROM_S).contains(&(largest * unit_s));
         let unit_s = unit_s.or_else(|| [1.0, 1e-3, 1e-6, 1e-9].into_iter().find(is_unix))?;
-        match is_unix(&unit_s) {
-            true => Some((0.0, unit_s)),
-            false => Some((self.from_s.unwrap_or(0.0), unit_s)),
+        if is_unix(&unit_s) {
+            Some((0.0, unit_s))
+        } else {
+            Some((self.from_s.unwrap_or(0.0), unit_s))
         }
     }
 
     /// Whether a cause is planned work.
     pub fn is_planned(&self, cause: &str) -> bool {
-        match self.planned.is_empty() {
-            true => planned::sounds_planned(cause),
-            false => planned::is_listed(cause, &self.planned),
+        if self.planned.is_empty() {
+            planned::sounds_planned(cause)
+        } else {
+            planned::is_listed(cause, &self.planned)
         }
     }
 }

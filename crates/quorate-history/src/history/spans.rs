@@ -22,13 +22,22 @@ pub(super) fn without(spans: &[Span], holes: &[Span]) -> Vec<Span> {
     let mut rest = Vec::new();
     for &(mut from_s, to_s) in spans {
         let first = holes.partition_point(|hole| hole.1 <= from_s);
-        for hole in holes[first..].iter().take_while(|hole| hole.0 < to_s) {
-            rest.extend((from_s < hole.0).then_some((from_s, hole.0)));
-            from_s = hole.1;
+        for &(hole_from_s, hole_to_s) in holes[first..].iter().take_while(|hole| hole.0 < to_s) {
+            if from_s < hole_from_s {
+                rest.push((from_s, hole_from_s));
+            }
+            from_s = hole_to_s;
         }
-        rest.extend((from_s < to_s).then_some((from_s, to_s)));
+        if from_s < to_s {
+            rest.push((from_s, to_s));
+        }
     }
     rest
+}
+
+/// The shortest span that contains both.
+pub(super) fn hull(a: Span, b: Span) -> Span {
+    (a.0.min(b.0), a.1.max(b.1))
 }
 
 pub(super) fn length_s(spans: &[Span]) -> f64 {

@@ -5,7 +5,7 @@ mod overlaps;
 mod unobserved;
 
 use super::read::{examples, excerpt};
-use super::spans::Span;
+use super::spans::{Span, hull};
 use super::time::DAY_S;
 use super::{History, Outage, ReadOptions, Record, planned};
 use crate::diagnostic::Diagnostic;
@@ -55,7 +55,7 @@ impl<'a> Cleaner<'a> {
             is_service: options.is_service || service_files > 0,
             ..History::default()
         };
-        let (mut periods, mut of_spellings) = (Vec::new(), Vec::new());
+        let (mut periods, mut observed_by_spelling) = (Vec::new(), Vec::new());
         for mut record in records {
             let (nodes, causes) = (history.nodes.len() as u32, history.causes.len() as u32);
             // A part of a service that was down when last seen stays down when another part fails.
@@ -68,7 +68,7 @@ impl<'a> Cleaner<'a> {
                 outage.cause = outage.cause.map(|cause| cause + causes);
             }
             periods.extend(record.period_s);
-            of_spellings.extend(unobserved::observed(&record));
+            observed_by_spelling.extend(unobserved::observed(&record));
             history.nodes.append(&mut record.nodes);
             history.causes.append(&mut record.causes);
             history.outages.append(&mut record.outages);
@@ -87,7 +87,7 @@ impl<'a> Cleaner<'a> {
             outage.cause = outage.cause.map(|cause| causes.indices[cause as usize]);
         }
         let mut observed = vec![Vec::new(); nodes.names.len()];
-        for (node, spans) in nodes.indices.iter().zip(of_spellings) {
+        for (node, spans) in nodes.indices.iter().zip(observed_by_spelling) {
             observed[*node as usize].extend(spans);
         }
         // A record without rows names no node, not even its service.
@@ -119,9 +119,9 @@ impl<'a> Cleaner<'a> {
         let outages = self.history.outages.iter().filter(|_| !is_stated);
         let events = outages.map(|outage| (outage.start_s, last_s(outage)));
         let spans = events.chain(self.periods.iter().copied());
-        let span = spans.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
-        let from_s = self.options.from_s.or(span.map(|span| span.0));
-        let to_s = self.options.to_s.or(span.map(|span| span.1));
+        let (earliest_s, latest_s) = spans.reduce(hull).unzip();
+        let from_s = self.options.from_s.or(earliest_s);
+        let to_s = self.options.to_s.or(latest_s);
         let (Some(from_s), Some(to_s)) = (from_s, to_s) else {
             return Err(Diagnostic::error("record-needs-period"));
         };
@@ -200,7 +200,9 @@ impl<'a> Cleaner<'a> {
                     down_until_s = down_until_s.max(outage.end_s);
                 } else if outage.start_s < last_start_s || is_covered {
                     (outage.end_s, outage.is_open) = (outage.start_s + UNKNOWN_LENGTH_S, true);
-                    closed.extend((!is_covered).then_some(*outage));
+                    if !is_covered {
+                        closed.push(*outage);
+                    }
                 }
             }
         }
@@ -255,9 +257,10 @@ impl<'a> Cleaner<'a> {
             return;
         };
         let mut closed = history.outages.iter().filter(|outage| !outage.is_open);
-        let diagnostic = match closed.any(|outage| length_s(outage) >= length_s(longest)) {
-            true => Diagnostic::note("record-open"),
-            false => Diagnostic::warning("record-open-longest"),
+        let diagnostic = if closed.any(|outage| length_s(outage) >= length_s(longest)) {
+            Diagnostic::note("record-open")
+        } else {
+            Diagnostic::warning("record-open-longest")
         };
         let diagnostic = self.about(diagnostic, open.count(), longest);
         let diagnostic = diagnostic.value("length", length_s(longest));

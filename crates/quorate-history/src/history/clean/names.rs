@@ -79,11 +79,12 @@ fn unified<'a>(spellings: &[String], keys: impl Iterator<Item = &'a str>) -> Uni
     let mut ranked: Vec<_> = keys.enumerate().map(rank).collect();
     ranked.order();
     let (mut names, mut indices) = (Vec::new(), vec![0; spellings.len()]);
-    for same in ranked.chunk_by(|a, b| a.1 == b.1) {
-        for (.., index) in same {
+    for same_key in ranked.chunk_by(|(_, a, ..), (_, b, ..)| a == b) {
+        for (.., index) in same_key {
             indices[*index] = names.len() as u32;
         }
-        names.push(same[0].3.0.clone());
+        let (.., preferred) = same_key[0];
+        names.push(spellings[preferred].clone());
     }
     Unified { names, indices }
 }

@@ -7,13 +7,14 @@ use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
 use crate::history::events::{Event, Kind, paired};
 use crate::history::read::{Names, examples, excerpt};
+use crate::history::read_options::{MAX_UNIX_S, UNIX_FROM_S};
 use crate::history::table::header::Header;
 use crate::history::time::{DateOrder, Stamp};
 use crate::history::{ReadOptions, Record};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-const USED: [&str; 6] = [
+const USED_OPTIONS: [&str; 6] = [
     "select",
     "state_column",
     "node_column",
@@ -22,6 +23,7 @@ const USED: [&str; 6] = [
     "planned_column",
 ];
 
+/// Reads and pairs the events. With `by_list`, the name of each list is that of its node.
 pub(super) fn read(
     json: Json<'_>,
     lists: &[List],
@@ -91,7 +93,7 @@ pub(super) fn read(
             is_planned: is_planned
                 || text(&keys.planned)
                     .is_some_and(|word| is_yes(&word) || options.is_planned(&word)),
-            marks: [
+            fault_keys: [
                 text(&keys.id).unwrap_or_default().into_owned(),
                 details.collect(),
             ]
@@ -141,7 +143,7 @@ pub(super) fn read(
         diagnostics,
         ..Record::default()
     };
-    Ok(finished(file, record, options, &USED))
+    Ok(finished(file, record, options, &USED_OPTIONS))
 }
 
 /// The options, with the order of day and month if the dates of the file allow only one.
@@ -212,11 +214,11 @@ fn to_seconds(
     let (origin_s, unit_s) = times.ok_or_else(unknown)?;
     for event in events.iter_mut().filter(|event| event.is_number) {
         event.time = origin_s + event.time * unit_s;
-        if event.time.abs() > 7e9 {
+        if event.time.abs() > MAX_UNIX_S {
             return Err(unknown());
         }
     }
     let note = about(Diagnostic::note("json-times-relative")).value("unit", unit_s);
-    let is_relative = largest * unit_s < 6e8;
+    let is_relative = largest * unit_s < UNIX_FROM_S;
     Ok(is_relative.then(|| note.value("origin", options.zone.date(origin_s))))
 }

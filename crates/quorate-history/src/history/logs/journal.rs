@@ -4,6 +4,7 @@ use super::boots;
 use crate::diagnostic::Diagnostic;
 use crate::history::Outage;
 use crate::history::read::excerpt;
+use crate::history::read_options::{MAX_UNIX_S, UNIX_FROM_S};
 use crate::history::{ReadOptions, Record};
 use crate::sort::Sort;
 use serde::Deserialize;
@@ -85,7 +86,7 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
         return Err(super::several_hosts(file, pair[1].line));
     }
     // A host without a clock begins each boot in 1970.
-    let is_set = |time_us: &f64| (6e14..7e15).contains(time_us);
+    let is_set = |time_us: &f64| (1e6 * UNIX_FROM_S..1e6 * MAX_UNIX_S).contains(time_us);
     let times =
         |boot: &Boot| [boot.first_entry, boot.last_entry].map(|us| is_set(&us).then_some(us / 1e6));
     let all = || list.iter().flat_map(times).flatten();
@@ -97,11 +98,15 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
     let mut unknown = 0;
     for pair in list.windows(2) {
         let is_next = pair[0].index.checked_add(1) == Some(pair[1].index);
-        match (times(&pair[0])[1], times(&pair[1])[0]) {
-            (Some(down_s), Some(up_s)) if down_s < up_s => match is_next {
-                true => record.outages.push(Outage::failure(0, down_s, up_s)),
-                false => record.unobserved.push(boots::gap(down_s, up_s)),
-            },
+        let ([_, last_entry_s], [first_entry_s, _]) = (times(&pair[0]), times(&pair[1]));
+        match (last_entry_s, first_entry_s) {
+            (Some(down_s), Some(up_s)) if down_s < up_s => {
+                if is_next {
+                    record.outages.push(Outage::failure(0, down_s, up_s));
+                } else {
+                    record.unobserved.push(boots::gap(down_s, up_s));
+                }
+            }
             (down_s, up_s) => {
                 record.outages.extend(down_s.or(up_s).map(boots::crash));
                 unknown += 1;

@@ -23,7 +23,7 @@ pub(super) struct List {
 }
 
 pub(super) fn object(json: Json<'_>, at: usize) -> Result<Value, Diagnostic> {
-    if json.sign(at) != Some(b'{') || !json.is_within(at, MAX_OBJECT_BYTES) {
+    if json.byte_at(at) != Some(b'{') || !json.is_within(at, MAX_OBJECT_BYTES) {
         let error = Diagnostic::error("json-not-an-event").value("file", json.file);
         return Err(error.value("line", json.line(at)));
     }
@@ -49,7 +49,7 @@ impl<'a> Json<'a> {
             .count()
     }
 
-    pub fn sign(self, at: usize) -> Option<u8> {
+    pub fn byte_at(self, at: usize) -> Option<u8> {
         self.text.as_bytes().get(at).copied()
     }
 
@@ -94,18 +94,18 @@ impl<'a> Json<'a> {
 
     /// Where each element of the array at a position begins.
     pub fn elements(self, at: usize) -> impl Iterator<Item = usize> {
-        let next = move |at| Some(self.skip(at, b",")).filter(|at| self.sign(*at) != Some(b']'));
+        let next = move |at| Some(self.skip(at, b",")).filter(|at| self.byte_at(*at) != Some(b']'));
         std::iter::successors(next(at + 1), move |at| next(self.end(*at)?))
     }
 
     /// The keys of the object at a position, and where their values begin. None for other values.
     pub fn members(self, at: usize) -> impl Iterator<Item = (String, usize)> {
         let member = move |at| {
-            let at = Some(self.skip(at, b",")).filter(|at| self.sign(*at) == Some(b'"'))?;
+            let at = Some(self.skip(at, b",")).filter(|at| self.byte_at(*at) == Some(b'"'))?;
             let (key, end) = self.value::<String>(at).ok()?;
             Some((key, self.skip(end, b":")))
         };
-        let first = (self.sign(at) == Some(b'{')).then(|| member(at + 1));
+        let first = (self.byte_at(at) == Some(b'{')).then(|| member(at + 1));
         std::iter::successors(first.flatten(), move |(_, at)| member(self.end(*at)?))
     }
 

@@ -7,6 +7,7 @@ use crate::history::time::{DAY_S, civil_s};
 use crate::history::{Outage, ReadOptions, Record};
 use crate::sort::{Sort, sort_numbers};
 
+/// From the weekday of 1970-01-01.
 const WEEKDAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
 const MONTHS: [&str; 12] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
@@ -73,11 +74,11 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let entries = entries(file, text, options, &mut diagnostics)?;
     let of_kind = |kind| entries.iter().filter(move |entry| entry.kind == kind);
     let times = |kind| sorted(of_kind(kind).map(|entry| entry.start_s));
-    let (boots, logins) = (times(Kind::Boot), times(Kind::Login));
+    let (mut boots, logins) = (times(Kind::Boot), times(Kind::Login));
     let mut shutdowns = times(Kind::Shutdown);
     let lists_shutdowns = !shutdowns.is_empty() || of_kind(Kind::Runlevel).next().is_some();
-    let all = sorted(entries.iter().map(|entry| entry.start_s));
-    if all.is_empty() || (boots.is_empty() && !shutdowns.is_empty()) {
+    let starts_s = sorted(entries.iter().map(|entry| entry.start_s));
+    if starts_s.is_empty() || (boots.is_empty() && !shutdowns.is_empty()) {
         return Err(Diagnostic::error("last-without-boots").value("file", file));
     }
     if !lists_shutdowns {
@@ -91,13 +92,13 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let oldest_s = listed
         .map(|entry| entry.start_s)
         .fold(f64::INFINITY, f64::min);
-    let is_cut = !logins.is_empty() && oldest_s > all[0] + 30.0 * DAY_S;
-    let from_s = if is_cut { oldest_s } else { all[0] };
+    let is_cut = !logins.is_empty() && oldest_s > starts_s[0] + 30.0 * DAY_S;
+    let from_s = if is_cut { oldest_s } else { starts_s[0] };
     let ends = entries.iter().filter_map(|entry| entry.end_s);
-    let mut record = boots::record(file, (from_s, ends.fold(all[all.len() - 1], f64::max)));
+    let to_s = ends.fold(starts_s[starts_s.len() - 1], f64::max);
+    let mut record = boots::record(file, (from_s, to_s));
     record.diagnostics = diagnostics;
 
-    let mut boots = boots;
     boots.dedup();
     let (mut crashes, mut at_most_s) = (0, 0.0);
     let mut previous_s = f64::NEG_INFINITY;
@@ -113,7 +114,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
             let up_s = boot_s + if is_instant { WITHIN_A_MINUTE_S } else { 0.0 };
             record.outages.push(planned(down_s, up_s));
         } else if was_running {
-            let alive_s = all[..all.partition_point(|time_s| *time_s < boot_s)].last();
+            let alive_s = starts_s[..starts_s.partition_point(|time_s| *time_s < boot_s)].last();
             record.outages.push(boots::crash(boot_s));
             at_most_s += boot_s - alive_s.unwrap_or(&boot_s);
             crashes += 1;
@@ -266,15 +267,13 @@ fn correct_boots(entries: &mut [Entry]) -> usize {
 
 /// Finds a line where logs overlap in time. The rotated logs of a single host never do.
 fn overlapping_log(entries: &[Entry]) -> Option<usize> {
-    let span = |log: &[Entry]| {
-        let last_s = log.iter().map(|entry| entry.start_s).fold(0.0, f64::max);
-        (log[0].start_s, last_s, log[0].line)
-    };
-    let logs = entries.chunk_by(|_, next| next.kind != Kind::Begins);
-    let mut spans: Vec<_> = logs.map(span).collect();
-    spans.order_by(|a, b| a.0.total_cmp(&b.0));
-    let overlap = spans.windows(2).find(|pair| pair[1].0 < pair[0].1)?;
-    Some(overlap[0].2.min(overlap[1].2))
+    let last_s = |log: &[Entry]| log.iter().map(|entry| entry.start_s).fold(0.0, f64::max);
+    let mut logs = Vec::from_iter(entries.chunk_by(|_, next| next.kind != Kind::Begins));
+    logs.order_by(|a, b| a[0].start_s.total_cmp(&b[0].start_s));
+    logs.windows(2).find_map(|pair| {
+        let (earlier, later) = (pair[0], pair[1]);
+        (later[0].start_s < last_s(earlier)).then(|| earlier[0].line.min(later[0].line))
+    })
 }
 
 /// The time with which some words begin, and the words after it.

@@ -31,7 +31,7 @@ pub(super) fn is_log(text: &str) -> bool {
         && text
             .lines()
             .filter_map(entry)
-            .any(|entry| is_state(entry.1))
+            .any(|(_, kind, _)| is_state(kind))
 }
 
 /// Rotated logs. Those of one server are read as one, because an outage goes on from one into the next.
@@ -42,8 +42,9 @@ impl<'a> Archives<'a> {
     /// Keeps a text if it is such a log.
     pub fn add(&mut self, file: &'a str, text: &str) -> bool {
         let is_kept = is_log(text);
-        self.0
-            .extend(is_kept.then(|| (file, text.to_owned() + "\n")));
+        if is_kept {
+            self.0.push((file, text.to_owned() + "\n"));
+        }
         is_kept
     }
 
@@ -78,17 +79,20 @@ fn hosts(text: &str) -> BTreeSet<&str> {
             has_listing |= !kind.ends_with("ALERT");
         }
     }
-    hosts.extend((!has_listing).then_some(""));
+    if !has_listing {
+        hosts.insert("");
+    }
     hosts
 }
 
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
-    let has_hosts = (text.lines().filter_map(entry)).any(|entry| OF_HOSTS.contains(&entry.1));
+    let has_hosts = (text.lines().filter_map(entry)).any(|(_, kind, _)| OF_HOSTS.contains(&kind));
     let mut columns = options.select.iter().map(|condition| &condition.column);
     let reads_services = !has_hosts || columns.any(|name| name.eq_ignore_ascii_case("service"));
-    let (kinds, downtime) = match reads_services {
-        true => (OF_SERVICES, "SERVICE DOWNTIME ALERT"),
-        false => (OF_HOSTS, "HOST DOWNTIME ALERT"),
+    let (kinds, downtime) = if reads_services {
+        (OF_SERVICES, "SERVICE DOWNTIME ALERT")
+    } else {
+        (OF_HOSTS, "HOST DOWNTIME ALERT")
     };
     let mut csv = "time,host,service,state,planned\n".to_owned();
     let mut in_downtime = BTreeSet::new();
@@ -101,7 +105,10 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
         let service = if reads_services { next() } else { "" };
         let (state, attempt) = (next(), next());
         let time_s = time.parse::<u64>().unwrap_or_default();
-        listings.extend(kinds[1..].contains(&kind).then_some(time_s));
+        let [_alert, current_state, initial_state] = kinds;
+        if kind == current_state || kind == initial_state {
+            listings.insert(time_s);
+        }
         if kind == downtime && state == "STARTED" {
             in_downtime.insert((host, service));
         } else if kind == downtime {
@@ -112,7 +119,8 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
             } else {
                 down.insert((host, service), time_s);
             }
-            let planned = ["no", "yes"][usize::from(in_downtime.contains(&(host, service)))];
+            let is_planned = in_downtime.contains(&(host, service));
+            let planned = if is_planned { "yes" } else { "no" };
             add_row(&mut csv, [time, host, service, state, planned].iter());
         }
     }

@@ -116,7 +116,7 @@ pub(super) fn matrix(
                     }
                     let result = json
                         .member(at, "result")
-                        .filter(|at| json.sign(*at) == Some(b'['));
+                        .filter(|at| json.byte_at(*at) == Some(b'['));
                     starts.extend(result.into_iter().flat_map(|at| json.elements(at)));
                 }
                 _ => {}
@@ -145,8 +145,10 @@ fn lists(json: Json<'_>, documents: &[usize]) -> Result<Vec<List>, Diagnostic> {
         name: String::new(),
         starts,
     };
-    if json.sign(documents[0]) == Some(b'[') {
-        let arrays = documents.iter().filter(|at| json.sign(**at) == Some(b'['));
+    if json.byte_at(documents[0]) == Some(b'[') {
+        let arrays = documents
+            .iter()
+            .filter(|at| json.byte_at(**at) == Some(b'['));
         let elements = arrays.flat_map(|at| json.elements(*at));
         return Ok(vec![unnamed(elements.take(MAX_ROWS + 1).collect())]);
     }
@@ -179,9 +181,12 @@ fn lists(json: Json<'_>, documents: &[usize]) -> Result<Vec<List>, Diagnostic> {
 /// Adds the arrays of objects in an object.
 fn arrays(json: Json<'_>, at: usize, depth: usize, lists: &mut Vec<List>) {
     for (name, at) in json.members(at) {
-        if json.sign(at) == Some(b'[') {
+        if json.byte_at(at) == Some(b'[') {
             let starts: Vec<usize> = json.elements(at).take(MAX_ROWS + 1).collect();
-            if starts.first().is_none_or(|at| json.sign(*at) == Some(b'{')) {
+            if starts
+                .first()
+                .is_none_or(|at| json.byte_at(*at) == Some(b'{'))
+            {
                 lists.push(List { name, starts });
             }
         } else if depth < MAX_DEPTH {
@@ -218,7 +223,9 @@ fn as_table(
 ) -> Result<Record, Diagnostic> {
     let mut csv = String::new();
     let mut header: Vec<String> = sample.headings(options);
-    header.extend(by_list.then(|| "node".to_owned()));
+    if by_list {
+        header.push("node".to_owned());
+    }
     add_row(&mut csv, header.iter());
     // Programs write the end of an open incident as the year 1.
     let is_unset = |key: &Key, text: &str| {

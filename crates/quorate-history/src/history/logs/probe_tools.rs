@@ -4,7 +4,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::history::probes::{Clock, ProbeLog};
 use crate::history::read::{MAX_ROWS, too_many_rows};
-use crate::history::read_options::UNIX_FROM_S;
+use crate::history::read_options::{MAX_UNIX_S, UNIX_FROM_S};
 
 /// None if no line is of these tools.
 pub(super) fn read(file: &str, text: &str) -> Option<Result<ProbeLog, Diagnostic>> {
@@ -20,11 +20,9 @@ pub(super) fn read(file: &str, text: &str) -> Option<Result<ProbeLog, Diagnostic
             }
             probes.push((time_s, sequence.is_some()));
         }
-        probes.extend(
-            pgbench(line)
-                .or_else(|| sysbench(line))
-                .map(|(time_s, rate)| (time_s, rate > 0.0)),
-        );
+        if let Some((time_s, rate)) = pgbench(line).or_else(|| sysbench(line)) {
+            probes.push((time_s, rate > 0.0));
+        }
         if probes.len() > MAX_ROWS {
             return Some(Err(too_many_rows(file)));
         }
@@ -48,7 +46,7 @@ fn leading_number(text: &str) -> Option<f64> {
         .trim_start()
         .split(|c: char| !c.is_ascii_digit() && c != '.')
         .next()?;
-    digits.parse().ok().filter(|number| *number < 7e9)
+    digits.parse().ok().filter(|number| *number < MAX_UNIX_S)
 }
 
 /// The time, and the sequence number if the line is a reply.

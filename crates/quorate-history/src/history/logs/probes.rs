@@ -6,6 +6,7 @@ use super::samples::series_starts;
 use crate::diagnostic::Diagnostic;
 use crate::history::probes::{Clock, ProbeLog};
 use crate::history::read::{MAX_ROWS, excerpt, too_many_rows, unused};
+use crate::history::read_options::MAX_UNIX_S;
 use crate::history::samples::SampleOptions;
 use crate::history::table::is_success;
 use std::collections::BTreeSet;
@@ -54,7 +55,8 @@ fn query(json: Json<'_>) -> Result<ProbeLog, Diagnostic> {
         }
         series.insert(metric);
         for (time_s, Text(value)) in values {
-            let Some(success) = is_success(&value).filter(|_| (0.0..7e9).contains(&time_s)) else {
+            let Some(success) = is_success(&value).filter(|_| (0.0..MAX_UNIX_S).contains(&time_s))
+            else {
                 let sample = excerpt(&format!("[{time_s:?}, {value}]"));
                 let why = Diagnostic::note("probes-query-bad-sample");
                 return Err(refusal(why.value("sample", sample)));

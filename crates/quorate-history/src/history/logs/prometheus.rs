@@ -4,6 +4,7 @@
 
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, examples, excerpt, quoted, too_many_rows, unused};
+use crate::history::read_options::MAX_UNIX_S;
 use crate::history::spans::{self, Span};
 use crate::history::{Outage, ReadOptions, Record, Unobserved};
 use crate::sort::Sort;
@@ -13,6 +14,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// From this step on, a reboot can fall between two samples.
 const COARSE_STEP_S: f64 = 120.0;
+/// This fraction of a step counts as a whole one, because samples are not evenly spaced.
+const WHOLE_STEP: f64 = 0.99;
 
 #[derive(Deserialize)]
 pub(super) struct RawSeries<'a> {
@@ -26,8 +29,13 @@ pub(super) struct Text<'a>(#[serde(borrow)] pub Cow<'a, str>);
 
 pub(super) struct Series {
     labels: BTreeMap<String, String>,
-    /// The time and whether the target answered, by rising time.
-    samples: Vec<(f64, bool)>,
+    /// By rising time.
+    samples: Vec<Sample>,
+}
+
+struct Sample {
+    time_s: f64,
+    is_up: bool,
 }
 
 /// When any series of a node has 1, and when any has 0.
@@ -35,6 +43,22 @@ pub(super) struct Series {
 struct Node {
     up: Vec<Span>,
     down: Vec<Span>,
+}
+
+impl Node {
+    /// Adds consecutive samples, the last of which holds until `end_s`.
+    fn add_samples(&mut self, samples: &[Sample], end_s: f64) {
+        let mut runs = samples.chunk_by(|a, b| a.is_up == b.is_up).peekable();
+        while let Some(run) = runs.next() {
+            let until_s = runs.peek().map_or(end_s, |next| next[0].time_s);
+            let span = (run[0].time_s, until_s);
+            if run[0].is_up {
+                self.up.push(span);
+            } else {
+                self.down.push(span);
+            }
+        }
+    }
 }
 
 /// A reply that cannot be used, with the query that can.
@@ -56,8 +80,9 @@ impl Series {
         for (time_s, Text(value)) in values {
             match value.parse::<f64>() {
                 Ok(number) if number.is_nan() => {}
-                Ok(number @ (0.0 | 1.0)) if (0.0..7e9).contains(&time_s) => {
-                    samples.push((time_s, number == 1.0));
+                Ok(number @ (0.0 | 1.0)) if (0.0..MAX_UNIX_S).contains(&time_s) => {
+                    let is_up = number == 1.0;
+                    samples.push(Sample { time_s, is_up });
                 }
                 _ => {
                     let why = Diagnostic::note("prometheus-bad-sample");
@@ -66,8 +91,8 @@ impl Series {
                 }
             }
         }
-        samples.order_by(|a, b| a.0.total_cmp(&b.0));
-        samples.dedup_by_key(|sample| sample.0);
+        samples.order_by(|a, b| a.time_s.total_cmp(&b.time_s));
+        samples.dedup_by_key(|sample| sample.time_s);
         Ok(Series {
             labels: raw.metric,
             samples,
@@ -80,7 +105,10 @@ impl Series {
 
     /// The usual time between samples. Raw samples, as from `up[30d]`, are not evenly spaced.
     fn step_s(&self) -> Option<f64> {
-        let steps = self.samples.windows(2).map(|pair| pair[1].0 - pair[0].0);
+        let steps = self
+            .samples
+            .windows(2)
+            .map(|pair| pair[1].time_s - pair[0].time_s);
         let mut steps: Vec<f64> = steps.collect();
         let quartile = steps.len().checked_sub(1)? / 4;
         Some(*steps.select_nth_unstable_by(quartile, f64::total_cmp).1)
@@ -164,7 +192,7 @@ pub(super) fn record(
     if !all
         .iter()
         .flat_map(|series| &series.samples)
-        .any(|sample| sample.1)
+        .any(|sample| sample.is_up)
     {
         return Err(refusal(file, Diagnostic::note("prometheus-never-up")));
     }
@@ -176,20 +204,11 @@ pub(super) fn record(
         let step_s = step_s.filter(|_| is_reliable).unwrap_or(min_step_s);
         max_step_s = max_step_s.max(step_s);
         let node = nodes.entry(name).or_default();
-        let holds = |a: &(f64, bool), b: &(f64, bool)| b.0 - a.0 < 1.5 * step_s;
-        for unbroken in series.samples.chunk_by(holds) {
-            let end_s = unbroken[unbroken.len() - 1].0 + step_s;
-            period = (period.0.min(unbroken[0].0), period.1.max(end_s));
-            let mut runs = unbroken.chunk_by(|a, b| a.1 == b.1).peekable();
-            while let Some(run) = runs.next() {
-                let span = (run[0].0, runs.peek().map_or(end_s, |next| next[0].0));
-                if run[0].1 {
-                    &mut node.up
-                } else {
-                    &mut node.down
-                }
-                .push(span);
-            }
+        let is_consecutive = |a: &Sample, b: &Sample| b.time_s - a.time_s < 1.5 * step_s;
+        for unbroken in series.samples.chunk_by(is_consecutive) {
+            let end_s = unbroken[unbroken.len() - 1].time_s + step_s;
+            period = spans::hull(period, (unbroken[0].time_s, end_s));
+            node.add_samples(unbroken, end_s);
         }
     }
 
@@ -205,7 +224,9 @@ pub(super) fn record(
         let down = spans::without(&any_down, &up);
         let is_answered = |span: &&Span| spans::without(&[**span], &down) == [**span];
         partly_down += any_down.iter().filter(is_answered).count();
-        never_up.extend(up.is_empty().then_some(name));
+        if up.is_empty() {
+            never_up.push(name);
+        }
         any_up.extend_from_slice(&up);
         any_seen.extend(add_node(&mut record, name, &up, down, period, min_step_s));
         if record.outages.len() > MAX_ROWS {
@@ -214,7 +235,7 @@ pub(super) fn record(
     }
 
     let seen = spans::union(any_seen);
-    let is_long = |span: &Span| span.1 - span.0 >= 0.99 * min_step_s;
+    let is_long = |span: &Span| span.1 - span.0 >= WHOLE_STEP * min_step_s;
     let mut all_down = spans::without(&seen, &spans::union(any_up));
     let mut all_missing = spans::without(&[period], &seen);
     all_down.retain(|span| is_long(span) && record.nodes.len() > 2);
@@ -266,7 +287,7 @@ fn add_node(
     for parts in down.chunk_by(|a, b| next_up(a.1) == next_up(b.1)) {
         let (start_s, end_s) = (parts[0].0, parts[parts.len() - 1].1);
         let is_first = next_up(start_s) == 0;
-        let is_from_start = start_s < period.0 + 0.99 * step_s;
+        let is_from_start = start_s < period.0 + WHOLE_STEP * step_s;
         // A target that is added before its server runs has not failed.
         if is_first && !is_from_start {
             continue;
@@ -286,7 +307,7 @@ fn add_node(
     }
     let seen = spans::union(seen);
     let mut gaps = spans::without(&[period], &seen);
-    gaps.retain(|gap| gap.1 - gap.0 >= 0.99 * step_s);
+    gaps.retain(|gap| gap.1 - gap.0 >= WHOLE_STEP * step_s);
     gaps.extend([(f64::NEG_INFINITY, period.0), (period.1, f64::INFINITY)]);
     let unobserved = |(from_s, to_s)| Unobserved { node, from_s, to_s };
     record.unobserved.extend(gaps.into_iter().map(unobserved));

@@ -6,6 +6,7 @@ use super::objects::{is_prometheus_reply, matrix};
 use super::prometheus::{RawSeries, Text};
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{MAX_ROWS, excerpt, quoted, too_many_rows, unused};
+use crate::history::read_options::MAX_UNIX_S;
 use crate::history::samples::{self, Measure, Measured, SampleOptions, Samples};
 use std::collections::BTreeSet;
 
@@ -24,10 +25,12 @@ pub(super) fn series_starts(
     documents: Vec<usize>,
     refusal: &impl Fn(Diagnostic) -> Diagnostic,
 ) -> Result<(Vec<usize>, Option<Diagnostic>), Diagnostic> {
-    Ok(match json.sign(documents[0]) {
+    Ok(match json.byte_at(documents[0]) {
         // The result alone, as `promtool` and `jq` print it.
         Some(b'[') => {
-            let arrays = documents.iter().filter(|at| json.sign(**at) == Some(b'['));
+            let arrays = documents
+                .iter()
+                .filter(|at| json.byte_at(**at) == Some(b'['));
             (arrays.flat_map(|at| json.elements(*at)).collect(), None)
         }
         _ if is_prometheus_reply(json, documents[0]) => matrix(json, &documents, refusal)?,
@@ -79,7 +82,7 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
         for (time_s, Text(value)) in values {
             match value.parse::<f64>() {
                 Ok(number) if !number.is_finite() => measured.missing += 1,
-                Ok(number) if number >= 0.0 && (0.0..7e9).contains(&time_s) => {
+                Ok(number) if number >= 0.0 && (0.0..MAX_UNIX_S).contains(&time_s) => {
                     points.push((time_s, number));
                 }
                 _ => {

@@ -39,7 +39,9 @@ pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<
         let is_level = (has(Role::Class) || has(Role::Severity)) && !has(Role::Status);
         let is_service = has(Role::Service) && (layout.is_service || layout.state.is_some());
         let is_kind = has(Role::Cause) || (has(Role::End) && column.kind == Kind::Text);
-        (is_level || is_service || is_kind).then_some(())?;
+        if !(is_level || is_service || is_kind) {
+            return None;
+        }
         let mut counts = Counts::new();
         for row in rows {
             *counts.entry(column.cell(*row)).or_default() += 1;
@@ -79,21 +81,23 @@ pub(super) fn of_times(
     let time = |column: &Column, row| Stamp::parse(column.cell(row))?.wall_s(conventions.order);
     let caution = |other: &Column| {
         // The total length as read, with the other time as the start, and with it as the end.
-        let (mut read_s, mut from_s, mut to_s) = (0.0, 0.0, 0.0);
+        let (mut read_s, mut as_start_s, mut as_end_s) = (0.0, 0.0, 0.0);
         for (row, _) in other.filled().take(SAMPLE) {
-            if let [Some(a), Some(b), Some(other_s)] =
+            if let [Some(start_s), Some(end_s), Some(other_s)] =
                 [start, end, other].map(|column| time(column, row))
             {
-                (read_s, from_s, to_s) = (read_s + b - a, from_s + b - other_s, to_s + other_s - a);
+                read_s = read_s + end_s - start_s;
+                as_start_s = as_start_s + end_s - other_s;
+                as_end_s = as_end_s + other_s - start_s;
             }
         }
         let may_be = |role: Role, opposite| {
             role.option(options).1.is_none() && other.header.rank(opposite).is_none()
         };
-        let (role, factor) = if from_s > MATERIAL * read_s && may_be(Role::Start, Role::End) {
-            (Role::Start, from_s / read_s)
-        } else if to_s > 0.0 && MATERIAL * to_s < read_s && may_be(Role::End, Role::Start) {
-            (Role::End, to_s / read_s)
+        let (role, factor) = if as_start_s > MATERIAL * read_s && may_be(Role::Start, Role::End) {
+            (Role::Start, as_start_s / read_s)
+        } else if as_end_s > 0.0 && MATERIAL * as_end_s < read_s && may_be(Role::End, Role::Start) {
+            (Role::End, as_end_s / read_s)
         } else {
             return None;
         };

@@ -25,13 +25,19 @@ pub(super) trait Rows {
     fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u32>, Diagnostic>;
 }
 
+/// How much a row looks like a header. More roles win, then more names.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Likeness {
+    roles: usize,
+    pub names: usize,
+}
+
 /// The first rows of a table.
 pub(super) struct Top {
     rows: Vec<(u32, StringRecord)>,
     /// The row that is most like a header.
     header: usize,
-    /// How many roles its names fit, and its width.
-    pub likeness: (usize, usize),
+    pub likeness: Likeness,
     /// Whether it names a start, and an end, a duration or a state.
     pub lists_outages: bool,
 }
@@ -41,7 +47,7 @@ impl Top {
         let mut top = Top {
             rows: Vec::new(),
             header: 0,
-            likeness: (0, 0),
+            likeness: Likeness::default(),
             lists_outages: false,
         };
         let mut row = StringRecord::new();
@@ -68,13 +74,16 @@ impl Top {
             let roles = Role::ALL.into_iter().filter(|role| has(*role)).count();
             let ends = [Role::End, Role::Duration, Role::State];
             let lists_outages = cells.len() > 1 && has(Role::Start) && ends.into_iter().any(has);
-            let likeness = (roles * usize::from(cells.len() > 1), headers.len());
+            let likeness = Likeness {
+                roles: if cells.len() > 1 { roles } else { 0 },
+                names: headers.len(),
+            };
             if (lists_outages, likeness) > (top.lists_outages, top.likeness) {
                 (top.header, top.likeness) = (top.rows.len(), likeness);
                 top.lists_outages = lists_outages;
             }
             top.rows.push((line, row.clone()));
-            if has_dates && top.lists_outages && top.likeness.0 > 2 {
+            if has_dates && top.lists_outages && top.likeness.roles > 2 {
                 break;
             }
         }
@@ -96,6 +105,11 @@ pub(super) fn trimmed(cell: &str) -> &str {
     let quoted = cell.strip_prefix("=\"").or(cell.strip_prefix('"'));
     let quoted = quoted.and_then(|rest| rest.strip_suffix('"'));
     quoted.unwrap_or(cell).trim_matches(['\'', ' '])
+}
+
+/// Whether a cell is empty or part of a horizontal rule, as in Markdown.
+pub(super) fn is_rule(cell: &str) -> bool {
+    cell.bytes().all(|byte| b"-=:+".contains(&byte))
 }
 
 /// What most cells of a column hold.
@@ -196,7 +210,7 @@ impl<'a> Table<'a> {
         if top.rows.is_empty() {
             return Err(Diagnostic::error("record-empty").value("file", file));
         }
-        if top.likeness.1 < 2 {
+        if top.likeness.names < 2 {
             return Err(Diagnostic::error("record-no-header").value("file", file));
         }
         let names = top.rows[top.header].1.iter().map(trimmed);
@@ -289,7 +303,6 @@ impl<'a> Table<'a> {
     }
 
     fn push(&mut self, line: u32, row: &StringRecord, is_strict: bool) -> Result<(), Diagnostic> {
-        let is_rule = |cell: &str| cell.bytes().all(|byte| b"-=:+".contains(&byte));
         let mut filled = row.iter().map(trimmed).filter(|cell| !is_rule(cell));
         let Some(first) = filled.next() else {
             return Ok(());

@@ -3,6 +3,7 @@
 use super::cells::{Column, Kind, Shape, Table};
 use super::layout::Layout;
 use crate::diagnostic::{Diagnostic, message};
+use crate::history::read_options::UNIX_FROM_S;
 use crate::history::time::number::DecimalMark;
 use crate::history::time::{self, DAY_S, DateOrder, Stamp, duration};
 use crate::history::{ReadOptions, read};
@@ -108,7 +109,7 @@ impl Conventions {
         let (origin_s, unit_s) = match options.numbers_in_unit(largest, stated_s) {
             Some(count) => count,
             // As days or hours this would be more than a century.
-            None if (1e6..6e8).contains(&largest) => {
+            None if (1e6..UNIX_FROM_S).contains(&largest) => {
                 diagnostics.push(table.about(Diagnostic::warning("record-seconds-assumed")));
                 (options.from_s.unwrap_or(0.0), 1.0)
             }
@@ -177,6 +178,7 @@ struct Reading<'a> {
     last_s: f64,
 }
 
+/// Infers the order of day, month and year by elimination. Fails if the remaining orders disagree.
 fn date_order(
     table: &Table,
     columns: &[&Column],

@@ -74,17 +74,6 @@ impl<'a> Layout<'a> {
                 |cell: &str| words::yes_or_no(cell).is_some() || options.is_planned(cell);
             has_words(column) && most_cells(column, |cell| is_answer(cell) || cell.contains("plan"))
         };
-        let is_share = |column: &Column| {
-            let is_word =
-                |cell: &str| words::impact(cell).is_some() || planned::sounds_planned(cell);
-            let is_share = |(_, cell): (usize, &str)| {
-                let number = number::any(cell).filter(|_| !column.header.name.contains('%'));
-                number.is_none_or(|share| share <= 1.0)
-            };
-            let is_number = |cell: &str| number::any(cell.trim_end_matches(['%', ' '])).is_some();
-            most_cells(column, |cell| is_word(cell) || is_number(cell))
-                && column.filled().all(is_share)
-        };
         let ignores_severity = options.columns.severity.as_deref() == Some(NO_COLUMN);
         let severity_column = |is_usable: &dyn Fn(&Column) -> bool| match ignores_severity {
             true => Ok(None),
@@ -102,10 +91,10 @@ impl<'a> Layout<'a> {
         let is_state = |column: &Column| state.is_some_and(|state| state.index == column.index);
         // `Degraded` in a column of states is a share; `Up` and `Down` alone are none.
         let is_partial = |cell: &str| words::impact(cell).is_some_and(|share| share.fract() > 0.0);
-        let has_shares =
+        let has_partial_outages =
             |column: &Column| !is_log && column.filled().any(|(_, cell)| is_partial(cell));
         let severity = severity_column(&|column| {
-            is_share(column) && (!is_state(column) || has_shares(column))
+            holds_shares(column) && (!is_state(column) || has_partial_outages(column))
         })?;
         let alert_level =
             severity_column(&|column| words::names_severity(&column.header.name) && !is_log)?;
@@ -133,12 +122,12 @@ impl<'a> Layout<'a> {
         categories.order_by_key(|column| column.index);
         categories.dedup_by_key(|column| column.index);
         // The probes of one host must not end the outage of another.
-        let is_log = is_service && state.is_some() && end.is_none() && duration.is_none();
+        let is_service_log = is_service && state.is_some() && is_log;
         let host = finder
             .best(Role::Node, has_words)
             .first()
             .copied()
-            .filter(|_| is_log);
+            .filter(|_| is_service_log);
         Ok(Layout {
             start,
             end,
@@ -209,6 +198,16 @@ fn unit_name(unit_s: f64) -> String {
 
 fn names(columns: &[&Column]) -> Vec<String> {
     read::quoted(columns.iter().map(|column| column.header.name.as_str()), 8)
+}
+
+/// Whether a column gives the affected share of a service, in words or as numbers.
+fn holds_shares(column: &Column) -> bool {
+    let is_word = |cell: &str| words::impact(cell).is_some() || planned::sounds_planned(cell);
+    let is_number = |cell: &str| number::any(cell.trim_end_matches(['%', ' '])).is_some();
+    let is_percent = column.header.name.contains('%');
+    let is_in_range = |cell: &str| is_percent || number::any(cell).is_none_or(|share| share <= 1.0);
+    most_cells(column, |cell| is_word(cell) || is_number(cell))
+        && column.filled().all(|(_, cell)| is_in_range(cell))
 }
 
 /// Whether most of the first cells of a column are of a kind.
@@ -319,7 +318,7 @@ impl<'a> Finder<'a> {
     }
 
     /// The columns that hold the times of a role, if any do.
-    fn when(&self, role: Role) -> Result<Option<TimeColumns<'a>>, Diagnostic> {
+    fn time_columns(&self, role: Role) -> Result<Option<TimeColumns<'a>>, Diagnostic> {
         let is_time = |column: &Column| {
             // `Down time` and `Recovery time` are lengths, unless the cells have dates, or there
             // is a `Recovery date` as well.
@@ -389,11 +388,14 @@ impl<'a> Finder<'a> {
     }
 
     fn start(&self) -> Result<TimeColumns<'a>, Diagnostic> {
-        let start = self.when(Role::Start)?.or(self.unreadable(Role::Start));
+        let start = self
+            .time_columns(Role::Start)?
+            .or(self.unreadable(Role::Start));
         let is_share = |name: &String| has_word(name, "percent availability");
-        let error = match self.table.names.iter().any(is_share) {
-            true => Diagnostic::error("record-only-totals"),
-            false => Diagnostic::error("record-no-start-column"),
+        let error = if self.table.names.iter().any(is_share) {
+            Diagnostic::error("record-only-totals")
+        } else {
+            Diagnostic::error("record-no-start-column")
         };
         start.ok_or_else(|| self.table.listing(error))
     }
@@ -405,7 +407,7 @@ impl<'a> Finder<'a> {
         if let Some(named) = self.named(Role::Duration)? {
             return Ok((None, named.first().copied()));
         }
-        let end = self.when(Role::End)?;
+        let end = self.time_columns(Role::End)?;
         let is_taken = |column: &Column| {
             let mut times = [start].into_iter().chain(end);
             let is_same = |other: &Column| other.index == column.index;

@@ -20,6 +20,7 @@ struct Reader<'a> {
     options: &'a ReadOptions,
     /// The names of the causes that have a column each.
     cause_names: Vec<String>,
+    /// Caches [`ReadOptions::is_planned`].
     is_planned: HashMap<&'a str, bool>,
     planned_values: BTreeSet<&'a str>,
     planned_rows: usize,
@@ -42,7 +43,7 @@ pub(super) fn record(
     if layout.state.is_some_and(states::has_returns)
         && layout.end.is_none()
         && options.columns.duration.is_none()
-        && !Times::new(table, &layout, conventions, options).fill_period()
+        && !Times::new(table, &layout, conventions, options).durations_fill_period()
     {
         layout.duration = None;
     }
@@ -130,7 +131,9 @@ impl<'a> Reader<'a> {
                 is_planned: kind.begins() && self.is_planned(row),
                 severity: self.severity(row)?,
             };
-            self.counted.extend(kind.begins().then_some(row));
+            if kind.begins() {
+                self.counted.push(row);
+            }
             let (before, service) = (added, layout.service.map_or("", |column| column.cell(row)));
             let mut add = |name: &str| {
                 let node = nodes.index(name);

@@ -72,7 +72,7 @@ fn read(table: &Table, options: &SampleOptions, timeout_s: f64) -> Result<ProbeL
     let mut diagnostics = vec![note];
     let (times, clock) = match time.kind {
         Kind::Clock => (times_of_day(table, time)?, Clock::TimeOfDay),
-        _ => times(table, (time, time_of_day), options, &mut diagnostics)?,
+        _ => times(table, time, time_of_day, options, &mut diagnostics)?,
     };
     let (mut rows, outcome) = (Vec::with_capacity(times.len()), outcome_reader(success));
     // JMeter logs the start of a request, and milliseconds.
@@ -84,33 +84,25 @@ fn read(table: &Table, options: &SampleOptions, timeout_s: f64) -> Result<ProbeL
             && has_word(&column.header.name, DURATION)
     });
     let duration_s = |row| {
-        Some(
-            number::any(durations?.cell(row))?
-                * durations?.header.unit_s.or(is_jmeter.then_some(1e-3))?,
-        )
+        let column = durations?;
+        let unit_s = column.header.unit_s.or(is_jmeter.then_some(1e-3))?;
+        Some(number::any(column.cell(row))? * unit_s)
     };
     for (row, cell) in data(table, success) {
         let error = || table.at(Diagnostic::error("probes-not-an-outcome"), success, row);
-        if let Some(time_s) = times[row] {
+        if let Some(mut time_s) = times[row] {
             let took_s: f64 = duration_s(row).unwrap_or_default();
             let is_success = outcome(cell).ok_or_else(error)? && took_s <= timeout_s;
-            rows.push((
-                row,
-                (
-                    if is_start && is_success {
-                        time_s + took_s
-                    } else {
-                        time_s
-                    },
-                    is_success,
-                ),
-            ));
+            if is_start && is_success {
+                time_s += took_s;
+            }
+            rows.push((row, (time_s, is_success)));
         }
     }
     if let Some((targets, row)) = several_targets(table, success) {
         let failing = BTreeSet::from_iter(
             rows.iter()
-                .filter(|(_, probe)| !probe.1)
+                .filter(|(_, (_, is_success))| !is_success)
                 .map(|(row, _)| targets.cell(*row)),
         );
         rows.retain(|(row, _)| failing.is_empty() || failing.contains(targets.cell(*row)));
@@ -192,7 +184,8 @@ fn find_success<'a>(table: &'a Table, time: &Column) -> Result<&'a Column, Diagn
 /// The time of each row, from dates or numbers.
 fn times(
     table: &Table,
-    (time, clock): (&Column, Option<&Column>),
+    time: &Column,
+    clock: Option<&Column>,
     options: &SampleOptions,
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Result<(Vec<Option<f64>>, Clock), Diagnostic> {

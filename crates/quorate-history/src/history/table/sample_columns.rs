@@ -6,6 +6,7 @@ use super::header::Role;
 use super::words;
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{excerpt, quoted};
+use crate::history::read_options::UNIX_FROM_S;
 use crate::history::samples::{Measure, STATISTICS, SampleOptions, has_word, is_other_quantity};
 use crate::history::time::number;
 
@@ -160,7 +161,7 @@ fn is_numeric_time(table: &Table, column: &Column) -> bool {
     let is_unit = header.unit_s.is_some() && !header.name.contains(['/', ' ', '_']);
     let is_named = header.rank(Role::Start).is_some() || header.rank(Role::End).is_some();
     let is_instant = |value: f64| {
-        let is_unix = |unit_s: &f64| (6e8..6e9).contains(&(value * unit_s));
+        let is_unix = |unit_s: &f64| (UNIX_FROM_S..10.0 * UNIX_FROM_S).contains(&(value * unit_s));
         SERIAL_DAYS.contains(&value) || [1.0, 1e-3, 1e-6, 1e-9].iter().any(is_unix)
     };
     let first = || first_cells(table, column).find_map(number::any);

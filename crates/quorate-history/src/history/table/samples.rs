@@ -1,6 +1,6 @@
 //! Tables of measured values over time, with a column or a label for each series.
 
-use super::cells::{Column, Kind, Rows, Shape, TOP_ROWS, Table, trimmed};
+use super::cells::{Column, Kind, Rows, Shape, TOP_ROWS, Table, is_rule, trimmed};
 use super::conventions::{Conventions, Count, SERIAL_DAYS, SERIAL_ORIGIN_S};
 use super::delimited::Delimited;
 use super::sample_columns::{SampleColumns, is_gap, is_value, measure, split_value};
@@ -8,6 +8,7 @@ use super::times::PLAUSIBLE_S;
 use super::{words, workbook};
 use crate::diagnostic::Diagnostic;
 use crate::history::read::{Names, excerpt, quoted};
+use crate::history::read_options::UNIX_FROM_S;
 use crate::history::samples::{self, MAX_SERIES, Measured, SampleOptions, Samples};
 use crate::history::time::number::{self, DecimalMark};
 use crate::history::time::{DAY_S, Stamp, Zone};
@@ -73,7 +74,7 @@ fn head(source: &mut impl Rows) -> Result<Option<Head>, Diagnostic> {
             .iter()
             .position(|cell| is_stamp(cell) || is_value(trimmed(cell)))?;
         let is_dated = row.iter().any(is_stamp);
-        let is_large = number::any(trimmed(&row[first])).is_some_and(|value| value > 6e8);
+        let is_large = number::any(trimmed(&row[first])).is_some_and(|value| value > UNIX_FROM_S);
         let values = row.iter().filter(|cell| is_value(trimmed(cell))).count();
         (row.len() > 1 && (is_dated || is_large || values > 1)).then_some(first)
     };
@@ -89,7 +90,6 @@ pub(super) fn head_by(
     while rows.len() < TOP_ROWS
         && let Some(line) = source.next_row(&mut row)?
     {
-        let is_rule = |cell: &str| cell.bytes().all(|byte| b"-=:+".contains(&byte));
         if !row.iter().map(trimmed).all(is_rule) {
             rows.push((line, row.clone()));
         }
@@ -195,10 +195,8 @@ pub(super) fn instants(
     measured: &mut Measured,
 ) -> Result<Vec<Option<f64>>, Diagnostic> {
     let (column, read) = (columns.time, &options.read);
-    let (mark, diagnostics) = (
-        read.decimal.unwrap_or(DecimalMark::Point),
-        &mut measured.diagnostics,
-    );
+    let mark = read.decimal.unwrap_or(DecimalMark::Point);
+    let diagnostics = &mut measured.diagnostics;
     let conventions = Conventions::of_times(table, &[column], mark, read, diagnostics)?;
     let stated = (column.header.zone.as_ref())
         .or(columns.clock.and_then(|clock| clock.header.zone.as_ref()));

@@ -6,6 +6,7 @@ use super::words;
 use crate::automaton::fnv::fnv1a;
 use crate::diagnostic::Diagnostic;
 use crate::history::events::{Event, Kind, paired};
+use crate::history::spans::hull;
 use crate::history::{Outage, Record, Unobserved, planned};
 use crate::sort::{Sort, sort_numbers};
 use std::collections::BTreeMap;
@@ -97,7 +98,7 @@ impl<'a> Log<'a> {
             kind,
             cause: row.cause.filter(|_| kind.begins()),
             is_planned: row.is_planned,
-            marks: [fnv1a([]); 2],
+            fault_keys: [fnv1a([]); 2],
         });
     }
 
@@ -116,15 +117,17 @@ impl<'a> Log<'a> {
             let repeats = events
                 .windows(2)
                 .filter(|pair| pair[0].kind == pair[1].kind);
+            // Probes mostly repeat the last state, whereas a log of changes alternates.
             let is_of_probes = 2 * repeats.count() > events.len();
             last_probes_s.push(is_of_probes.then(|| events[events.len() - 1].time));
             if is_of_probes {
                 periods.push((events[0].time, events[events.len() - 1].time));
                 let gaps = end_at_gaps(&mut events);
-                record
-                    .unobserved
-                    .extend(gaps.into_iter().filter(|_| has_one_source));
+                if has_one_source {
+                    record.unobserved.extend(gaps);
+                }
             }
+            // Each source poses as a node while events are paired.
             all.extend(events.into_iter().map(|event| Event {
                 node: source,
                 ..event
@@ -147,9 +150,7 @@ impl<'a> Log<'a> {
             outage.node = nodes[source];
         }
         record.lists_all_nodes = !periods.is_empty();
-        record.period_s = periods
-            .into_iter()
-            .reduce(|a, b| (a.0.min(b.0), a.1.max(b.1)));
+        record.period_s = periods.into_iter().reduce(hull);
         Ok(())
     }
 }

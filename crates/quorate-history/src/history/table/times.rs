@@ -50,9 +50,11 @@ pub(super) struct Times<'a> {
     has_stated_zones: bool,
     in_assumed_zone: usize,
     has_bare_durations: bool,
+    /// Whether a duration such as `2:57` was taken as hours and minutes.
     has_short_clocks: bool,
     at_clock_change: Lines,
     ended_by_duration: Lines,
+    /// Rows whose duration contradicts their start and end.
     unlike_duration: Lines,
 }
 
@@ -127,6 +129,7 @@ impl<'a> Times<'a> {
                 let end = self.end(end, start, row)?;
                 let (first_s, second_s) = end.zone.instants(end.wall_s);
                 is_at_change |= first_s != second_s;
+                // In a repeated hour, take the second occurrence if the first is not after the start.
                 let end_s = if first_s <= start_s {
                     first_s.max(second_s)
                 } else {
@@ -161,7 +164,7 @@ impl<'a> Times<'a> {
 
     /// Whether the durations of the rows fill most of their period. Otherwise they are something else,
     /// such as the response times of probes.
-    pub fn fill_period(mut self) -> bool {
+    pub fn durations_fill_period(mut self) -> bool {
         let (mut first_s, mut last_s, mut total_s) = (f64::INFINITY, f64::NEG_INFINITY, 0.0);
         for row in 0..self.table.lines.len() {
             let Ok(Some(start)) = self.start(row) else {

@@ -1,6 +1,6 @@
 //! Tables in workbooks: XLSX, which is read cell by cell, and XLS, XLSB and ODS.
 
-use super::cells::{Rows, Table, Top};
+use super::cells::{Likeness, Rows, Table, Top};
 use super::outages;
 use crate::diagnostic::Diagnostic;
 use crate::history::time::{DAY_S, duration};
@@ -32,7 +32,7 @@ pub(crate) fn read_workbook(
     let wanted = wanted_sheets(file, &workbook, options)?;
     let (mut records, mut used, mut skipped) = (Vec::new(), Vec::new(), Vec::new());
     // The sheet that is most like a list of outages explains best what is missing.
-    let mut nearest: Option<((usize, usize), Diagnostic)> = None;
+    let mut nearest: Option<(Likeness, Diagnostic)> = None;
     for name in wanted.iter().map(String::as_str) {
         let location = match sheets {
             1 => file.to_owned(),
@@ -57,7 +57,9 @@ pub(crate) fn read_workbook(
             }
             Err(error) if lists_outages => return Err(error),
             Err(error) => {
-                skipped.extend((likeness.1 > 1).then_some(name));
+                if likeness.names > 1 {
+                    skipped.push(name);
+                }
                 if nearest.as_ref().is_none_or(|(best, _)| likeness > *best) {
                     nearest = Some((likeness, error));
                 }
@@ -99,9 +101,10 @@ pub(super) fn wanted_sheets(
     };
     let wanted = workbook.sheets_metadata().iter().filter(is_wanted);
     let names: Vec<String> = wanted.map(|sheet| sheet.name.clone()).collect();
-    match names.is_empty() {
-        true => Err(no_such_sheet(file, workbook)),
-        false => Ok(names),
+    if names.is_empty() {
+        Err(no_such_sheet(file, workbook))
+    } else {
+        Ok(names)
     }
 }
 
@@ -130,6 +133,7 @@ fn unpacked_size(bytes: &[u8]) -> u64 {
             .rev();
         digits.fold(0, |sum, byte| sum << 8 | u64::from(*byte))
     };
+    // The "end of central directory" record, or else its ZIP64 form, has the first entry's offset.
     let end = bytes.windows(4).rposition(|mark| mark == b"PK\x05\x06");
     let mut entry = end.map_or(0, |end| number(end + 16, 4) as usize);
     if entry == u32::MAX as usize {
@@ -141,6 +145,7 @@ fn unpacked_size(bytes: &[u8]) -> u64 {
         .get(entry..)
         .is_some_and(|rest| rest.starts_with(b"PK\x01\x02"))
     {
+        // An entry has 46 fixed bytes, then three parts of these lengths. Extra field 1 is ZIP64.
         let [name, extra, comment] = [28, 30, 32].map(|at| number(entry + at, 2) as usize);
         let (mut size, mut field) = (number(entry + 24, 4), entry + 46 + name);
         while size == u64::from(u32::MAX) && field < entry + 46 + name + extra {
