@@ -4,7 +4,7 @@
 pub mod ranges;
 
 use super::profile::Profile;
-use super::{Merged, ReadContext, environment, merged};
+use super::{Merged, ReadContext, environment, merged, vm_tables};
 use crate::scenario::Scenario;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
@@ -382,7 +382,7 @@ pub(crate) fn with_uncertain_repairs(
     if let Some(repair) = repair.filter(|repair| range::occurs_in(repair))
         && let Some(Value::Array(groups)) = item.at_mut("node").map(|list| &mut list.value)
     {
-        for group in groups {
+        for group in groups.iter_mut().filter(|group| !vm_tables::is_vm(group)) {
             if let Value::Table(table) = &mut group.value
                 && table.get("repair").is_none()
             {
@@ -396,12 +396,12 @@ pub(crate) fn with_uncertain_repairs(
 }
 
 impl Settings {
-    /// Adds the settings that nodes inherit from the profile.
+    /// Adds the settings that servers inherit from the profile. VMs inherit none.
     fn of_nodes(&mut self, nodes: &Item, profile: &Profile, files: &dyn Files) {
         let Value::Array(groups) = &nodes.value else {
             return;
         };
-        for group in groups {
+        for group in groups.iter().filter(|group| !vm_tables::is_vm(group)) {
             let (Some(name), Value::Table(table)) = (group.name(), &group.value) else {
                 continue;
             };
@@ -519,6 +519,25 @@ mod tests {
         assert!(shorter.contains("mean = \"30min\"") && shorter.contains("sigma = 1.5"));
         let recorded = "{ dist = \"empirical\", file = \"repairs.csv\" }";
         assert!(written(recorded, Kind::Distribution, 0.5).contains("factor = 0.5"));
+    }
+
+    #[test]
+    fn a_vm_has_no_settings_from_the_profile() {
+        let text =
+            format!("{TEXT}\n[[node]]\nname = 'vm'\nhosts = 'server'\nrestart_after = '2min'");
+        let context = ReadContext {
+            files: &NoFiles,
+            catalogue: &[],
+            profile: None,
+            overrides: &[],
+        };
+        let scenario = read::scenario("vm.toml", &text, &context).unwrap();
+        let list = settings("vm.toml", &text, &context, &scenario)
+            .unwrap()
+            .list;
+        let has = |path| list.iter().any(|setting| setting.path == path);
+        assert!(has("node.server.failure") && has("node.vm.restart_after"));
+        assert!(!has("node.vm.failure") && !has("node.vm.repair"));
     }
 
     #[test]
