@@ -148,9 +148,10 @@ fn solve_closed_class(
         run.share[*state as usize] += weight * time / total;
         run.visits_per_s[*state as usize] += weight * visits / total;
     }
-    if solved.method != run.method {
+    // The least accurate class decides.
+    if solved.error >= run.error {
         run.method = solved.method;
-        run.error = run.error.max(solved.error);
+        run.error = solved.error;
     }
     Ok(())
 }
