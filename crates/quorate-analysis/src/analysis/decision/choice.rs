@@ -25,6 +25,17 @@ fn objection(service: &Downtimes<'_>, design: usize, best: Option<usize>) -> Opt
     is_materially_worse(share?, other?).then_some(best?)
 }
 
+/// What the rule needs of a design with the unavailability `share`; none without a cost.
+fn offer(design: usize, figures: &DesignFigures, share: f64) -> Option<Offer> {
+    Some(Offer {
+        design,
+        cost: figures.cost()?.per_year,
+        share,
+        lost: figures.lost_writes(),
+        may_lose: figures.rpo_status() == Some(TargetStatus::Met),
+    })
+}
+
 impl Decision {
     /// A decision in which no design is chosen yet. `has_target` refers to availability targets.
     pub(super) fn open(
@@ -79,14 +90,14 @@ impl Decision {
 
     /// Whether only its undecided targets may keep a design from being recommended.
     pub(crate) fn wins_if_targets_are_met(&self, design: &DesignFigures) -> bool {
-        let is_preferred_to = |chosen: &DesignFigures| match self.rule {
-            DecisionRule::TotalCost => design.total_cost_per_year < chosen.total_cost_per_year,
-            DecisionRule::Targets => design.cost_per_year < chosen.cost_per_year,
-            DecisionRule::Value => {
-                let share = |design: &DesignFigures| design.judged_s() / Nanos::SECONDS_PER_YEAR;
-                design.cost_per_year < chosen.cost_per_year
-                    && !is_materially_worse(share(design), share(chosen))
-            }
+        let is_preferred_to = |chosen: &DesignFigures| {
+            let offers = [chosen, design]
+                .into_iter()
+                .enumerate()
+                .filter_map(|(index, figures)| {
+                    offer(index, figures, figures.judged_s() / Nanos::SECONDS_PER_YEAR)
+                });
+            self.rule().choose(&Vec::from_iter(offers)) == Some(1)
         };
         let chosen = self.recommended.as_ref().and_then(|name| self.design(name));
         design.targets == Some(TargetStatus::Undecided)
@@ -189,16 +200,14 @@ impl Decision {
 
     /// The offers in the order that breaks exact ties: most tolerated failures first, then by name.
     fn ranked(&self, judged: &[Downtimes<'_>]) -> Vec<Offer> {
-        let offer = |(design, figures): (usize, &DesignFigures)| {
-            Some(Offer {
-                design,
-                cost: figures.cost()?.per_year,
-                share: worst(judged, design)?.1.estimate,
-                lost: figures.lost_writes(),
-                may_lose: figures.rpo_status() == Some(TargetStatus::Met),
-            })
-        };
-        let mut offers = Vec::from_iter(self.designs.iter().enumerate().filter_map(offer));
+        let offers = self
+            .designs
+            .iter()
+            .enumerate()
+            .filter_map(|(design, figures)| {
+                offer(design, figures, worst(judged, design)?.1.estimate)
+            });
+        let mut offers = Vec::from_iter(offers);
         offers.order_by_key(|offer| {
             let design = &self.designs[offer.design];
             (Reverse(design.failures_tolerated), &design.name)

@@ -139,3 +139,33 @@ impl<'a> Screening<'a> {
         result
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wide_interval_does_not_save_the_point_that_loses_most() {
+        let exact = |value| Estimate::exact(value, 0.95);
+        let uncertain = Estimate {
+            low: 10.0,
+            ..exact(900.0)
+        };
+        let ruled_out = |losses: &[Estimate]| {
+            let mut screening = Screening::default();
+            for (point, lost_seconds) in losses.iter().copied().enumerate() {
+                screening.add_losses(
+                    point,
+                    exact(1e-4),
+                    LostWrites {
+                        data_loss_events: exact(1.0),
+                        lost_seconds,
+                    },
+                );
+            }
+            Vec::from_iter(screening.finish().points)
+        };
+        assert!(ruled_out(&[uncertain, exact(230.0)]).is_empty());
+        assert_eq!(ruled_out(&[uncertain, exact(500.0), exact(230.0)]), [0, 1]);
+    }
+}
