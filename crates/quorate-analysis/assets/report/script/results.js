@@ -13,25 +13,15 @@ const services = [...new Set(designs.flatMap((design) => Object.keys(design.serv
 // Those that the command was asked to show.
 const asked = new Set(designs.flatMap((design) => design.settings?.service ?? []));
 const shownServices = services.filter((service) => asked.size === 0 || asked.has(service));
-const lack = (design, service) => design.services[service]?.unavailability;
-// The share of failed requests, where the service has a demand.
-const failed = (design, service) => design.services[service]?.load?.failed_share;
-const hidesFailures = (design, service) => design.by_requests.includes(service);
-// What decides a claim.
-const experienced = (design, service) => (hidesFailures(design, service) ? failed : lack)(design, service);
-const judgedForecast = (design, service) => (hidesFailures(design, service) && design.services[service].request_forecast) || design.services[service].forecast;
-const hasForecasts = designs.some((design) => Object.values(design.services).some((service) => service.forecast));
-// Where time availability hides failed requests in any design, designs are ranked by requests.
-const byRequests = (service) => designs.some((design) => hidesFailures(design, service));
 state.service = data.service ?? data.summary.en.service ?? shownServices[0] ?? null;
-const marked = (u) => (u.estimate > 0 ? u.estimate : u.high);
 // The colour and the marker of a design, the same as in the figures that commands draw.
 const CROSS = "M1 4.3 4.3 1 7 3.7 9.7 1 13 4.3 10.3 7 13 9.7 9.7 13 7 10.3 4.3 13 1 9.7 3.7 7z";
 const SHAPES = ["M7 1a6 6 0 1 0 .01 0z", "M2 2h10v10H2z", "M7 .5 13 12H1z", "M7 0l7 7-7 7-7-7z", "M7 13.5 1 2h12z", "M5 1h4v4h4v4H9v4H5V9H1V5h4z"];
+const designColour = (design) => (design.claim ? "var(--claim)" : `var(--design-${design.style % 7})`);
 const marker = (design) => {
   const picture = svg("svg", { viewBox: "0 0 14 14", class: "marker", "aria-hidden": "true" });
   const shape = design.claim ? CROSS : SHAPES[design.style % SHAPES.length];
-  picture.append(svg("path", { d: shape, fill: design.claim ? "var(--claim)" : `var(--design-${design.style % 7})` }));
+  picture.append(svg("path", { d: shape, fill: designColour(design) }));
   return picture;
 };
 const called = (design) => make("span", { class: "design" }, marker(design), design.scenario);

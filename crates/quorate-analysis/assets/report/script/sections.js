@@ -1,4 +1,8 @@
 // Lays out the sections that the program has composed: the blocks of `report::document`.
+const columnTitle = (text) => {
+  const design = designs.find(({ scenario }) => scenario === text);
+  return design ? called(design) : capitalised(text);
+};
 const blockTable = ({ header, rows, bars }) => {
   // A column is aligned as numbers if all its cells are short figures.
   const isFigure = (text = "") => text.length <= 20 && /^([-+<>~? ]*(\d|$))/.test(text);
@@ -6,7 +10,7 @@ const blockTable = ({ header, rows, bars }) => {
   const cell = (tag, row, column) => {
     const [text, note] = row[column] ?? ["", ""];
     return make(tag, { class: kinds[column], scope: tag === "th" ? "col" : null },
-      make("span", { class: text.length <= 12 ? "value short" : "value" }, tag === "th" ? capitalised(text) : column ? text : label(text)), note ? make("div", { class: "note" }, note) : null);
+      make("span", { class: text.length <= 12 ? "value short" : "value" }, tag === "th" ? columnTitle(text) : column ? text : label(text)), note ? make("div", { class: "note" }, note) : null);
   };
   const line = (tag, row, bar) => make("tr", {}, header.map((_, column) => cell(tag, row, column)), bars.length ? make("td", { class: "bar" }, bar) : null);
   const bar = (share) => make("div", { class: "track" }, make("div", { class: "fill", style: `width:${Math.max(0, Math.min(100, 100 * share))}%` }));
@@ -20,7 +24,7 @@ const block = (content) => {
 };
 // The details of all results of a kind. A study has none.
 const detailsOf = (kind, title) => () => {
-  const blocks = data.sections?.[state.language].details[kind] ?? [];
+  const blocks = sections()?.details[kind] ?? [];
   return blocks.length ? section(title, blocks.map(block)) : null;
 };
 
@@ -29,6 +33,6 @@ const picker = () => (services.length < 2 ? null : make("label", { class: "scree
     services.map((service) => make("option", { value: service, selected: service === state.service ? "" : null }, label(service))))));
 const rootCauses = () => {
   if (!designs.length) return null;
-  const blocks = new Map(Object.entries(data.sections?.[state.language].causes ?? {})).get(state.service) ?? [];
+  const blocks = new Map(Object.entries(sections().causes)).get(state.service) ?? [];
   return section("why", picker(), make("p", {}, word("why_text", quoted(state.service))), blocks.map(block));
 };

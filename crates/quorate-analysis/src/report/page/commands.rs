@@ -12,20 +12,30 @@ pub fn command(kind: &str, headers: &[&Header], body: &Body) -> String {
         "reasons" => "explain",
         other => other,
     };
-    let mut words = vec!["quorate".to_owned(), name.to_owned()];
-    match headers.first().and_then(|first| first.settings.as_ref()) {
-        Some(settings) => {
-            // A file with several values gives a design for each.
-            let of_files = headers
-                .iter()
-                .filter(|header| header.varied == headers[0].varied);
-            words.extend(of_files.flat_map(|header| header.option(FILES)).map(file));
-            words.extend(options(&with_lists(settings.clone(), headers)));
-        }
-        None => words.extend(guessed(headers, body)),
-    }
-    let words: Vec<_> = words.iter().map(|word| shell_word(word)).collect();
-    words.join(" ")
+    let arguments = match headers.first().and_then(|first| first.settings.as_ref()) {
+        Some(settings) => recorded(settings, headers),
+        None => guessed(headers, body),
+    };
+    command_line(name, &arguments)
+}
+
+fn command_line(name: &str, arguments: &[String]) -> String {
+    let words = ["quorate", name]
+        .into_iter()
+        .chain(arguments.iter().map(String::as_str));
+    Vec::from_iter(words.map(shell_word)).join(" ")
+}
+
+/// The files of all designs, and the options in the `settings` of the first.
+fn recorded(settings: &Settings, headers: &[&Header]) -> Vec<String> {
+    // A file with several values gives a design for each.
+    let of_files = headers
+        .iter()
+        .filter(|header| header.varied == headers[0].varied);
+    let files = of_files.flat_map(|header| header.option(FILES)).map(file);
+    files
+        .chain(options(&with_lists(settings.clone(), headers)))
+        .collect()
 }
 
 /// The settings of the first design, with the values of all designs in place of its own.
@@ -58,10 +68,10 @@ pub fn advise_command(run: &Header) -> String {
     settings.entry(FILES).or_insert(json!([file]));
     settings.insert("out".to_owned(), json!("advice"));
     let header = Header {
-        settings: Some(settings),
+        settings: Some(settings.clone()),
         ..Header::default()
     };
-    command("advise", &[&header], &Body::Other)
+    command_line("advise", &recorded(&settings, &[&header]))
 }
 
 fn text(value: &Value) -> String {

@@ -76,8 +76,8 @@ mod tests {
         let strings = strings();
         let entries = strings.as_object().expect("a table");
         for key in entries.keys() {
-            // States, units and engines are looked up by values in the data.
-            let by_data = ["unit_", "engine_", "up", "down", "read_only", "degraded"];
+            // States and units are looked up by values in the data.
+            let by_data = ["unit_", "up", "down", "read_only", "degraded"];
             let is_used = SCRIPT.contains(&format!("\"{key}\""))
                 || by_data.iter().any(|start| key.starts_with(start))
                 || key == "language";

@@ -7,6 +7,7 @@
 
 mod assumed;
 mod commands;
+mod comparison;
 mod document;
 mod first;
 mod names;

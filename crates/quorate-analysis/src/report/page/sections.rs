@@ -1,11 +1,12 @@
-//! The later pages of a report that have the content of `--details`.
+//! The later pages of a report.
 
+use super::comparison::{self, ChartRow};
 use super::results::{Design, Results};
 use super::saved::Body;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Wording, message};
 use crate::engine::record::LOST_LEVELS;
-use crate::report::document::{Details, Document};
+use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::details::downtime_causes::{add_conditions, add_risks, add_root_causes};
 use crate::report::text::numbers;
 use crate::runner::outcome::ServiceOutcome;
@@ -24,11 +25,22 @@ pub struct Sections<'a> {
     causes: BTreeMap<&'a str, Vec<Value>>,
     /// By the kind of the results.
     details: BTreeMap<&'static str, Vec<Value>>,
+    comparison: Vec<Value>,
+    /// For each design, by service.
+    chart: Vec<BTreeMap<&'a str, ChartRow>>,
+    methods: Vec<Value>,
 }
 
 pub fn of(results: &Results, wording: Wording) -> Sections<'_> {
     let mut sections = Sections::default();
     let designs = results.designs();
+    sections.comparison = comparison::tables(&designs, wording).page();
+    sections.methods = methods(results, wording).page();
+    for design in &designs {
+        let services = design.run.outcome.services.iter();
+        let rows = services.map(|(name, service)| (name.as_str(), ChartRow::of(service, wording)));
+        sections.chart.push(rows.collect());
+    }
     let are_all_static = designs.iter().all(Design::is_static);
     for design in designs
         .iter()
@@ -57,6 +69,42 @@ pub fn of(results: &Results, wording: Wording) -> Sections<'_> {
         sections.details.insert(kind, document.page());
     }
     sections
+}
+
+/// The engine and sample size of each result.
+fn methods(results: &Results, wording: Wording) -> Document {
+    let rows = results.all().filter_map(|(name, header)| {
+        let engine: Cell = match header.engine.as_deref()? {
+            "simulate" => message("report-engine-simulate").into(),
+            "rare" => message("report-engine-rare").into(),
+            "solve" => message("report-engine-solve").into(),
+            "explore" => message("report-engine-explore").into(),
+            other => other.into(),
+        };
+        let runs = header.replications.filter(|runs| *runs > 0);
+        let years = header.simulated_years.filter(|years| *years > 0.0);
+        Some(cells![
+            name,
+            engine,
+            header.seed.map(|seed| seed.to_string()),
+            runs.map(numbers::grouped),
+            years.map(numbers::amount),
+            header.fingerprint.as_ref()
+        ])
+    });
+    let mut document = Document::new(wording);
+    document.table(
+        headings([
+            "heading-design",
+            "heading-engine",
+            "heading-seed",
+            "heading-runs",
+            "heading-simulated-years",
+            "heading-fingerprint",
+        ]),
+        rows,
+    );
+    document
 }
 
 fn causes(design: &str, service: &ServiceOutcome, wording: Wording) -> Document {

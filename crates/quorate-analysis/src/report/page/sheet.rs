@@ -90,7 +90,7 @@ pub struct Panel {
     pub bars: Vec<(String, Option<f64>)>,
 }
 
-/// Forecasts on an axis of nines. The script draws them from the saved results.
+/// Forecasts on an axis of nines. The script draws them from `Sections::chart`.
 #[derive(Clone, Debug, Serialize)]
 pub struct Chart {
     pub title: String,

@@ -38,6 +38,7 @@ pub struct Header {
     pub seed: Option<u64>,
     pub replications: Option<u64>,
     pub horizon_years: Option<f64>,
+    pub simulated_years: Option<f64>,
     pub fingerprint: Option<String>,
     pub interrupted: bool,
     pub notes: Vec<String>,
@@ -131,8 +132,6 @@ pub enum Body {
     Reasons(Box<Explanation>),
     Exploration(Box<FullExploration>),
     Outage(Box<Outage>),
-
-    Other,
 }
 
 /// Reads the content of a file `KIND.json`.
@@ -174,7 +173,7 @@ pub fn read(kind: &str, saved: &Value) -> Result<(Header, Body), Error> {
         "reasons" => Body::Reasons(Deserialize::deserialize(result)?),
         "explain" => Body::Outage(Deserialize::deserialize(result)?),
         "explore" => Body::Exploration(exploration(result)?),
-        _ => Body::Other,
+        _ => return Err(serde::de::Error::custom("unknown kind of result")),
     };
     Ok((header, body))
 }
