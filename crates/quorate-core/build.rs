@@ -16,19 +16,8 @@ fn main() {
     generate("catalogue.rs", &catalogue());
 }
 
-/// The messages of commands that the lab lacks. It has a size limit.
-const NOT_IN_LAB: &[&str] = &[
-    "audit-model.toml",
-    "backtest.toml",
-    "claim-reasons.toml",
-    "fit.toml",
-    "gate.toml",
-    "history-logs.toml",
-    "history-read.toml",
-    "study-page.toml",
-    "summary-audit.toml",
-    "summary-import.toml",
-];
+/// The first line of a file of messages that the lab leaves out, because it has a size limit.
+const NOT_IN_LAB: &str = "# Not in the lab.";
 
 fn catalogue() -> String {
     let folder = Path::new("assets/diagnostics");
@@ -36,10 +25,9 @@ fn catalogue() -> String {
 
     let is_browser = std::env::var("CARGO_CFG_TARGET_ARCH").is_ok_and(|arch| arch == "wasm32");
     let mut names = entries(folder);
-    names.retain(|name| {
-        name.ends_with(".toml") && !(is_browser && NOT_IN_LAB.contains(&name.as_str()))
-    });
-    let texts = Vec::from_iter(names.iter().map(|name| read(&folder.join(name))));
+    names.retain(|name| name.ends_with(".toml"));
+    let mut texts = Vec::from_iter(names.iter().map(|name| read(&folder.join(name))));
+    texts.retain(|text| !(is_browser && text.starts_with(NOT_IN_LAB)));
     format!("static FILES: &[&str] = &{texts:?};\n")
 }
 

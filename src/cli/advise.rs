@@ -4,11 +4,12 @@ use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome};
+use super::{Ending, Failure, Outcome, invocation};
 use super::{downtime_cost, presentation};
 use crate::api::{self, AdviceReport, AdviseOptions};
 use clap::Args;
 use quorate_analysis::report::changes;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::advise as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::advise as summary;
@@ -63,7 +64,8 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
-    let report = api::advise(&design, &options, &progress)?;
+    let mut report = api::advise(&design, &options, &progress)?;
+    invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
@@ -73,11 +75,11 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             Some(next(arguments, &report)),
         ),
-        Format::Json => output::json(&report),
+        Format::Json => json::indented(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("advise.json", &output::json(&report))?;
+        output.text("advise.json", &json::indented(&report))?;
     }
     match (report.interrupted, report.failure) {
         (true, _) => Ok(Ending::Interrupted),

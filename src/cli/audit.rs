@@ -10,9 +10,10 @@ use crate::api::audit::is_scenario;
 use crate::api::{self, Audit, AuditOptions, FindingSeverity};
 use crate::cli::say;
 use crate::render::audit as report;
+use crate::render::audit_details;
 use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
-use quorate_analysis::report::document::Verbatim;
+use quorate_analysis::report::files::json;
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -87,11 +88,12 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
         simulation: arguments.effort.simulation(),
     };
     let progress = Progress::new("audit", arguments.no_progress);
-    let audit = api::audit(
+    let mut audit = api::audit(
         &arguments.source.files(arguments.facts.facts()),
         &options,
         &progress,
     )?;
+    invocation::record(&mut audit.settings);
     let has_costs = audit
         .report
         .findings
@@ -101,16 +103,16 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
     output::print(&match arguments.format {
         AuditFormat::Human => presentation::text(
             super::options::Format::Human,
-            &[&Verbatim(|| report::human(&audit.report))],
+            &[&audit.report],
             &audit.assumed,
             |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
             next(&audit, arguments),
         ),
-        AuditFormat::Json => output::json(&audit),
+        AuditFormat::Json => json::indented(&audit),
         // Without settings: SARIF allows no other key at the top.
         AuditFormat::Sarif => format!("{:#}\n", audit.sarif()?),
         AuditFormat::Csv => report::csv(&audit.report),
-        AuditFormat::Md => report::markdown(&audit.report),
+        AuditFormat::Md => audit_details::markdown(&audit.report),
     })?;
     Ok(match audit.failed {
         true => Ending::Refuted,

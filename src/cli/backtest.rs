@@ -9,6 +9,7 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, invocation, presentation, say};
 use crate::api::{self, Backtest, BacktestOptions};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{backtest as text, summary};
 use std::path::PathBuf;
@@ -77,10 +78,11 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     let folder = arguments.output.out.as_deref();
     let output = folder.map(Output::new).transpose()?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
-    let result = api::backtest(&design, &records, &options, &progress)?;
+    let mut result = api::backtest(&design, &records, &options, &progress)?;
+    invocation::record(&mut result.settings);
     progress.finish(None);
 
-    let json = output::json(&result);
+    let json = json::indented(&result);
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,

@@ -6,9 +6,10 @@ use super::output::{self, Output};
 use super::presentation;
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome};
+use super::{Ending, Outcome, invocation};
 use crate::api::{self, CapacityOptions, CapacityPlan, LossOrder, Lost, Nanos};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::capacity as text;
 use quorate_analysis::report::text::summary::capacity as summary;
@@ -72,7 +73,8 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
     let output = arguments.out.as_deref().map(Output::new).transpose()?;
-    let plan = api::capacity(&design, &options, &Progress::new(design.name(), true))?;
+    let mut plan = api::capacity(&design, &options, &Progress::new(design.name(), true))?;
+    invocation::record(&mut plan.settings);
 
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
@@ -82,11 +84,11 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
             |wording| summary::of(&plan, wording),
             Some(next(arguments, &plan).without_superseded(design.scenario())),
         ),
-        Format::Json => output::json(&plan),
+        Format::Json => json::indented(&plan),
         Format::Csv => text::csv(&plan),
     })?;
     if let Some(output) = output {
-        output.text("capacity.json", &output::json(&plan))?;
+        output.text("capacity.json", &json::indented(&plan))?;
         output.text("capacity.csv", &text::csv(&plan))?;
         output.charts(&[(
             "capacity",

@@ -7,9 +7,8 @@ use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
-use crate::render::{check::human, check_summary};
+use crate::render::check_summary;
 use clap::Args;
-use quorate_analysis::report::document::Verbatim;
 use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
@@ -31,7 +30,7 @@ pub struct CheckArguments {
     /// Fail, instead of warning, on a value that the real software would reject
     #[arg(long)]
     strict: bool,
-    /// Output format; csv is the text of --details, md the same in a code block
+    /// Output format; csv is the text of --details
     #[arg(long, value_enum, default_value = "human")]
     format: Format,
     #[command(flatten)]
@@ -60,10 +59,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             let checked = exercise::check::check(&file, &options)?;
             match arguments.format {
                 Format::Json => exercises.push(checked),
-                format => output::print(&presentation::in_full(
-                    format,
-                    &[&Verbatim(|| checked.human())],
-                ))?,
+                format => output::print(&presentation::in_full(format, &[&checked]))?,
             }
             continue;
         }
@@ -75,7 +71,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
             Format::Human if !options.signals && !options.parameters => {
                 let text = presentation::text(
                     arguments.format,
-                    &[&Verbatim(|| human(&check))],
+                    &[&check],
                     &api::Assumed::default(),
                     |wording| check_summary::of(&check, wording),
                     arguments.next(path, &check),
@@ -83,10 +79,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
                 // Without blank lines, the findings stay with their file in a list of many.
                 output::print(&text.replace("\n\n", "\n"))?;
             }
-            format => output::print(&presentation::in_full(
-                format,
-                &[&Verbatim(|| human(&check))],
-            ))?,
+            format => output::print(&presentation::in_full(format, &[&check]))?,
         }
     }
     if arguments.format == Format::Json {

@@ -7,11 +7,12 @@ use super::output::{self, Output};
 use super::presentation;
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, say};
+use super::{Ending, Failure, Outcome, invocation, say};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;
 use quorate_analysis::report::escape::shell_word;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::claims as text;
 use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
@@ -65,6 +66,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new("claims", arguments.output.no_progress);
     let mut report = api::claims(&arguments.places, &options, &progress)?;
+    invocation::record(&mut report.settings);
     progress.finish(options.replications.is_none().then_some(arguments.level));
     for claim in &mut report.claims {
         add_commands(claim, arguments.output.out.as_deref());
@@ -80,7 +82,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report),
         ),
-        Format::Json => output::json(&report),
+        Format::Json => json::indented(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let (Some(output), Some(folder)) = (output, &arguments.output.out) {
@@ -122,7 +124,7 @@ fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
 }
 
 fn write(output: &Output, report: &ClaimsReport) -> Result<(), Failure> {
-    output.text(RESULT, &output::json(report))?;
+    output.text(RESULT, &json::indented(report))?;
     for claim in &report.claims {
         for (kind, example) in claim.examples() {
             output.text(&script_name(kind, &claim.id), &example.script)?;

@@ -50,17 +50,14 @@ impl CompareArguments {
         arguments
     }
 
-    /// The result with the command line, in which the reference design is written out.
-    fn json(&self, result: &impl serde::Serialize) -> String {
-        let mut settings = invocation::settings();
-        if let Some(settings) = &mut settings {
-            let files = self.scenarios.iter().map(|path| path.to_string_lossy());
-            settings.insert(json::FILES.to_owned(), files.collect());
-            if !self.services.only.is_empty() && !settings.contains_key("service") {
-                settings.insert("service".to_owned(), self.services.only.clone().into());
-            }
+    /// Records the command line, with the reference design written out.
+    fn record(&self, settings: &mut json::Settings) {
+        invocation::record(settings);
+        let files = self.scenarios.iter().map(|path| path.to_string_lossy());
+        settings.insert(json::FILES.to_owned(), files.collect());
+        if !self.services.only.is_empty() && !settings.contains_key("service") {
+            settings.insert("service".to_owned(), self.services.only.clone().into());
         }
-        json::with_settings(result, settings.as_ref())
     }
 }
 
@@ -89,7 +86,8 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     };
     let compared = api::compare(&designs, &options, &progress);
     progress.finish(arguments.effort.level_in_force());
-    let compared = compared?;
+    let mut compared = compared?;
+    arguments.record(&mut compared.settings);
     if format == Format::Csv {
         // Only the other formats have room for warnings.
         let diagnostics = compared.diagnostics();
@@ -117,11 +115,11 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
                 next(arguments, &designs, &shown),
             )
         }
-        Format::Json => arguments.json(&compared),
+        Format::Json => json::indented(&compared),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        let json = arguments.json(&compared);
+        let json = json::indented(&compared);
         output.text("compare.json", &json)?;
         output.text("replications.csv", &rows())?;
         let chart =

@@ -6,10 +6,10 @@ use super::options::{self, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, presentation, say};
+use super::{Ending, Outcome, invocation, presentation, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use clap::Args;
-use quorate_analysis::report::document::Verbatim;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::text::{self, summary};
 use quorate_core::diagnostic::Diagnosed;
@@ -83,9 +83,10 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
     };
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut explanation = api::explain(design, &options, &progress)?;
+    invocation::record(&mut explanation.settings);
     progress.finish(arguments.replications.is_none().then_some(arguments.level));
 
-    let json = output::json(&explanation);
+    let json = json::indented(&explanation);
     explanation.reword(presentation::wording());
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
@@ -130,31 +131,31 @@ fn one_outage(
         seed: arguments.seed,
         all: arguments.all,
     };
-    let report = api::outage(design, &options, &Progress::new(design.name(), true))?;
+    let mut report = api::outage(design, &options, &Progress::new(design.name(), true))?;
+    invocation::record(&mut report.settings);
 
     let diagnostics = report.diagnostics.iter();
     diagnostics
         .filter(|note| !note.is_about_input())
         .for_each(say::diagnostic);
     let language = presentation::wording().language();
-    let full = || text::explain::outage::human_in(&report, language);
     let labels = |service: &str| design.label(service, language).to_owned();
     let next = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.output.format {
         // The summary shows no signals.
-        Format::Human if arguments.all => full(),
+        Format::Human if arguments.all => presentation::in_full(Format::Human, &[&report]),
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,
-            &[&Verbatim(full)],
+            &[&report],
             &report.assumed,
             |wording| summary::outage::of(&report, &labels, wording),
             Some(next.option("service", &report.service).keeping(&["lang"])),
         ),
-        Format::Json => output::json(&report),
+        Format::Json => json::indented(&report),
         Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
     })?;
     if let Some(output) = output {
-        output.text("explain.json", &output::json(&report))?;
+        output.text("explain.json", &json::indented(&report))?;
         output.bytes("outage.perfetto-trace", &trace::encode(&report.timeline))?;
         say::note("open outage.perfetto-trace in ui.perfetto.dev");
     }

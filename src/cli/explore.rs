@@ -5,9 +5,10 @@ use super::options::{Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, presentation, say};
+use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::{self, Exploration, ExploreOptions, FullExploration, HarmKind};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::{explore as report, harm, summary};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
@@ -64,9 +65,10 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     };
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut result = api::explore_with_harm(&design, &options, &progress)?;
+    invocation::record(&mut result.exploration.settings);
     progress.clear();
 
-    let json = output::json(&result);
+    let json = json::indented(&result);
     result.exploration.reword(presentation::wording());
     let exploration = &result.exploration;
     let language = presentation::wording().language();

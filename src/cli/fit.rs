@@ -8,6 +8,7 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit as text;
@@ -71,7 +72,7 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
         let wrote = message("fit-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = output::json(&fit);
+    let json = json::indented(&fit);
     fit.reword(wording);
     if prints_profile || matches!(arguments.format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);

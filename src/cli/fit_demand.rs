@@ -7,6 +7,7 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit_demand as text;
@@ -99,7 +100,7 @@ pub(super) fn fit(
         let wrote = message("demand-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = output::json(&fit);
+    let json = json::indented(&fit);
     fit.reword(wording);
     if prints_fit || matches!(format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);

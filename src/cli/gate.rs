@@ -6,13 +6,14 @@ use super::options::{self, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, presentation, say};
+use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::{
     self, EngineName, GateCheckKind, GateInput, GateMeasure, GateOptions, GateReport, GateVerdict,
     Nanos, Severity, SimulationOptions,
 };
 use clap::{Args, ValueEnum};
 use quorate_analysis::analysis::gate::MAX_RUNS;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::probe;
 use quorate_analysis::report::text::gate as text;
 use quorate_analysis::report::text::summary::gate as summary;
@@ -126,7 +127,7 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
             say::warning(also);
         }
     })?;
-    let json = output::json(&report);
+    let json = json::indented(&report);
     let (markdown, junit) = (report.markdown(wording), report.junit(wording));
     output::print(&match arguments.format {
         GateFormat::Human => presentation::text(
@@ -193,7 +194,9 @@ impl GateArguments {
         let baseline = self.against.as_ref().map(read).transpose()?;
         let report = api::gate(&design, baseline.as_ref(), &options, &progress);
         progress.clear();
-        Ok(report?)
+        let mut report = report?;
+        invocation::record(&mut report.settings);
+        Ok(report)
     }
 
     /// Refuses a report file that cannot be written or would replace an input, before a long run.

@@ -9,6 +9,7 @@ use crate::api::{self, ClusterFacts, ConfigurationFiles, Import, ImportOptions};
 use crate::render::import_summary::{self as summary, Imported};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::terminal;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::text::numbers::counted;
 use std::path::{Path, PathBuf};
@@ -102,16 +103,17 @@ pub fn import(arguments: &ImportArguments) -> Outcome {
         output: arguments.output.clone(),
     };
     let progress = Progress::new("import", true);
-    let import = api::import(
+    let mut import = api::import(
         &arguments.source.files(arguments.facts.facts()),
         &options,
         &progress,
     )?;
+    invocation::record(&mut import.settings);
     if arguments.format == ImportFormat::Json {
         if arguments.output.is_some() {
             say::warning("--output has no effect: --format json includes the scenario in the JSON");
         }
-        output::print(&output::json(&import))?;
+        output::print(&json::indented(&import))?;
         return Ok(Ending::Ok);
     }
     let scenario = import.scenario()?;

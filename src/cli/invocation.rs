@@ -1,5 +1,6 @@
 //! The command line of this process, parsed once: its words, the options that were typed, and the
-//! record of them that results carry.
+//! record of them that results carry. It is global because the released function of each command takes
+//! only a struct of arguments, which cannot gain a field.
 
 use super::{Arguments, common_inputs};
 use clap::parser::ValueSource;
@@ -112,6 +113,13 @@ pub(super) fn is_typed(option: &str) -> bool {
 /// The value of an option that was typed.
 pub(super) fn value(option: &str) -> Option<&'static str> {
     current()?.typed.get(option)?.as_str()
+}
+
+/// Replaces the settings of a result by the files and options as they were typed.
+pub(super) fn record(settings: &mut Settings) {
+    if let Some(typed) = self::settings() {
+        *settings = typed;
+    }
 }
 
 /// The files and the typed options on which a result can depend.

@@ -6,10 +6,11 @@ use super::output::{self, Output};
 use super::presentation;
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, designs};
+use super::{Ending, Outcome, designs, invocation};
 use crate::api::{self, CapacityAnalysis, Design, LoadOptions};
 use clap::Args;
 use quorate_analysis::analysis::assumptions::Assumed;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::load as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
@@ -73,7 +74,8 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     let [design] = &designs[..] else {
         return side_by_side(arguments, &designs, &options, output);
     };
-    let capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
+    let mut capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
+    invocation::record(&mut capacity.settings);
 
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
@@ -83,11 +85,11 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
             |wording| summary::of(&capacity, wording),
             Some(next(arguments, &capacity, design.scenario())),
         ),
-        Format::Json => output::json(&capacity),
+        Format::Json => json::indented(&capacity),
         Format::Csv => text::csv(&capacity),
     })?;
     if let Some(output) = output {
-        output.text("load.json", &output::json(&capacity))?;
+        output.text("load.json", &json::indented(&capacity))?;
         output.text("load.csv", &text::csv(&capacity))?;
         if let Some(chart) = pictures::load::chart_in(&capacity, presentation::language()) {
             output.chart("load", &chart)?;
@@ -103,7 +105,7 @@ fn side_by_side(
     output: Option<Output>,
 ) -> Outcome {
     let analyses = api::load_side_by_side(designs, options, &Progress::new("load", true))?;
-    let json = || output::json(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
+    let json = || json::indented(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
     output::print(&match arguments.format {
         Format::Human | Format::Md => {
             let assumed = analyses

@@ -1,21 +1,21 @@
 //! `quorate new`: a commented scenario that is ready to run.
 
+mod listing;
+
 use super::next::Next;
 use super::options::Format;
 use super::output;
-use super::{Ending, Failure, Outcome, say};
+use super::{Ending, Failure, Outcome, presentation, say};
 use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
-use crate::api::{self, Diagnostic, NewOptions, StackLayout};
+use crate::api::{self, NewOptions, StackLayout};
 use clap::Args;
-use quorate_analysis::report::document::Verbatim;
+use listing::Listing;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
-use quorate_analysis::report::text::layout;
 use quorate_core::scenario::library;
 use quorate_core::scenario::size::Size;
 use quorate_core::scenario::template::{TEMPLATES, Template};
-use std::fmt::Write;
 use std::io::{BufRead, IsTerminal};
 use std::path::{Path, PathBuf};
 
@@ -30,7 +30,7 @@ pub struct NewArguments {
     /// List the templates, the parts and the families of shipped designs, or the designs of the family named
     #[arg(long)]
     list: bool,
-    /// Output format of --list; csv is the same as human, md is human in a code block
+    /// Output format of --list; csv is the same as human
     #[arg(long, value_enum, default_value = "human", requires = "list")]
     format: Format,
     /// Number of nodes, e.g. 3 or 2+witness, in the first group if there are several [default: depends on the template]
@@ -69,17 +69,19 @@ pub struct NewArguments {
 pub fn new(arguments: &NewArguments) -> Outcome {
     if arguments.list {
         let family = arguments.template.as_deref();
-        let text = || family.and_then(list_family).unwrap_or_else(list);
         output::print(&match arguments.format {
             Format::Json => json::indented(&api::templates()),
-            format => super::presentation::in_full(format, &[&Verbatim(text)]),
+            format => presentation::in_full(format, &[&Listing { family }]),
         })?;
         return Ok(Ending::Ok);
     }
     let mut arguments = arguments.clone();
     if arguments.template.is_none() {
         if !std::io::stdin().is_terminal() {
-            output::print(&list())?;
+            output::print(&presentation::in_full(
+                Format::Human,
+                &[&Listing { family: None }],
+            ))?;
             return Err("name a template, e.g. quorate new galera".to_owned().into());
         }
         super::progress::release();
@@ -138,44 +140,6 @@ impl NewArguments {
         }
         (options, file)
     }
-}
-
-fn list() -> String {
-    let all = api::templates();
-    let mut text = "Templates, e.g. quorate compare galera, or quorate new galera --nodes 3 --mtbf 2y --mttr 4h\n".to_owned();
-    for template in &all.templates {
-        let _ = writeln!(text, "  {:18} {}", template.name, template.about);
-    }
-    text +=
-        "\nParts of a stack, at most one of each tier: quorate new keepalived+haproxy+app+galera\n";
-    for tier in all.parts.chunk_by(|a, b| a.tier == b.tier) {
-        let names = Vec::from_iter(tier.iter().map(|part| part.name));
-        let _ = writeln!(text, "  {:18} {}", tier[0].tier, names.join(", "));
-    }
-    text += "\nShipped designs. Run: quorate run @full-copy/4-node. Copy: quorate new full-copy/4-node\n";
-    for (family, title) in library::families() {
-        let _ = writeln!(text, "  {family:18} {title}");
-    }
-    text + "All designs of a family: quorate new --list full-copy\n"
-}
-
-/// The designs of one family with their descriptions. Warns if there is no such family.
-fn list_family(family: &str) -> Option<String> {
-    let family = family.trim_start_matches('@').trim_end_matches('/');
-    let mut designs = library::shipped_names();
-    designs.retain(|name| name.split('/').next() == Some(family));
-    if designs.is_empty() {
-        say::diagnostic(&Diagnostic::warning("unknown-family").value("name", family));
-        return None;
-    }
-    let mut text = String::new();
-    for name in designs {
-        let _ = writeln!(text, "{name}");
-        if let Some(description) = library::description(name) {
-            let _ = writeln!(text, "    {}", layout::wrapped(description, 4, 4));
-        }
-    }
-    Some(text)
 }
 
 /// Prompts for the values that the command line omits. Enter accepts the default in brackets.

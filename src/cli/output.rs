@@ -2,17 +2,13 @@
 //! renamed, so an interruption leaves the old or the new version.
 
 use super::retention::{self, Destination};
-use super::{
-    Failure, figure_size, interrupted, invocation, overwrite, presentation, progress, say,
-};
+use super::{Failure, figure_size, interrupted, overwrite, presentation, progress, say};
 use quorate_analysis::analysis::decision::Decision;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::lock::Lock;
 use quorate_analysis::report::files::replace::prepare;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::pictures::plot::Chart;
 use quorate_runner::runner::RunOutcome;
-use serde::Serialize;
 use std::cell::OnceCell;
 use std::fs;
 use std::io::{BufWriter, ErrorKind, Write};
@@ -30,11 +26,6 @@ const FIGURES: [&str; 6] = [
 ];
 /// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
-
-/// A result as JSON, with the record of the command line as its `settings`.
-pub(super) fn json(result: &impl Serialize) -> String {
-    json::with_settings(result, invocation::settings().as_ref())
-}
 
 /// Prints a result. A reader that has gone away (`| head`) is no error; a full
 /// disk is.

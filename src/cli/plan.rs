@@ -5,10 +5,11 @@ use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::targets::{self, Target};
-use super::{Ending, Failure, Outcome};
+use super::{Ending, Failure, Outcome, invocation};
 use super::{downtime_cost, presentation};
 use crate::api::{self, Lost, Nanos, PlanOptions, PlanReport};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures::plan::chart_in;
 use quorate_analysis::report::text::plan as text;
 use quorate_analysis::report::text::summary::plan as summary;
@@ -105,7 +106,8 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let output = arguments.output.out.as_deref();
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
-    let report = api::plan(&design, &options, &progress)?;
+    let mut report = api::plan(&design, &options, &progress)?;
+    invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
@@ -115,11 +117,11 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
         ),
-        Format::Json => output::json(&report),
+        Format::Json => json::indented(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("plan.json", &output::json(&report))?;
+        output.text("plan.json", &json::indented(&report))?;
         let front = |confidence| chart_in(&report, confidence, presentation::language());
         if let Some(chart) = report.confidence().and_then(front) {
             output.chart("pareto", &chart)?;

@@ -5,7 +5,8 @@ use super::{Ending, Outcome, output};
 use crate::api::{self, ProtocolsOptions};
 use clap::Args;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::text::protocols as report;
+use quorate_analysis::report::text::details::protocols as details;
+use quorate_analysis::report::text::protocols::csv;
 
 /// Arguments of `quorate protocols`.
 #[derive(Clone, Debug, Args)]
@@ -26,11 +27,11 @@ pub fn protocols(arguments: &ProtocolsArguments) -> Outcome {
     let kinds = &result.protocols;
     output::print(&match arguments.format {
         Format::Json => json::indented(&result),
-        Format::Md => report::markdown(kinds),
-        Format::Csv => report::csv(kinds),
+        Format::Md => details::markdown(kinds),
+        Format::Csv => csv(kinds),
         Format::Human => match (&arguments.kind, kinds.first()) {
-            (Some(_), Some(kind)) => report::detail(kind),
-            _ => report::list(kinds),
+            (Some(_), Some(kind)) => details::detail(kind),
+            _ => details::list(kinds),
         },
     })?;
     Ok(Ending::Ok)

@@ -10,7 +10,7 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
 use clap::Args;
-use quorate_analysis::report::document::Verbatim;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
@@ -85,7 +85,6 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
             .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
     }
     let language = presentation::wording().language();
-    let full = || text::report_in(&replay, language);
     let labels = |service: &str| design.label(service, language).to_owned();
     let has_operators = !design.scenario().operators.is_empty();
     // `explore` does not model overload.
@@ -96,15 +95,15 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.format {
         // The summary shows no signals.
-        Format::Human if arguments.all => full(),
+        Format::Human if arguments.all => presentation::in_full(Format::Human, &[&replay]),
         Format::Human | Format::Md => presentation::text(
             arguments.format,
-            &[&Verbatim(full)],
+            &[&replay],
             &replay.assumed,
             |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),
         ),
-        Format::Json => output::json(&replay),
+        Format::Json => json::indented(&replay),
         Format::Csv => text::csv(&replay.timelines),
     })?;
     if let Some(folder) = folder {
@@ -121,7 +120,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
 }
 
 fn write(folder: &Output, replay: &Replay) -> Result<(), Failure> {
-    folder.text("replay.json", &output::json(replay))?;
+    folder.text("replay.json", &json::indented(replay))?;
     folder.text("replay.csv", &text::csv(&replay.timelines))?;
     let Some(timeline) = replay
         .timelines

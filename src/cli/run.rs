@@ -4,10 +4,11 @@ use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, presentation, say};
+use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::{self, RunOptions};
 use clap::Args;
 use quorate_analysis::report::files::csv;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::summary::{self, claim};
 use quorate_runner::runner::RunOutcome;
 use std::path::{Path, PathBuf};
@@ -51,7 +52,8 @@ pub fn run(arguments: &RunArguments) -> Outcome {
         .as_ref()
         .is_ok_and(|run| run.outcome.engine == "simulate");
     progress.finish(arguments.effort.level_in_force().filter(|_| simulated));
-    let run = run?;
+    let mut run = run?;
+    invocation::record(&mut run.settings);
     let shown = arguments.services.shown(&run.outcome);
     let rows = || csv::replications(slice::from_ref(&run.outcome));
     output::print(&match format {
@@ -62,11 +64,11 @@ pub fn run(arguments: &RunArguments) -> Outcome {
             |wording| summary::run::of(&shown, wording),
             next(arguments, &shown),
         ),
-        Format::Json => output::json(&run),
+        Format::Json => json::indented(&run),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        output.text("run.json", &output::json(&run))?;
+        output.text("run.json", &json::indented(&run))?;
         output.text("replications.csv", &rows())?;
         output.plots(slice::from_ref(&shown))?;
     }

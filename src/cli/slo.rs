@@ -9,6 +9,7 @@ use super::{Ending, Outcome};
 use super::{invocation, presentation};
 use crate::api::{self, Nanos, SloOptions, SloReport};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::slo as text;
 use quorate_analysis::report::text::summary::slo as summary;
 use quorate_core::diagnostic::Diagnosed;
@@ -63,9 +64,10 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
         .transpose()?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::slo(&design, &options, &progress)?;
+    invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
 
-    let json = output::json(&report);
+    let json = json::indented(&report);
     report.reword(presentation::wording());
     let lines = text::by_risk(&report);
     let next = lines.first().map(|line| next(arguments, &report, line));

@@ -7,9 +7,10 @@ use super::presentation;
 use super::progress::Progress;
 use super::report::date;
 use super::targets::{self, Target};
-use super::{Ending, Outcome};
+use super::{Ending, Outcome, invocation};
 use crate::api::{self, SolveForOptions, SolveForReport};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::solve_for as text;
 use quorate_analysis::report::text::summary::solve_for as summary;
 use quorate_core::diagnostic::Diagnosed;
@@ -61,8 +62,9 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     let output = output.map(Output::new).transpose()?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::solve_for(&design, &options, &progress)?;
+    invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
-    let json = output::json(&report);
+    let json = json::indented(&report);
     report.reword(presentation::wording());
     let days = report.demand.and_then(|demand| demand.days);
     let date = days.and_then(|days| match &report.series_end {

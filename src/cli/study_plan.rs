@@ -4,7 +4,6 @@ use super::options::EffortOptions;
 use super::progress::Progress;
 use super::{Ending, Outcome, output};
 use crate::api::{self, Source, StudyOptions};
-use crate::render::study_cost;
 use clap::Args;
 use quorate_analysis::report::files::json;
 use std::path::PathBuf;
@@ -32,7 +31,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let cost = api::study_cost(&source, &options, &Progress::new("", true))?;
     output::print(&match arguments.format.as_str() {
         "json" => json::indented(&cost),
-        _ => study_cost::human(&cost),
+        _ => cost.to_string(),
     })?;
     Ok(Ending::Ok)
 }

@@ -6,10 +6,11 @@ use super::options::{self, Format, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, presentation};
+use super::{Ending, Outcome, invocation, presentation};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, Verification, VerifyOptions};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::{summary, verify as text};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
@@ -59,9 +60,10 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
     };
     let progress = Progress::new(design.name(), arguments.no_progress);
     let mut verification = api::verify(&design, &options, &progress)?;
+    invocation::record(&mut verification.settings);
     progress.clear();
 
-    let json = output::json(&verification);
+    let json = json::indented(&verification);
     for engine in &mut verification.engines {
         engine.reword(presentation::wording());
     }

@@ -17,4 +17,5 @@ mod renderers;
 pub mod report;
 pub mod runner;
 pub mod scenario;
+mod settings;
 pub mod world;

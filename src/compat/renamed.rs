@@ -144,22 +144,6 @@ pub mod report {
     };
 }
 
-pub mod report_files_json {
-    use quorate_analysis::report::files::json::{Settings, with_settings};
-    use std::sync::OnceLock;
-
-    static SETTINGS: OnceLock<Option<Settings>> = OnceLock::new();
-
-    /// Makes [`pretty`] record these settings in every result. Only the first call counts.
-    pub fn made_with(settings: impl FnOnce() -> Option<Settings>) {
-        SETTINGS.get_or_init(settings);
-    }
-
-    pub fn pretty(value: &impl serde::Serialize) -> String {
-        with_settings(value, SETTINGS.get().and_then(Option::as_ref))
-    }
-}
-
 pub mod report_page {
     pub use crate::report::page::Results as Found;
 }

@@ -9,7 +9,7 @@ pub mod files {
         pub use quorate_analysis::report::files::csv::{Rows, replications};
     }
     pub mod json {
-        pub use crate::compat::renamed::report_files_json::*;
+        pub use crate::compat::settings::{made_with, pretty};
         pub use quorate_analysis::report::files::json::{FILES, SETTINGS, Settings};
     }
     #[cfg(feature = "files")]
@@ -88,9 +88,8 @@ pub mod text {
     }
     pub mod audit {
         pub use crate::compat::renamed::report_text_audit::*;
-        pub use crate::render::audit::{
-            AuditReport, Cost, FindingReport, ImportReport, csv, human, markdown,
-        };
+        pub use crate::render::audit::{AuditReport, Cost, FindingReport, ImportReport, csv};
+        pub use crate::render::audit_details::{human, markdown};
     }
     pub mod claims {
         pub use crate::compat::renderers::claims::*;
@@ -137,8 +136,9 @@ pub mod text {
     }
     pub use crate::compat::renderers::planned;
     pub mod protocols {
+        pub use quorate_analysis::report::text::details::protocols::{detail, list, markdown};
         pub use quorate_analysis::report::text::protocols::{
-            Basis, Default, Entry, Later, Protocol, all, csv, detail, list, markdown, named,
+            Basis, Default, Entry, Later, Protocol, all, csv, named,
         };
     }
     pub mod replay {

@@ -1,11 +1,8 @@
-//! The findings of an audit and their costs: in the style of compiler messages, and as JSON, CSV
-//! and Markdown.
+//! The findings of an audit with their costs, their order, and their JSON and CSV.
 
-use quorate_analysis::report::document::{Document, headings};
 use quorate_analysis::report::escape::{csv_cell, terminal};
 use quorate_analysis::report::files::csv::Rows;
-use quorate_analysis::report::text::numbers;
-use quorate_core::diagnostic::{Wording, message};
+use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Severity, model_rules};
@@ -14,11 +11,6 @@ use quorate_import::configuration::secret;
 use quorate_import::configuration::source::Place;
 use serde::Serialize;
 use std::cmp::Ordering;
-use std::collections::BTreeSet;
-use std::fmt::Write;
-
-/// Further locations of one finding that are listed; the others are counted.
-const MAX_LOCATIONS: usize = 4;
 
 /// The downtime that a finding causes.
 #[derive(Clone, Debug, Serialize)]
@@ -73,7 +65,6 @@ pub struct FindingReport {
     pub(crate) width: usize,
     /// `message` and `write` in Korean, where the rule has them.
     #[serde(skip)]
-    #[cfg_attr(not(feature = "terminal"), expect(dead_code))]
     pub(crate) korean: Option<[String; 2]>,
 }
 
@@ -115,15 +106,22 @@ impl FindingReport {
     }
 
     /// `message` and `write` in a language, or else in English.
-    #[cfg(feature = "terminal")]
-    pub(crate) fn texts(&self, language: quorate_core::diagnostic::Language) -> [&str; 2] {
+    pub(crate) fn texts(&self, language: Language) -> [&str; 2] {
         let korean = self
             .korean
             .as_ref()
-            .filter(|_| language == quorate_core::diagnostic::Language::Korean);
+            .filter(|_| language == Language::Korean);
         korean.map_or([&self.message, &self.write], |[message, write]| {
             [message, write]
         })
+    }
+
+    pub(super) fn severity_label(&self) -> Diagnostic {
+        match self.severity {
+            name if name == Severity::Error.name() => message("summary-audit-error"),
+            name if name == Severity::Warning.name() => message("summary-audit-warning"),
+            _ => message("summary-audit-note"),
+        }
     }
 
     /// Whether it comes from the model. Two such findings are never repeats of each other.
@@ -239,123 +237,14 @@ pub(super) fn grouped(report: &AuditReport) -> Vec<Vec<&FindingReport>> {
     groups
 }
 
-/// Compiler-style text, by cost. Repeats of a finding are grouped.
-pub fn human(report: &AuditReport) -> String {
-    let groups = grouped(report);
-    let mut text = String::new();
-    for group in &groups {
-        write_group(&mut text, group);
-    }
-    let count = |severity: &str| {
+/// The numbers of errors, warnings and notes, without repeats.
+pub(super) fn severity_counts(groups: &[Vec<&FindingReport>]) -> [usize; 3] {
+    [Severity::Error, Severity::Warning, Severity::Note].map(|severity| {
         groups
             .iter()
-            .filter(|group| group[0].severity == severity)
+            .filter(|group| group[0].severity == severity.name())
             .count()
-    };
-    let counts =
-        ["error", "warning", "note"].map(|severity| numbers::counted(count(severity), severity));
-    let _ = writeln!(text, "{}", counts.join(", "));
-    for note in &report.notes {
-        let _ = writeln!(text, "{}", terminal(note));
-    }
-    text
-}
-
-fn write_group(text: &mut String, group: &[&FindingReport]) {
-    let first = group[0];
-    let _ = writeln!(
-        text,
-        "{}[{}]: {}",
-        first.severity,
-        first.code,
-        terminal(&first.message)
-    );
-    let margin = " ".repeat(first.line.to_string().len());
-    let _ = writeln!(
-        text,
-        "{margin}--> {}:{}:{}",
-        terminal(&first.file),
-        first.line,
-        first.column
-    );
-    if !first.written.is_empty() {
-        let remaining = first
-            .written
-            .chars()
-            .count()
-            .saturating_sub(first.column - 1)
-            .max(1);
-        let carets = "^".repeat(first.width.min(remaining));
-        let before = " ".repeat(first.column - 1);
-        let _ = writeln!(text, "{} | {}", first.line, first.written);
-        let _ = writeln!(text, "{margin} | {before}{carets}");
-    }
-    match &first.cost {
-        Some(cost) if cost.is_significant() || !first.about_data => {
-            let _ = writeln!(text, "{margin} = {}", cost_text(cost));
-        }
-        _ if first.about_data => {
-            let _ = writeln!(
-                text,
-                "{margin} = this risks data loss, whatever its effect on downtime"
-            );
-        }
-        _ => {}
-    }
-    if !first.write.is_empty() {
-        let _ = writeln!(text, "{margin} = fix: {}", terminal(&first.write));
-    }
-    if let Some(basis) = &first.basis {
-        let _ = writeln!(text, "{margin} = evidence: {basis}");
-    }
-    let others: Vec<String> = (group[1..].iter().take(MAX_LOCATIONS))
-        .map(|other| match other.file == first.file {
-            true => format!("line {}", other.line),
-            false => format!("{}:{}", other.file, other.line),
-        })
-        .collect();
-    if !others.is_empty() {
-        let more = group.len() - 1 - others.len();
-        let more = if more > 0 {
-            format!(" and {more} more")
-        } else {
-            String::new()
-        };
-        let _ = writeln!(
-            text,
-            "{margin} = also {}{more}",
-            terminal(&others.join(", "))
-        );
-    }
-    text.push('\n');
-}
-
-/// What a finding costs, in words.
-pub(crate) fn cost_text(cost: &Cost) -> String {
-    let Estimate {
-        estimate,
-        low,
-        high,
-        ..
-    } = cost.minutes_per_year;
-    let minutes = |minutes: f64| numbers::length(minutes * 60.0);
-    match cost.is_significant() {
-        true => format!(
-            "causes {} of downtime per year for {} (confidence interval {} to {})",
-            minutes(estimate),
-            terminal(&cost.service),
-            minutes(low),
-            minutes(high)
-        ),
-        false if high < 0.0 => format!(
-            "causes no downtime: with the fix, {} would be down longer",
-            terminal(&cost.service)
-        ),
-        false => format!(
-            "no statistically significant downtime: at most {} per year at the central values",
-            minutes(high.max(0.0))
-        ),
-    }
+    })
 }
 
 /// A row for each finding.
@@ -388,44 +277,6 @@ pub fn csv(report: &AuditReport) -> String {
         ]);
     }
     rows.text()
-}
-
-/// A table in Markdown.
-pub fn markdown(report: &AuditReport) -> String {
-    let mut rows = Vec::new();
-    let mut seen = BTreeSet::new();
-    for finding in
-        (report.findings.iter()).filter(|finding| seen.insert((&finding.code, &finding.message)))
-    {
-        let minutes = finding.cost.as_ref().map_or(String::new(), |cost| {
-            numbers::significant(cost.minutes_per_year.estimate, 3)
-        });
-        let repeats = (report.findings.iter())
-            .filter(|other| (&other.code, &other.message) == (&finding.code, &finding.message));
-        let locations = Vec::from_iter(repeats.map(|copy| format!("{}:{}", copy.file, copy.line)));
-        rows.push(vec![
-            finding.code.clone(),
-            finding.severity.to_owned(),
-            locations.join(", "),
-            finding.message.clone(),
-            minutes,
-        ]);
-    }
-    let mut document = Document::new(Wording::NEUTRAL);
-    if rows.is_empty() {
-        document.sentence(message("details-audit-no-findings"));
-    }
-    document.table(
-        headings([
-            "heading-code",
-            "heading-severity",
-            "heading-location",
-            "heading-finding",
-            "heading-downtime-minutes-per-year",
-        ]),
-        rows,
-    );
-    document.markdown()
 }
 
 /// A scenario that was imported, with the settings that it was made from.

@@ -1,11 +1,10 @@
 //! The summary of an audit: how many findings there are, and which cause the most downtime.
 
 use super::import_summary as import;
-use crate::render::audit::{AuditReport, FindingReport, grouped};
+use crate::render::audit::{AuditReport, FindingReport, grouped, severity_counts};
 use quorate_analysis::report::text::numbers;
 use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
-use quorate_import::configuration::audit::Severity;
 use quorate_import::configuration::audit::model_rules::AVAILABILITY;
 
 const MAX_LINES: usize = 30;
@@ -23,11 +22,7 @@ pub(crate) fn first_finding(report: &AuditReport) -> Option<&FindingReport> {
 pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, MAX_LINES);
     let groups = grouped(report);
-    let count = |severity: Severity| {
-        let has_severity = |group: &&Group<'_>| group[0].severity == severity.name();
-        groups.iter().filter(has_severity).count()
-    };
-    let [errors, warnings, notes] = [Severity::Error, Severity::Warning, Severity::Note].map(count);
+    let [errors, warnings, notes] = severity_counts(&groups);
     let is_partial = diagnostics.iter().any(import::is_about_unread_file);
     let tone = match (errors, warnings) {
         (0, 0) if !is_partial => Tone::Good,
@@ -107,7 +102,7 @@ fn table(groups: &[Group<'_>], diagnostics: &[Diagnostic], wording: Wording) -> 
         };
         let [problem, _] = first.texts(wording.language());
         vec![
-            text(severity(first)),
+            text(first.severity_label()),
             first.code.clone(),
             downtime(first, wording),
             text(finding.value("place", location).value("text", problem)),
@@ -139,14 +134,6 @@ fn table(groups: &[Group<'_>], diagnostics: &[Diagnostic], wording: Wording) -> 
         rows: groups.iter().map(row).collect(),
         numeric: vec![2],
         legend: legend.into_iter().map(text).collect(),
-    }
-}
-
-fn severity(finding: &FindingReport) -> Diagnostic {
-    match finding.severity {
-        name if name == Severity::Error.name() => message("summary-audit-error"),
-        name if name == Severity::Warning.name() => message("summary-audit-warning"),
-        _ => message("summary-audit-note"),
     }
 }
 

@@ -1,8 +1,8 @@
 //! The contents of a checked design.
 
+use quorate_analysis::report::document::{Details, Document};
 use quorate_analysis::report::files::json::Settings;
-use quorate_analysis::report::text::numbers::counted;
-use quorate_core::diagnostic::Diagnostic;
+use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -80,43 +80,64 @@ pub struct CheckedParameter {
     pub from: String,
 }
 
-/// The text for a terminal.
-pub(crate) fn human(check: &Check) -> String {
-    let mut diagnostics = check.diagnostics.iter();
-    let verdict = match diagnostics.any(|note| note.is("check-no-service")) {
-        true => "valid, but it has no service",
-        false => "valid",
-    };
-    let mut text = format!(
-        "{}: {verdict}; {}, {}, {}, {}, {}\n",
-        check.scenario,
-        counted(check.nodes.len(), "node"),
-        counted(check.processes.len(), "process"),
-        counted(check.protocols.len(), "protocol"),
-        counted(check.services.len(), "service"),
-        counted(check.timers, "timer"),
-    );
-    for (kind, areas) in [("zone", &check.zones), ("region", &check.regions)] {
-        for (name, nodes) in areas {
-            text += &format!("  {kind} {name}: {}\n", nodes.join(" "));
+impl Check {
+    /// The numbers of its nodes, processes, protocols and services.
+    pub(super) fn contents(&self) -> Diagnostic {
+        message("summary-check-contents")
+            .value("nodes", self.nodes.len())
+            .value("processes", self.processes.len())
+            .value("protocols", self.protocols.len())
+            .value("service_count", self.services.len())
+    }
+}
+
+impl Details for Check {
+    fn add_to(&self, document: &mut Document) {
+        let lacks_service = self
+            .diagnostics
+            .iter()
+            .any(|note| note.is("check-no-service"));
+        document.heading(
+            message("details-check-title")
+                .value("name", &self.scenario)
+                .value("lacks_service", lacks_service)
+                .value("contents", self.contents())
+                .value("timers", self.timers),
+        );
+        for (line, areas) in [
+            (message("details-check-zone"), &self.zones),
+            (message("details-check-region"), &self.regions),
+        ] {
+            for (name, nodes) in areas {
+                document.indented(
+                    1,
+                    line.clone()
+                        .value("name", name)
+                        .value("nodes", nodes.join(" ")),
+                );
+            }
         }
+        for name in &self.dependencies {
+            document.indented(1, message("details-check-dependency").value("name", name));
+        }
+        for range in &self.ranges {
+            let line = message("details-check-range")
+                .value("input", &range.input)
+                .value("low", &range.between[0])
+                .value("high", &range.between[1])
+                .value("central", &range.central);
+            document.indented(1, line);
+        }
+        // Not wrapped, so that grep finds a parameter with its value and source.
+        document.verbatim(String::from_iter(
+            self.lines.iter().map(|line| format!("  {line}\n")),
+        ));
     }
-    text.extend((check.dependencies.iter()).map(|name| format!("  dependency {name}\n")));
-    for CheckedRange {
-        input,
-        between: [low, high],
-        central,
-    } in &check.ranges
-    {
-        text += &format!("  range {input}: {low} to {high}, central value {central}\n");
-    }
-    text.extend(check.lines.iter().map(|line| format!("  {line}\n")));
-    text
 }
 
 /// The text that the command line prints.
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))
+        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
     }
 }

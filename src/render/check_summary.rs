@@ -20,11 +20,7 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
             message("summary-check-warnings").value("count", count),
         ),
     };
-    let mut contents = message("summary-check-contents")
-        .value("nodes", check.nodes.len())
-        .value("processes", check.processes.len())
-        .value("protocols", check.protocols.len())
-        .value("service_count", check.services.len());
+    let mut contents = check.contents();
     for (more, count) in [
         (message("summary-check-zones"), check.zones.len()),
         (message("summary-check-regions"), check.regions.len()),

@@ -2,6 +2,7 @@
 //! All others are in `quorate-analysis`, which an edit to an importer or a page does not rebuild.
 
 pub(crate) mod audit;
+pub(crate) mod audit_details;
 #[cfg(feature = "terminal")]
 pub(crate) mod audit_summary;
 pub(crate) mod check;

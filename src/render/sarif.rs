@@ -1,6 +1,7 @@
 //! Findings as SARIF 2.1.0, with the properties that GitHub code scanning requires.
 
-use crate::render::audit::{AuditReport, FindingReport, cost_text};
+use crate::render::audit::{AuditReport, FindingReport};
+use crate::render::audit_details::cost_text;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_import::configuration::audit::Rules;
 use serde_json::{Value, json};

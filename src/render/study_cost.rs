@@ -1,9 +1,9 @@
 //! The estimated size and run time of a study, and its text for a terminal.
 
-use quorate_analysis::report::text::numbers::{counted, length};
+use quorate_analysis::report::document::{Details, Document};
+use quorate_core::diagnostic::{Wording, message};
 use serde::Serialize;
 use std::fmt;
-use std::fmt::Write;
 
 /// The size of a study, and an estimate of its cost.
 #[derive(Clone, Debug, Serialize)]
@@ -31,28 +31,32 @@ pub struct StudyCost {
     pub threads: usize,
 }
 
-/// The text for a terminal.
-pub(crate) fn human(cost: &StudyCost) -> String {
-    let mut text = format!(
-        "{}: {}, {}",
-        cost.study,
-        counted(cost.points, "point"),
-        counted(cost.rows, "row")
-    );
-    for (path, values) in &cost.paths {
-        let _ = write!(text, "\n  {path}: {}", counted(*values, "value"));
+impl Details for StudyCost {
+    fn add_to(&self, document: &mut Document) {
+        document.heading(
+            message("study-cost-title")
+                .value("study", &self.study)
+                .value("points", self.points)
+                .value("rows", self.rows),
+        );
+        for (path, count) in &self.paths {
+            document.indented(
+                1,
+                message("study-cost-path")
+                    .value("path", path)
+                    .value("count", count),
+            );
+        }
+        document.line(
+            message("study-cost-estimate")
+                .value("cpu", self.cpu_s)
+                .value("elapsed", self.cpu_s / self.threads as f64)
+                .value("threads", self.threads)
+                .value("size", size(self.csv_bytes))
+                .value("trials", self.points_tried),
+        );
+        document.sentence(message("study-cost-drawing"));
     }
-    let _ = writeln!(
-        text,
-        "\nabout {} of CPU time, {} on {}, and {} of CSV (estimated from {})\n\
-         Drawing is not included: each figure takes one to a few seconds.",
-        length(cost.cpu_s),
-        length(cost.cpu_s / cost.threads as f64),
-        counted(cost.threads, "thread"),
-        size(cost.csv_bytes),
-        counted(cost.points_tried, "trial point")
-    );
-    text
 }
 
 fn size(bytes: f64) -> String {
@@ -65,6 +69,6 @@ fn size(bytes: f64) -> String {
 /// The text that the command line prints.
 impl fmt::Display for StudyCost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))
+        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
     }
 }

@@ -536,7 +536,8 @@ fn markup_in_values_and_names_stays_text_in_markdown() {
     let files = ["two.toml", "script.toml"].map(|name| inside(&place, name));
     let timeline = succeeds(&["replay", &files[0], &files[1], "--format", "md"]);
     assert!(
-        timeline.starts_with("````text\n") && timeline.contains("\n````\n\n### Assumptions"),
+        timeline.starts_with(r"### \<b> \`\`\` on ")
+            && timeline.contains("\n```\n\n### Assumptions"),
         "{timeline}"
     );
 }

@@ -4,14 +4,14 @@
 use super::Compared;
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::analysis::decision::Decision;
-use quorate_analysis::report::files::json::sign;
+use quorate_analysis::report::files::json::{Settings, settings_of_design};
 use quorate_analysis::report::text::comparison::{Difference, Odds};
 use quorate_analysis::report::text::decision::DecisionText;
 use quorate_core::diagnostic::{Diagnostic, Wording};
 use quorate_runner::runner::RunOutcome;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::outcome::in_order;
-use serde::{Serialize, Serializer, ser};
+use serde::{Serialize, Serializer};
 
 #[derive(Serialize)]
 struct ComparisonJson<'a> {
@@ -32,6 +32,7 @@ struct DesignJson<'a> {
     varied: Vec<(String, String)>,
     #[serde(flatten)]
     assumed: Option<&'a Assumed>,
+    settings: Settings,
 }
 
 #[derive(Serialize)]
@@ -55,14 +56,23 @@ struct DecisionJson<'a> {
 impl Serialize for Compared {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let comparison = &self.comparison;
-        let design = |(index, outcome): (usize, _)| DesignJson {
-            outcome,
-            design: self.descriptions.get(index),
-            varied: self.varied.get(index).cloned().unwrap_or_default(),
-            assumed: self
-                .assumed_by_design
-                .get(index)
-                .map(|(_, assumed)| assumed),
+        let design = |(index, outcome): (usize, _)| {
+            let varied = self.varied.get(index).cloned().unwrap_or_default();
+            DesignJson {
+                outcome,
+                design: self.descriptions.get(index),
+                assumed: self
+                    .assumed_by_design
+                    .get(index)
+                    .map(|(_, assumed)| assumed),
+                settings: settings_of_design(
+                    &self.settings,
+                    index,
+                    comparison.designs.len(),
+                    &varied,
+                ),
+                varied,
+            }
         };
         let difference = |difference| {
             let [by_time, requests] = comparison.odds(difference);
@@ -84,8 +94,6 @@ impl Serialize for Compared {
             assumed: &self.assumed,
             decision: self.decision.as_ref().map(decision),
         };
-        let mut json = serde_json::to_value(json).map_err(ser::Error::custom)?;
-        sign(&mut json, &self.settings);
         json.serialize(serializer)
     }
 }

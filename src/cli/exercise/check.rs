@@ -6,8 +6,7 @@ use crate::cli::progress::Progress;
 use crate::cli::{Failure, presentation, say};
 use crate::lab::answer;
 use crate::lab::key::Key;
-use quorate_analysis::report::escape::terminal;
-use quorate_analysis::report::text::layout::folded;
+use quorate_analysis::report::document::{Details, Document};
 use quorate_core::diagnostic::{Diagnostic, Severity, message};
 use quorate_core::scenario::disk::DiskFiles;
 use quorate_core::scenario::document::Value;
@@ -83,16 +82,16 @@ fn unused_numbers(file: &ExerciseFile) -> Vec<Diagnostic> {
         .collect()
 }
 
-impl Checked {
-    pub fn human(&self) -> String {
-        let valid = message("teaching-valid").value("file", &self.exercise);
-        let valid = valid.value("count", self.answers.len());
-        let mut text = format!("{}\n", terminal(&valid.text(presentation::wording())));
+impl Details for Checked {
+    fn add_to(&self, document: &mut Document) {
+        document.line(
+            message("teaching-valid")
+                .value("file", &self.exercise)
+                .value("count", self.answers.len()),
+        );
         for (index, answer) in self.answers.iter().enumerate() {
-            text += &format!("  {}. {}", index + 1, folded(&terminal(answer)));
+            document.indented(1, format!("{}. {answer}", index + 1));
         }
-        self.remarks
-            .iter()
-            .fold(text, |text, line| text + &terminal(line) + "\n")
+        document.verbatim(self.remarks.join("\n"));
     }
 }

@@ -6,8 +6,9 @@ use crate::cli::options::{Format, duration};
 use crate::cli::output::{self, Output};
 use crate::cli::progress::Progress;
 use crate::cli::record_options::date_order;
-use crate::cli::{Ending, Outcome, presentation, say};
+use crate::cli::{Ending, Outcome, invocation, presentation, say};
 use clap::Args;
+use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{measured as text, summary};
 use std::path::{Path, PathBuf};
@@ -76,7 +77,8 @@ pub(super) fn compare(
         OutageRecord::from_path(log)?,
         Progress::new(design.name(), true),
     );
-    let result = api::replay_measured(design, script, &log, &options, &progress)?;
+    let mut result = api::replay_measured(design, script, &log, &options, &progress)?;
+    invocation::record(&mut result.settings);
 
     let service = design.label(&result.service, presentation::wording().language());
     let details = summary::measured::details(&result, service, presentation::wording());
@@ -88,7 +90,7 @@ pub(super) fn compare(
             |wording| summary::measured::of(&result, service, wording),
             None,
         ),
-        Format::Json => output::json(&result),
+        Format::Json => json::indented(&result),
         Format::Csv => text::csv(&result),
     })?;
     // The text has the warnings already.
@@ -100,7 +102,7 @@ pub(super) fn compare(
     .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
     .for_each(say::diagnostic);
     if let Some(folder) = folder {
-        folder.text("measured.json", &output::json(&result))?;
+        folder.text("measured.json", &json::indented(&result))?;
         folder.text("measured.csv", &text::csv(&result))?;
         folder.charts(&[(
             "measured",

@@ -17,15 +17,6 @@ pub trait Details {
     fn add_to(&self, document: &mut Document);
 }
 
-/// Makes text that has a layout of its own, such as a timeline, only if it is shown.
-pub struct Verbatim<F>(pub F);
-
-impl<F: Fn() -> String> Details for Verbatim<F> {
-    fn add_to(&self, document: &mut Document) {
-        document.verbatim(self.0());
-    }
-}
-
 impl Details for Diagnostic {
     fn add_to(&self, document: &mut Document) {
         document.sentence(self.clone());
@@ -61,6 +52,8 @@ enum Block {
     /// A report collects these on its last page.
     Note(String),
     ListItem(String),
+    /// A line of an outline, at a depth from 1.
+    Indented(usize, String),
     Table(Table),
     /// A table whose last cells are too long for columns in a terminal.
     Records(Table),
@@ -128,6 +121,14 @@ impl Document {
     pub fn list_item(&mut self, text: impl Into<Cell>) {
         self.blocks
             .push(Block::ListItem(text.into().text(self.wording)));
+    }
+
+    /// Adds a line of an outline, unless it is empty. `depth` begins at 1.
+    pub fn indented(&mut self, depth: usize, text: impl Into<Cell>) {
+        let text = text.into().text(self.wording);
+        if !text.is_empty() {
+            self.blocks.push(Block::Indented(depth, text));
+        }
     }
 
     pub fn notes(&mut self, all: impl IntoIterator<Item = impl serde::Serialize>) {
@@ -198,8 +199,12 @@ impl Document {
         }));
     }
 
+    /// Adds lines that keep their layout, unless there are none.
     pub fn verbatim(&mut self, text: impl Into<String>) {
-        self.blocks.push(Block::Verbatim(text.into()));
+        let text = text.into();
+        if !text.is_empty() {
+            self.blocks.push(Block::Verbatim(text));
+        }
     }
 
     /// Adds the options that apply these `PATH=VALUE` overrides, if there are any.
@@ -251,6 +256,7 @@ mod tests {
         document.heading(hostile);
         document.line(hostile);
         document.list_item(hostile);
+        document.indented(2, hostile);
         document.records(cells!["id", "reason"], vec![cells![hostile, hostile]]);
         assert!(!document.markdown().contains("a|b") && !document.markdown().contains("\n# "));
         document.verbatim(hostile);

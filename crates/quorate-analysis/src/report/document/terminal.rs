@@ -15,6 +15,7 @@ impl Document {
         let block = |block: &Block| match block {
             Block::Heading(text) | Block::Paragraph(text) | Block::Note(text) => paragraph(text, 0),
             Block::ListItem(text) => paragraph(&format!("- {text}"), 0),
+            Block::Indented(depth, text) => paragraph(text, 2 * depth),
             Block::Table(table) => self.terminal_table(table),
             Block::Records(table) => table
                 .rows

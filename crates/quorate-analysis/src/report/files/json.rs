@@ -24,71 +24,55 @@ pub fn record_revision(settings: &mut Settings) {
 }
 
 /// Indented JSON with a newline at the end. What is not finite becomes `null`.
-#[cfg(feature = "studies")]
-pub fn indented(value: &impl Serialize) -> String {
-    with_settings(value, None)
+pub fn indented(result: &impl Serialize) -> String {
+    let json =
+        serde_json::to_value(result).expect("results have text keys and no failing serializer");
+    format!("{json:#}\n")
 }
 
-/// Indented JSON with `settings` recorded in the result, replacing any that it has.
-pub fn with_settings(value: &impl Serialize, settings: Option<&Settings>) -> String {
-    let mut result =
-        serde_json::to_value(value).expect("results have text keys and no failing serializer");
-    if let Some(settings) = settings {
-        sign(&mut result, settings);
-    }
-    format!("{result:#}\n")
-}
-
-/// Records the settings in every object that has a `version`. Each design of a comparison gets the
-/// settings that would run it alone.
-pub fn sign(result: &mut Value, settings: &Settings) {
-    let is_result = |value: &Value| value.get("version").is_some();
-    if is_result(result) || result.get(SETTINGS).is_some() {
-        result[SETTINGS] = Value::Object(settings.clone());
-    }
-    if is_result(result) {
-        return;
-    }
-    let designs = result.get_mut("designs").and_then(Value::as_array_mut);
-    let count = designs.as_ref().map_or(0, |designs| designs.len());
-    for (index, design) in designs.into_iter().flatten().enumerate() {
-        if is_result(design) {
-            let mut of_design = settings.clone();
-            // Each file gives the same number of designs: more than one if values are compared.
-            let files = settings.get(FILES).and_then(Value::as_array);
-            let file = files.and_then(|files| match design.get(VARIED) {
-                Some(_) => files.get(index * files.len() / count),
-                None => files.get(index),
-            });
-            of_design.insert(FILES.to_owned(), file.cloned().into_iter().collect());
-            set_varied(&mut of_design, &design[VARIED]);
-            design[SETTINGS] = Value::Object(of_design);
-        }
-    }
-}
-
-/// The key of the compared values in a design of a comparison.
-pub const VARIED: &str = "varied";
-
-/// Replaces the lists among the overrides by the values of one design.
-fn set_varied(settings: &mut Settings, varied: &Value) {
-    for (path, value) in varied.as_object().into_iter().flatten() {
+/// The settings that would run one of `count` compared designs alone. `varied` has its value of each path that has several.
+pub fn settings_of_design(
+    compared: &Settings,
+    index: usize,
+    count: usize,
+    varied: &[(String, String)],
+) -> Settings {
+    let list = |key| {
+        compared
+            .get(key)
+            .and_then(Value::as_array)
+            .cloned()
+            .unwrap_or_default()
+    };
+    let (files, mut overrides) = (list(FILES), list("set"));
+    let mut settings = compared.clone();
+    // If values are compared, each file gives the same number of designs.
+    let file = if varied.is_empty() {
+        index
+    } else {
+        index * files.len() / count
+    };
+    settings.insert(
+        FILES.to_owned(),
+        files.get(file).cloned().into_iter().collect(),
+    );
+    for (path, value) in varied {
         let prefix = format!("{path}=");
-        let assignment = Value::from(format!("{prefix}{}", value.as_str().unwrap_or_default()));
-        let set = settings.entry("set").or_insert(Value::Array(Vec::new()));
-        let Some(set) = set.as_array_mut() else {
-            continue;
-        };
-        let is_list = |entry: &Value| {
+        let assignment = Value::from(format!("{prefix}{value}"));
+        let sets_path = |entry: &Value| {
             entry
                 .as_str()
                 .is_some_and(|entry| entry.starts_with(&prefix))
         };
-        match set.iter().position(is_list) {
-            Some(index) => set[index] = assignment,
-            None => set.push(assignment),
+        match overrides.iter().position(sets_path) {
+            Some(position) => overrides[position] = assignment,
+            None => overrides.push(assignment),
         }
     }
+    if !overrides.is_empty() {
+        settings.insert("set".to_owned(), overrides.into());
+    }
+    settings
 }
 
 #[cfg(test)]
@@ -97,22 +81,17 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn each_result_has_the_settings_that_made_it() {
-        let settings = json!({ "files": ["a.toml", "b.toml"], "seed": "7" });
-        let settings = settings.as_object().expect("an object");
-        let mut run = json!({ "schema": 1, "version": "0.1.0" });
-        sign(&mut run, settings);
-        assert_eq!(run["settings"]["seed"], "7");
-        let mut comparison =
-            json!({ "schema": 1, "designs": [{ "version": "1" }, { "version": "1" }] });
-        sign(&mut comparison, settings);
+    fn a_compared_design_has_its_own_file_and_value() {
+        let compared = json!({ "files": ["a.toml", "b.toml"], "set": ["nodes=2,3"], "seed": "7" });
+        let compared = compared.as_object().unwrap();
+        let varied = [("nodes".to_owned(), "2".to_owned())];
         assert_eq!(
-            comparison["designs"][1]["settings"]["files"],
+            json!(settings_of_design(compared, 2, 4, &varied)),
+            json!({ "files": ["b.toml"], "set": ["nodes=2"], "seed": "7" })
+        );
+        assert_eq!(
+            settings_of_design(compared, 1, 2, &[])["files"],
             json!(["b.toml"])
         );
-        assert_eq!(comparison.get("settings"), None);
-        let mut timeline = json!({ "schema": 1, "timeline": [] });
-        sign(&mut timeline, settings);
-        assert_eq!(timeline, json!({ "schema": 1, "timeline": [] }));
     }
 }

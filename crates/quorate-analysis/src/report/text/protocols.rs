@@ -1,11 +1,10 @@
-//! The reference of all protocols: `quorate protocols`, and the tables of docs/reference/protocols.md.
+//! The result of `quorate protocols`: each model with its signals, actions and parameters, and their CSV.
 
 use crate::automaton::variables::full_name;
 use crate::data::parameters::{self, Description, Evidence, ReleaseOption};
 use crate::protocol::{self, About, CATALOGUE};
-use crate::report::escape::{csv_cell, markdown_cell};
+use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
-use crate::report::text::layout;
 use crate::scenario::defaults::{PRESET, on_one_line, presets};
 use crate::scenario::document;
 use crate::scenario::error::Result;
@@ -14,7 +13,6 @@ use crate::scenario::release::Release;
 use crate::sort::Sort;
 use serde::Serialize;
 use std::collections::BTreeMap;
-use std::fmt::Write;
 
 /// A signal, action or preset, with its description.
 #[derive(Clone, Debug, Serialize)]
@@ -118,23 +116,6 @@ impl Basis {
             releases: basis.checked.chunks_exact(2).map(range).collect(),
         })
     }
-
-    fn word(&self) -> &'static str {
-        match self.evidence {
-            Evidence::Measured => "measured",
-            Evidence::Source => "read from source",
-            Evidence::Manual => "from the manual",
-            _ => "from the literature",
-        }
-    }
-
-    fn sentence(&self) -> String {
-        let text = format!("{}: {}", self.word(), self.of);
-        match self.caveat.is_empty() {
-            true => text,
-            false => format!("{text} ({})", self.caveat),
-        }
-    }
 }
 
 /// Every kind, in the order of the catalogue.
@@ -157,7 +138,7 @@ pub fn named(name: &str) -> Result<Option<Protocol>> {
 }
 
 impl Protocol {
-    fn basis_of(&self, kind: &str) -> Option<&Basis> {
+    pub(super) fn basis_of(&self, kind: &str) -> Option<&Basis> {
         self.basis.iter().find(|basis| basis.kind == kind)
     }
 
@@ -288,132 +269,6 @@ fn comment_before(text: &str, value: usize) -> String {
     lines.join(" ")
 }
 
-/// The kinds, one line or two each.
-pub fn list(protocols: &[Protocol]) -> String {
-    let mut text = String::new();
-    for model in protocols {
-        let tag = |kind| {
-            (model.basis_of(kind)).map_or(String::new(), |basis| format!("[{}] ", basis.word()))
-        };
-        let about = format!("{}{}: {}", tag(model.kind), full(model), model.models);
-        let _ = writeln!(
-            text,
-            "{:20} {}",
-            model.kind,
-            layout::wrapped(&about, 21, 21)
-        );
-        for preset in &model.presets {
-            let _ = writeln!(
-                text,
-                "  {:18} {}",
-                preset.name,
-                layout::wrapped(&(tag(&preset.name) + &preset.says), 21, 21)
-            );
-        }
-    }
-    if let Some(model) = protocols.first() {
-        let _ = writeln!(
-            text,
-            "For signals, actions and parameters, run quorate protocols KIND, e.g. quorate protocols {}",
-            model.kind
-        );
-    }
-    text
-}
-
-fn full(model: &Protocol) -> String {
-    format!("{} {}", model.system, model.version)
-        .trim()
-        .to_owned()
-}
-
-/// The full reference of one kind.
-pub fn detail(model: &Protocol) -> String {
-    let mut text = String::new();
-    let mut line = |indent: usize, line: &str| {
-        let line = layout::wrapped(line, indent, indent + 4);
-        let _ = writeln!(text, "{:indent$}{line}", "");
-    };
-    match (
-        model
-            .presets
-            .iter()
-            .find(|preset| preset.name == model.kind),
-        model.basis.first(),
-    ) {
-        (Some(preset), Some(rules)) => {
-            line(0, &format!("{}: {}", model.kind, preset.says));
-            line(2, &format!("a preset of the kind {}", rules.kind));
-        }
-        _ => line(0, &format!("{}: {}", model.kind, full(model))),
-    }
-    line(2, &format!("modelled: {}", model.models));
-    line(2, &format!("not modelled: {}", model.leaves_out));
-    if let Some(basis) = model.basis_of(model.kind) {
-        line(2, &format!("evidence: {}", basis.sentence()));
-        if !basis.releases.is_empty() {
-            line(2, &format!("releases: {}", basis.releases.join(", ")));
-        }
-    }
-    line(2, &format!("supported faults: {}", model.faults));
-    let mut part = |title: &str, entries: &[(String, Vec<String>)]| {
-        if !entries.is_empty() {
-            line(0, "");
-            line(0, title);
-        }
-        for (entry, more) in entries {
-            line(2, entry);
-            more.iter().for_each(|more| line(4, more));
-        }
-    };
-    let named = |entries: &[Entry]| -> Vec<(String, Vec<String>)> {
-        let line = |entry: &Entry| (format!("{}: {}", entry.name, entry.says), Vec::new());
-        entries.iter().map(line).collect()
-    };
-    part(
-        "Presets: kinds that use this model with other defaults",
-        &named(&model.presets),
-    );
-    part(
-        "Signals, for expressions such as any(NAME.SIGNAL); NAME comes from [protocol.NAME]",
-        &named(&model.signals),
-    );
-    part(
-        "Actions for operators and fault scripts",
-        &named(&model.actions),
-    );
-    let parameters = model.parameters.iter().map(|param| {
-        let more = [param.says.clone(), format!("source: {}", param.source)].into_iter();
-        let later = (param.later.iter()).map(|later| {
-            format!(
-                "since {}: {} ({})",
-                later.since, later.default, later.source
-            )
-        });
-        let also = param.also.iter().map(|name| format!("alias: {name}"));
-        let more = more
-            .chain(also)
-            .chain(
-                param
-                    .unit
-                    .iter()
-                    .map(|unit| format!("a bare number is in {unit}")),
-            )
-            .chain(later)
-            .chain(param.limits.iter().cloned());
-        let more = more.filter(|text| !text.is_empty());
-        (
-            format!("{} = {}", param.name, param.default),
-            more.collect(),
-        )
-    });
-    part(
-        "Parameters and their defaults (lab: measured by this project on the real software)",
-        &parameters.collect::<Vec<_>>(),
-    );
-    text
-}
-
 /// One row for each signal, action and parameter.
 pub fn csv(protocols: &[Protocol]) -> String {
     let mut rows = Rows::new(["kind", "what", "name", "default", "says", "source"]);
@@ -438,70 +293,6 @@ pub fn csv(protocols: &[Protocol]) -> String {
         }
     }
     rows.text()
-}
-
-/// All signals and actions as tables of Markdown.
-pub fn markdown(protocols: &[Protocol]) -> String {
-    let cell = markdown_cell;
-    let mut text =
-        "| kind | system | modelled | not modelled |\n| --- | --- | --- | --- |\n".to_owned();
-    for model in protocols {
-        let cells = [model.system, model.models, model.leaves_out];
-        let cells = cells.map(cell).join(" | ");
-        let _ = writeln!(text, "| [`{0}`](#{0}) | {cells} |", model.kind);
-    }
-    text += "\n| kind or preset | evidence | releases |\n| --- | --- | --- |\n";
-    for basis in protocols.iter().flat_map(|model| &model.basis) {
-        let (evidence, releases) = (cell(&basis.sentence()), basis.releases.join(", "));
-        let _ = writeln!(text, "| `{}` | {evidence} | {releases} |", basis.kind);
-    }
-    for model in protocols {
-        let _ = write!(text, "\n### {}\n\n{}.\n\n", model.kind, full(model));
-        let _ = write!(text, "Supported faults: {}\n\n", model.faults);
-        text += "| signal | meaning |\n| --- | --- |\n";
-        for signal in &model.signals {
-            let _ = writeln!(text, "| `{}` | {} |", signal.name, cell(&signal.says));
-        }
-        if !model.actions.is_empty() {
-            text += "\n| action | effect |\n| --- | --- |\n";
-            for action in &model.actions {
-                let _ = writeln!(text, "| `{}` | {} |", action.name, cell(&action.says));
-            }
-        }
-        if !model.presets.is_empty() {
-            text += "\n| preset (`kind`) | has the defaults of |\n| --- | --- |\n";
-            for preset in &model.presets {
-                let _ = writeln!(text, "| `{}` | {} |", preset.name, cell(&preset.says));
-            }
-        }
-        text += &releases(model);
-    }
-    text
-}
-
-/// What `release = "..."` changes, if anything.
-fn releases(model: &Protocol) -> String {
-    let mut changes: Vec<(&Later, &Default)> = (model.parameters.iter())
-        .flat_map(|parameter| parameter.later.iter().map(move |later| (later, parameter)))
-        .collect();
-    if changes.is_empty() {
-        return String::new();
-    }
-    changes.order_by_key(|(later, _)| later.since.order());
-    let mut text = "\n| since release | parameter | old default | new default | source |\n\
-                    | --- | --- | --- | --- | --- |\n"
-        .to_owned();
-    for (later, parameter) in changes {
-        let cells = [&later.default, &later.source].map(|text| markdown_cell(text));
-        let before = markdown_cell(&parameter.default);
-        let (since, name) = (&later.since, &parameter.name);
-        let _ = writeln!(
-            text,
-            "| {since} | `{name}` | {before} | {} | {} |",
-            cells[0], cells[1]
-        );
-    }
-    text
 }
 
 #[cfg(test)]

@@ -1,36 +1,27 @@
 //! The result of a replay as text, and as CSV for comparison with the real daemons.
 
 use crate::analysis::replay::Replay;
-use crate::diagnostic::{Language, message};
-use crate::experiment::replay::text::localised;
+use crate::diagnostic::{Wording, message};
 use crate::experiment::replay::{Event, Timeline};
+use crate::report::document::{Details, Document};
 use crate::report::files::csv::Rows;
 use crate::report::text::replay_load::{self, Moment};
-use std::fmt::{self, Write};
+use std::fmt::Write;
 
 /// The timelines of a replay, with the services and signals that it selects.
 pub fn report(replay: &Replay) -> String {
-    report_in(replay, Language::English)
+    Document::of(replay, Wording::NEUTRAL).terminal()
 }
 
-/// [`report`] in a language.
-pub fn report_in(replay: &Replay, language: Language) -> String {
-    let title = message("timeline-title").value("script", &replay.script);
-    let title = localised(&title.value("scenario", &replay.scenario), language);
-    let signals = (!replay.all_signals).then_some(replay.signals.as_slice());
-    human_in(
-        &title,
-        &replay.timelines,
-        &replay.services,
-        signals,
-        language,
-    )
-}
-
-impl fmt::Display for Replay {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&report(self))?;
-        write!(f, "{}", self.assumed)
+impl Details for Replay {
+    fn add_to(&self, document: &mut Document) {
+        document.heading(
+            message("timeline-title")
+                .value("script", &self.script)
+                .value("scenario", &self.scenario),
+        );
+        let signals = (!self.all_signals).then_some(self.signals.as_slice());
+        add_timelines(document, &self.timelines, &self.services, signals);
     }
 }
 
@@ -42,48 +33,48 @@ pub fn human(
     services: &[String],
     signals: Option<&[String]>,
 ) -> String {
-    human_in(title, timelines, services, signals, Language::English)
+    let mut document = Document::new(Wording::NEUTRAL);
+    document.heading(title);
+    add_timelines(&mut document, timelines, services, signals);
+    document.terminal()
 }
 
-fn human_in(
-    title: &str,
+fn add_timelines(
+    document: &mut Document,
     timelines: &[Timeline],
     services: &[String],
     signals: Option<&[String]>,
-    language: Language,
-) -> String {
-    let mut more = String::new();
-    if (timelines.iter()).any(|run| run.rules(services).next().is_some()) {
-        more += &localised(&message("timeline-key-reasons"), language);
+) {
+    let wording = document.wording();
+    let mut marks = String::new();
+    if timelines
+        .iter()
+        .any(|run| run.rules(services).next().is_some())
+    {
+        marks += &message("timeline-key-reasons").text(wording);
     }
     if timelines.iter().any(|run| !run.incidents().is_empty()) {
-        more += &localised(&message("timeline-key-incidents"), language);
+        marks += &message("timeline-key-incidents").text(wording);
     }
-    let key = localised(&message("timeline-key").value("more", more), language);
-    let mut text = format!("{title}\n{key}\n");
+    document.line(message("timeline-key").value("more", marks));
     for timeline in timelines {
         if timelines.len() > 1 {
-            let run = message("timeline-run").value("number", timeline.replication());
-            let _ = writeln!(text, "\n{}", localised(&run, language));
+            document.heading(message("timeline-run").value("number", timeline.replication()));
         }
-        text.push_str(&timeline.lines_in(services, signals, language));
-        let moments = replay_load::moments(timeline, services);
-        if !moments.is_empty() {
-            let _ = writeln!(
-                text,
-                "\n{}",
-                localised(&message("replay-load-heading"), language)
-            );
-        }
+        document.verbatim(timeline.lines_in(services, signals, wording.language()));
+        let mut loads = String::new();
         for Moment {
             service, sample, ..
-        } in moments
+        } in replay_load::moments(timeline, services)
         {
-            let load = localised(&replay_load::sentence(service, sample), language);
-            let _ = writeln!(text, "{:>10.3} s  {load}", sample.t_s);
+            let load = replay_load::sentence(service, sample).text(wording);
+            let _ = writeln!(loads, "{:>10.3} s  {load}", sample.t_s);
+        }
+        if !loads.is_empty() {
+            document.heading(message("replay-load-heading"));
+            document.verbatim(loads);
         }
     }
-    text
 }
 
 /// A row `replication,t_s,kind,name,value` for every change; nodes are separated by spaces.

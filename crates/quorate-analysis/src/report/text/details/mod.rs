@@ -22,6 +22,7 @@ mod forecasts;
 mod load;
 pub mod maintenance;
 mod plan;
+pub mod protocols;
 pub mod requests;
 pub mod run;
 mod slo;
@@ -52,9 +53,11 @@ macro_rules! display_details {
 display_details!(
     analysis::capacity::result::CapacityPlan,
     analysis::explain::Explanation,
+    analysis::explain::outage::OutageReport,
     analysis::explore::Exploration,
     analysis::gate::result::GateReport,
     analysis::load::CapacityAnalysis,
+    analysis::replay::Replay,
     analysis::slo::SloReport,
     analysis::verify::Verification,
     super::advise::AdviceReport,

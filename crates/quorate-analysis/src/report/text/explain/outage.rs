@@ -1,48 +1,61 @@
 //! An [`OutageReport`] as text: the changes from the root cause until the service is back.
 
 use crate::analysis::explain::outage::OutageReport;
-use crate::diagnostic::{Diagnostic, Language, message};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::experiment::explain::outage::{COMPONENT, OutageWait, RootEvent};
 use crate::experiment::replay::Event;
 use crate::experiment::replay::text::{Lines, localised, node_list, signal_value, state};
+use crate::report::document::{Details, Document};
 use crate::report::text::numbers;
 use crate::runner::causes::{root_text, wait_text};
 use crate::scenario::dependency;
 use std::collections::BTreeMap;
-use std::fmt::{self, Write};
 
 /// The signal that says which nodes are up.
 const NODE_UP: &str = "node.up";
 /// Times that differ by less than this are equal up to rounding.
 const SAME_INSTANT_S: f64 = 1e-6;
 
-impl fmt::Display for OutageReport {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&human(self))?;
-        write!(f, "{}", self.assumed)
+/// The timeline as text, followed by the critical path.
+pub fn human(report: &OutageReport) -> String {
+    Document::of(report, Wording::NEUTRAL).terminal()
+}
+
+impl Details for OutageReport {
+    fn add_to(&self, document: &mut Document) {
+        let (outage, language) = (&self.outage, document.language());
+        let title = if outage.is_over {
+            message("outage-title")
+        } else {
+            message("outage-title-unfinished")
+        };
+        document.heading(
+            title
+                .value("scenario", &self.scenario)
+                .value("number", outage.number)
+                .value("service", &self.service)
+                .value("run", outage.replication)
+                .value("began", outage.began_s)
+                .value("lasted", outage.lasted_s),
+        );
+        document.verbatim(timeline(self, language));
+        if !outage.waited_for.is_empty() {
+            document.line(message("outage-critical-path"));
+        }
+        for step in &outage.waited_for {
+            let (lasted, what) = (numbers::length(step.lasted_s), wait(step, language));
+            document.indented(
+                1,
+                match language {
+                    Language::English => format!("{lasted:>13}  {}: {what}", step.rule.part),
+                    _ => format!("{lasted:>13}  {what}"),
+                },
+            );
+        }
     }
 }
 
-/// The timeline as text, followed by the critical path.
-pub fn human(report: &OutageReport) -> String {
-    human_in(report, Language::English)
-}
-
-/// [`human`] in a language.
-pub fn human_in(report: &OutageReport, language: Language) -> String {
-    let outage = &report.outage;
-    let title = match outage.is_over {
-        true => message("outage-title"),
-        false => message("outage-title-unfinished"),
-    };
-    let title = title
-        .value("scenario", &report.scenario)
-        .value("number", outage.number)
-        .value("service", &report.service)
-        .value("run", outage.replication)
-        .value("began", outage.began_s)
-        .value("lasted", outage.lasted_s);
-    let mut text = format!("{}\n", localised(&title, language));
+fn timeline(report: &OutageReport, language: Language) -> String {
     let mut lines = Lines::default();
     if let Some(root) = &report.root_cause {
         let line = match root.t_s < 0.0 {
@@ -71,27 +84,7 @@ pub fn human_in(report: &OutageReport, language: Language) -> String {
         lines.add(t_s, words);
     }
     lines.explain(report.timeline.incidents(), report.reasons.iter(), language);
-    text += &lines.text(|t_s| format!("{:>15}", clock(t_s)));
-    if !outage.waited_for.is_empty() {
-        let _ = writeln!(
-            text,
-            "{}",
-            localised(&message("outage-critical-path"), language)
-        );
-    }
-    for step in &outage.waited_for {
-        let lasted = numbers::length(step.lasted_s);
-        let _ = match language {
-            Language::English => writeln!(
-                text,
-                "{lasted:>15}  {}: {}",
-                step.rule.part,
-                wait(step, language)
-            ),
-            _ => writeln!(text, "{lasted:>15}  {}", wait(step, language)),
-        };
-    }
-    text
+    lines.text(|t_s| format!("{:>15}", clock(t_s)))
 }
 
 /// A time at which the root cause sorts before the changes of its instant.
