@@ -1,6 +1,7 @@
 //! Node sets that are computed from lists.
 
 use crate::automaton::{Node, NodeSet};
+use std::cmp::Reverse;
 
 /// The union of one set for each item.
 #[inline]
@@ -20,6 +21,14 @@ pub(crate) fn first_listed<const W: usize>(
 ) -> NodeSet<W> {
     let inside = order.iter().filter(|node| among.contains(**node));
     inside.take(count).copied().collect()
+}
+
+/// The first of the `nodes` with the largest `size`. `max_by_key` would return the last.
+pub(crate) fn first_largest<const W: usize>(
+    nodes: NodeSet<W>,
+    size: impl Fn(Node) -> usize,
+) -> Option<Node> {
+    nodes.iter().min_by_key(|node| Reverse(size(*node)))
 }
 
 /// The position in `order` of each of a scenario's nodes; 0 for those that it does not list.

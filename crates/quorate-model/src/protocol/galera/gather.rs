@@ -60,16 +60,16 @@ impl<const W: usize> Galera<W> {
         }
         self.give_up_stale_views(joined, step);
         let settings = &self.settings;
-        let strangers = joined - step.get(self.vars.prim);
+        let non_primary = joined - step.get(self.vars.prim);
         let is_starting = |node| self.view(node, step).is_empty();
-        if strangers != joined && strangers.iter().all(is_starting) {
+        if non_primary != joined && non_primary.iter().all(is_starting) {
             let stall = match joined.len() {
                 2 => settings.join_stall_of_two,
                 _ => settings.join_stall,
             };
             self.open_slot(joined, stall, 0, step);
         } else {
-            let rounds = if strangers == joined {
+            let rounds = if non_primary == joined {
                 &settings.merge
             } else {
                 &settings.rejoin
@@ -82,8 +82,8 @@ impl<const W: usize> Galera<W> {
     fn open_slot(
         &self,
         joined: NodeSet<W>,
-        first: Delay,
-        extra: usize,
+        first_tick: Delay,
+        extra_rounds: usize,
         step: &mut Step<'_, W>,
     ) -> Option<Node> {
         let free = self.members - step.get(self.slots.busy);
@@ -93,8 +93,8 @@ impl<const W: usize> Galera<W> {
         step.put(self.slots.joined.at(slot), joined);
         step.put(self.slots.gone.at(slot), NodeSet::EMPTY);
         step.put(self.slots.dead.at(slot), NodeSet::EMPTY);
-        step.set_count(self.slots.extra_rounds.at(slot), extra as u64);
-        step.arm(self.timers.round.at(slot), first);
+        step.set_count(self.slots.extra_rounds.at(slot), extra_rounds as u64);
+        step.arm(self.timers.round.at(slot), first_tick);
         step.arm(self.timers.install.at(slot), self.settings.install);
         self.end_hang(joined, step);
         Some(slot)

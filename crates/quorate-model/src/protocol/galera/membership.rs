@@ -113,8 +113,8 @@ impl<const W: usize> Galera<W> {
             self.end_stalls(node, now - step.get(seen), step);
             step.put(seen, now);
             let view_peers = self.component(node, step) & self.view(node, step);
-            let busy = self.slot_of(node, step).is_some();
-            if !alive.contains(node) || busy || !cut.intersects(view_peers) {
+            let is_gathering = self.slot_of(node, step).is_some();
+            if !alive.contains(node) || is_gathering || !cut.intersects(view_peers) {
                 continue;
             }
             if let Some(leader) = self.component(node, step).first() {
@@ -326,17 +326,17 @@ impl<const W: usize> Galera<W> {
 
     /// Keeps one clock for each missing member, and after that one inactivity
     /// check for each member that misses it.
-    pub(super) fn watch(&self, step: &mut Step<'_, W>) {
+    pub(super) fn watch_missing_peers(&self, step: &mut Step<'_, W>) {
         let vars = &self.vars;
         let alive = step.get(vars.alive);
-        let (mut missing, mut wrote) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        let (mut missing, mut missed_by_primary) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let observers = step.get(vars.view.all) & alive;
         let mut rest = observers;
         while let Some((node, class)) = self.take_equivalent(&mut rest, step) {
-            let unexplained = self.unexplained(node, step);
-            missing |= unexplained;
+            let undeclared = self.not_declared_gone(node, step);
+            missing |= undeclared;
             if step.get(vars.prim).intersects(class) {
-                wrote |= unexplained;
+                missed_by_primary |= undeclared;
             }
         }
         let before = step.get(vars.missing);
@@ -349,7 +349,7 @@ impl<const W: usize> Galera<W> {
         }
         for peer in missing - before {
             let settings = &self.settings;
-            let silence = if wrote.contains(peer) {
+            let silence = if missed_by_primary.contains(peer) {
                 settings.silence
             } else {
                 settings.silence_idle
@@ -361,7 +361,7 @@ impl<const W: usize> Galera<W> {
         }
         step.put(vars.missing, missing);
         self.on_peers_return((before - missing) & alive, step);
-        self.time_the_cut(missing, step);
+        self.update_peer_timeout(missing, step);
         self.update_checks(observers, step);
     }
 
@@ -376,7 +376,7 @@ impl<const W: usize> Galera<W> {
             observers = NodeSet::EMPTY;
         }
         while let Some((node, class)) = self.take_equivalent(&mut observers, step) {
-            if !self.unexplained(node, step).intersects(silent) {
+            if !self.not_declared_gone(node, step).intersects(silent) {
                 continue;
             }
             if W == 1 || class.len() <= MAX_SEPARATE_CHECKS {
@@ -404,7 +404,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// The lost members that a node has not declared gone yet.
-    fn unexplained(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    fn not_declared_gone(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let lost = self.lost(node, step);
         if lost.is_empty() {
             return lost;
@@ -460,7 +460,7 @@ impl<const W: usize> Galera<W> {
     }
 
     /// Tells cuts that outlast gmcast.peer_timeout from shorter ones.
-    fn time_the_cut(&self, missing: NodeSet<W>, step: &mut Step<'_, W>) {
+    fn update_peer_timeout(&self, missing: NodeSet<W>, step: &mut Step<'_, W>) {
         let cut = missing & step.get(self.vars.alive);
         let timer = self.timers.peer_timeout;
         if cut.is_empty() {
@@ -475,7 +475,7 @@ impl<const W: usize> Galera<W> {
     /// its join message, if it has not done so.
     pub(super) fn inactivity_check(&self, observer: Node, step: &mut Step<'_, W>) {
         let silent = step.get(self.vars.silent);
-        let inactive = self.unexplained(observer, step) & silent;
+        let inactive = self.not_declared_gone(observer, step) & silent;
         if inactive.is_empty() && !self.missed_a_view(observer, step) {
             return;
         }
@@ -501,9 +501,9 @@ impl<const W: usize> Galera<W> {
         while let Some(leader) = rest.first() {
             let component = self.component(leader, step);
             rest -= component;
-            let is_one =
+            let shares_view =
                 step.has(self.vars.view.all, leader) && self.view_peers(leader, step) == component;
-            if is_one || self.is_gathering(component, step) {
+            if shares_view || self.is_gathering(component, step) {
                 continue;
             }
             leaders.insert(leader);

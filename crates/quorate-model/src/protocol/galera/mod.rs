@@ -186,7 +186,7 @@ variables! {
         alive: SetId,
         /// Members whose process exists.
         present: SetId,
-        /// The component of each living member.
+        /// The component of each living member. Its first member, the *leader*, has its timers.
         component: Groups,
         /// The members to which each has a direct path, and those that lack a path to any node.
         paths: Sets,
@@ -271,14 +271,20 @@ variables! {
 
 variables! {
     struct AllTimers {
+        /// Per missing peer: until it is suspected.
         silence: Timers,
+        /// Per observer: its next inactivity check.
         check: Timers,
+        /// Per slot: the next retransmission of join messages, and evs.install_timeout.
         round: Timers,
         install: Timers,
+        /// Per component leader: until the members find each other, and until writes resume.
         contact: Timers,
         hang: Timers,
         wait_prim: Timers,
+        /// Per joiner: the end of the current stage.
         transfer: Timers,
+        /// Per absent member: until the write-set cache no longer allows an IST.
         coverage: Timers,
         bootstrap: Timers,
         peer_timeout: Timer,
@@ -349,7 +355,7 @@ impl<const W: usize> Galera<W> {
         let is_stable = self.is_stable(step);
         if !is_stable {
             self.update_gathers(step);
-            self.watch(step);
+            self.watch_missing_peers(step);
             self.seek_contact(step);
         }
         self.match_donors(step);
@@ -467,7 +473,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         let timers = &self.timers;
         if let Some(peer) = timers.silence.node(timer) {
             step.insert(self.vars.silent, peer);
-            return self.watch(step);
+            return self.watch_missing_peers(step);
         } else if let Some(observer) = timers.check.node(timer) {
             self.inactivity_check(observer, step);
         } else if let Some(slot) = timers.round.node(timer) {

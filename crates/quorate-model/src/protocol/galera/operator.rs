@@ -2,6 +2,7 @@
 
 use super::Galera;
 use crate::automaton::{KillTarget, Node, NodeSet, ProcessCommand, Step};
+use crate::world::sets::first_largest;
 use crate::world::step::StepExt;
 
 impl<const W: usize> Galera<W> {
@@ -13,8 +14,8 @@ impl<const W: usize> Galera<W> {
             nodes & self.data
         };
         let primary = step.get(self.vars.prim) & step.get(self.vars.alive);
-        let works = !(primary & self.data).is_empty();
-        if nodes.is_empty() && works {
+        let has_primary = !(primary & self.data).is_empty();
+        if nodes.is_empty() && has_primary {
             self.start_the_others(step);
             return;
         }
@@ -44,9 +45,9 @@ impl<const W: usize> Galera<W> {
         let vars = &self.vars;
         let survivors =
             (chosen & step.get(vars.alive) & step.get(vars.opened)) - step.get(vars.prim);
-        let size = |node: &Node| (self.view_peers(*node, step) & survivors).len();
-        let largest = survivors.iter().map(|node| size(&node)).max()?;
-        survivors.iter().find(|node| size(node) == largest)
+        first_largest(survivors, |node| {
+            (self.view_peers(node, step) & survivors).len()
+        })
     }
 
     /// galera_new_cluster on the most advanced of the nodes that could do it.

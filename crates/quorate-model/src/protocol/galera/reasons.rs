@@ -2,6 +2,7 @@
 
 use super::Galera;
 use crate::automaton::{Node, NodeSet, Reason, Step};
+use crate::world::sets::first_largest;
 
 /// How members without a primary component get one back.
 enum Recovery<const W: usize> {
@@ -62,14 +63,8 @@ impl<const W: usize> Galera<W> {
 
     /// The component with most members.
     fn largest(&self, alive: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let components = alive.iter().map(|node| self.component(node, step));
-        components.fold(NodeSet::EMPTY, |largest, next| {
-            if next.len() > largest.len() {
-                next
-            } else {
-                largest
-            }
-        })
+        let member = first_largest(alive, |node| self.component(node, step).len());
+        member.map_or(NodeSet::EMPTY, |node| self.component(node, step))
     }
 
     /// The members of `nodes` that remember their last primary component.

@@ -42,6 +42,7 @@ pub struct Settings {
     /// `silence` without writes: shorter by the age of the last keepalive.
     pub silence_idle: Delay,
     check_period: Nanos,
+    /// evs.join_retrans_period.
     pub round: Nanos,
     pub install: Delay,
     pub peer_timeout: Delay,
@@ -51,13 +52,18 @@ pub struct Settings {
     pub after_leave: Rounds,
     pub merge: Rounds,
     pub rejoin: Rounds,
+    /// The weights of 0, 1, 2, ... more rounds after evs.install_timeout.
     pub expired: Vec<f64>,
+    /// The probability that the survivors evict each other at that timeout.
     pub breakup: f64,
+    /// Until members make contact after a start, a healed partition or a thaw.
     pub contact_start: Delay,
     pub contact_heal: Delay,
     pub contact_thaw: Delay,
+    /// How long writes block while a started node joins.
     pub join_stall: Delay,
     pub join_stall_of_two: Delay,
+    /// How long writes still block after a cut shorter or longer than `peer_timeout`, or a thaw.
     pub hang_short: Delay,
     pub hang_long: Delay,
     pub hang_thaw: Delay,
