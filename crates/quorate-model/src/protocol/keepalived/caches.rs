@@ -75,7 +75,7 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    fn named(&self, step: &Step<'_, W>) -> Option<Node> {
+    fn cached_holder(&self, step: &Step<'_, W>) -> Option<Node> {
         step.node(self.caches.state.named)
     }
 
@@ -86,11 +86,11 @@ impl<const W: usize> Keepalived<W> {
 
     /// The holders to which the caches turn when they expire or are refreshed.
     fn successors(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let (Some(named), answering) = (self.named(step), self.answering(step)) else {
+        let (Some(named), answering) = (self.cached_holder(step), self.answering(step)) else {
             return NodeSet::EMPTY;
         };
         match answering.contains(named) {
-            true => (answering & step.get(self.signals.master) & self.live(step))
+            true => (answering & self.advertising(step))
                 .without(named)
                 .when(self.caches.is_refreshed),
             false => answering,
@@ -98,21 +98,21 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Holders whose packets go to a machine that no longer has the address, or cannot answer.
-    pub(super) fn missed(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    pub(super) fn bypassed_holders(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let holders = step.get(self.address);
-        match self.named(step) {
+        match self.cached_holder(step) {
             Some(node) if !(holders - self.unusable(step)).contains(node) => holders.without(node),
             _ => NodeSet::EMPTY,
         }
     }
 
     pub(super) fn follow_caches(&self, step: &mut Step<'_, W>) {
-        let missed = self.missed(step);
+        let missed = self.bypassed_holders(step);
         let expiry = self.caches.state.expiry;
         let is_stale = !missed.is_empty() || !self.successors(step).is_empty();
         step.arm_while(expiry, is_stale, self.caches.stale);
         step.put(self.caches.reached, step.get(self.address) - missed);
-        let receiver = match self.named(step) {
+        let receiver = match self.cached_holder(step) {
             Some(named) => step.get(self.address) & NodeSet::single(named),
             None => self.answering(step).at_most(1),
         };

@@ -28,7 +28,7 @@ impl<const W: usize> Keepalived<W> {
         let live = self.live(step);
         let speaking = step.get(self.signals.master) & live;
         for backup in step.get(self.signals.backup) & live {
-            match self.accepted(backup, speaking, step) {
+            match self.accepted_master(backup, speaking, step) {
                 Some(holder) => self.hold(backup, holder, step),
                 None => self.release(backup, step),
             }
@@ -45,7 +45,12 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// The best holder whose advertisements a backup hears and accepts.
-    fn accepted(&self, backup: Node, speaking: NodeSet<W>, step: &mut Step<'_, W>) -> Option<Node> {
+    fn accepted_master(
+        &self,
+        backup: Node,
+        speaking: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) -> Option<Node> {
         let heard = speaking & step.get(self.hears.at(backup));
         let best = heard.iter().max_by_key(|node| self.rank(*node, step))?;
         let i = backup.index();
@@ -144,11 +149,11 @@ impl<const W: usize> Keepalived<W> {
     pub(super) fn arm_skew(&self, backup: Node, step: &mut Step<'_, W>) {
         let priority = self.priority(backup, step);
         let lower_addresses = u64::from(self.settings.position[backup.index()]);
-        let race = Nanos((self.members.len() as u64).saturating_sub(lower_addresses));
+        let tie_break = Nanos((self.members.len() as u64).saturating_sub(lower_addresses));
         step.set_count(self.vars.skewed_by.at(backup), u64::from(priority));
         step.arm(
             self.timers.skew.at(backup),
-            Delay::Fixed(self.settings.skew(priority) + race),
+            Delay::Fixed(self.settings.skew(priority) + tie_break),
         );
     }
 
@@ -173,8 +178,7 @@ impl<const W: usize> Keepalived<W> {
 
     /// A backup becomes holder and advertises at once.
     fn become_master(&self, node: Node, step: &mut Step<'_, W>) {
-        let rivals =
-            step.get(self.signals.master) & self.live(step) & step.get(self.world.reach.at(node));
+        let rivals = self.advertising(step) & step.get(self.world.reach.at(node));
         let rank = self.rank(node, step);
         self.drop_roles_keep_timing(node, step);
         if rivals.iter().any(|rival| self.rank(rival, step) > rank) {
@@ -255,14 +259,13 @@ impl<const W: usize> Keepalived<W> {
     /// A holder that was frozen meets the others when it has read what was queued; a machine that
     /// stood still has nothing to read, and sends what is overdue.
     pub(super) fn meet_after(&self, node: Node, delay: Delay, step: &mut Step<'_, W>) {
-        let machine = step.has(self.seen.frozen, node);
-        let speaking =
-            step.get(self.signals.master) & self.live(step) & step.get(self.world.reach.at(node));
+        let node_was_frozen = step.has(self.seen.frozen, node);
+        let speaking = self.advertising(step) & step.get(self.world.reach.at(node));
         if speaking.len() > 1
             && let Some(best) = speaking.iter().max_by_key(|other| self.rank(*other, step))
         {
             for rival in speaking.without(best) {
-                step.assign(self.vars.unheard, rival, machine && best == node);
+                step.assign(self.vars.unheard, rival, node_was_frozen && best == node);
             }
             step.arm(self.timers.meet.at(best), delay);
         }
@@ -270,7 +273,7 @@ impl<const W: usize> Keepalived<W> {
 
     /// Holders have heard each other: the lower ones step down.
     pub(super) fn resolve_masters(&self, holder: Node, step: &mut Step<'_, W>) {
-        let speaking = step.get(self.signals.master) & self.live(step);
+        let speaking = self.advertising(step);
         if !speaking.contains(holder) {
             return;
         }

@@ -93,7 +93,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     fn better_holders(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        (step.get(self.signals.master) & self.live(step))
+        self.advertising(step)
             .filter(|other| self.rank(other, step) > self.rank(holder, step))
     }
 
@@ -103,7 +103,7 @@ impl<const W: usize> Keepalived<W> {
         if self.impaired.is_none() {
             return;
         }
-        for holder in step.get(self.signals.master) & self.live(step) {
+        for holder in self.advertising(step) {
             let heard = self.better_holders(holder, step) & step.get(self.hears.at(holder));
             let yields = heard.iter().any(|better| {
                 let is_back = !step.has(self.seen.reach.at(holder), better);
@@ -127,7 +127,7 @@ impl<const W: usize> Keepalived<W> {
             return;
         };
         let (mut noticed, mut unnoticed) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        for holder in step.get(self.signals.master) & self.live(step) {
+        for holder in self.advertising(step) {
             let listening = (self.better_holders(holder, step))
                 .filter(|better| net.loss(holder, better, step) < 1.0);
             let Some(best) = listening.iter().max_by_key(|node| self.rank(*node, step)) else {

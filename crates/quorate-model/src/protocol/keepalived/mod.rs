@@ -255,6 +255,12 @@ impl<const W: usize> Keepalived<W> {
         step.get(self.process.works) & self.members
     }
 
+    /// Daemons in the MASTER state that are not frozen.
+    #[inline]
+    fn advertising(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        step.get(self.signals.master) & self.live(step)
+    }
+
     /// Nodes with a daemon, frozen or not, as far as this automaton knows.
     fn daemons(&self, step: &Step<'_, W>) -> NodeSet<W> {
         step.get(self.signals.master)
@@ -272,7 +278,7 @@ impl<const W: usize> Keepalived<W> {
         let tracked = &self.tracked.ok;
         let same_processes = !tracked.is_given() || same(tracked.value(step), self.seen.tracked);
         let same_group = !self.group.is_given() || same(self.group.value(step), self.seen.group);
-        let world = same_checks
+        let same_nodes = same_checks
             && same_processes
             && same_group
             && step.get(self.world.up) - step.get(self.world.running) == step.get(self.seen.frozen)
@@ -280,8 +286,8 @@ impl<const W: usize> Keepalived<W> {
             && same(step.get(self.process.present), self.seen.present)
             && same(step.get(self.world.up), self.seen.up)
             && same(step.get(self.world.carrier), self.seen.carrier);
-        let paths = |node: Node| same(step.get(self.hears.at(node)), self.seen.reach.at(node));
-        !(world && self.members.iter().all(paths))
+        let same_paths = |node: Node| same(step.get(self.hears.at(node)), self.seen.reach.at(node));
+        !(same_nodes && self.members.iter().all(same_paths))
     }
 
     fn remember(&self, step: &mut Step<'_, W>) {
@@ -363,7 +369,7 @@ impl<const W: usize> Keepalived<W> {
             let link = self.timers.link.at(node);
             if carrier.contains(node) {
                 step.cancel(link);
-                if step.has(self.signals.fault, node) && !self.script_forbids(node, step) {
+                if step.has(self.signals.fault, node) && !self.checks_force_fault(node, step) {
                     step.remove(self.signals.fault, node);
                     step.insert(self.signals.backup, node);
                 }
@@ -398,7 +404,7 @@ impl<const W: usize> Keepalived<W> {
         step.remove(self.vars.starting, node);
         step.remove(self.vars.flushed, node);
         self.first_check(node, step);
-        let eligible = step.has(self.world.carrier, node) && !self.script_forbids(node, step);
+        let eligible = step.has(self.world.carrier, node) && !self.checks_force_fault(node, step);
         step.insert(
             if eligible {
                 self.signals.backup
@@ -463,6 +469,7 @@ impl<const W: usize> Keepalived<W> {
                 }
             }
         } else if self.caches_expire(timer, step) {
+            // The caches have handled their timer.
         } else if let Some(node) = self.timers.wait.node(timer) {
             self.arm_skew(node, step);
         } else if let Some(node) = self.timers.meet.node(timer) {

@@ -14,11 +14,14 @@ impl<const W: usize> Keepalived<W> {
                     .follows(),
             ];
         }
-        let missed = self.missed(step);
+        let missed = self.bypassed_holders(step);
         if !missed.is_empty() {
             return vec![Reason::keyed("keepalived.stale_arp_caches", missed)];
         }
-        Vec::from_iter(self.stays(live, step).or_else(|| self.still_heard(step)))
+        Vec::from_iter(
+            self.failing_master_stays(live, step)
+                .or_else(|| self.still_heard(step)),
+        )
     }
 
     /// A holder that clients cannot use, and whose advertisements keep the backups waiting.
@@ -30,7 +33,7 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// A holder whose check fails, and that nobody replaces.
-    fn stays(&self, live: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+    fn failing_master_stays(&self, live: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let script = self.script.as_ref()?;
         let failing = step.get(script.failing);
         let holder = (step.get(self.address) & failing & live).first()?;

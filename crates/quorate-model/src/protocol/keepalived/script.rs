@@ -190,8 +190,8 @@ impl<const W: usize> Script<W> {
 }
 
 impl<const W: usize> Keepalived<W> {
-    /// Whether a failed check without weight keeps the node in FAULT.
-    pub(super) fn script_forbids(&self, node: Node, step: &Step<'_, W>) -> bool {
+    /// Whether a check without weight, or the sync group, keeps the node in FAULT.
+    pub(super) fn checks_force_fault(&self, node: Node, step: &Step<'_, W>) -> bool {
         self.is_barred(node, step)
             || self.script.as_ref().is_some_and(|script| {
                 script.weightless
