@@ -175,6 +175,7 @@ impl<const W: usize> Haproxy<W> {
             step.arm(self.timer(pair), Delay::phase(pause));
             return;
         }
+        // A check is in progress. Draw its stage, weighted by the length of each.
         let mut stage = ANSWER;
         let mut length = self.checks.answer;
         if before.vanished.contains(server) {

@@ -116,6 +116,7 @@ pub struct Haproxy<const W: usize> {
     queue: Option<(Nanos, Timers)>,
     world: WorldSignals,
     process: ProcessSignals,
+    /// One for each balancer. A parameter `view` is an index into this list.
     views: Vec<View>,
     signals: Signals,
     /// By balancer and server, in rows.
@@ -192,12 +193,14 @@ variables! {
         alive: SetId,
         /// Not empty where it worked last time.
         works: SetId,
+        /// Servers that it has marked UP.
         believed: SetId,
         /// Servers that get its new connections, and those whose connections it leaves open.
         used: SetId,
         kept: SetId,
         /// Servers whose check is under way without an answer.
         stalled: SetId,
+        /// From here to `open`: the fields of `ServerStates` at the last reaction.
         answers: SetId,
         vanished: SetId,
         mute: SetId,
@@ -221,8 +224,9 @@ impl<const W: usize> Haproxy<W> {
         let servers: Vec<Node> = all_servers.iter().collect();
         let position = positions_of(&servers, registry.nodes());
         let checks = Checks::read(ctx)?;
-        let by_turns = params.word("balance", &BALANCES)?;
-        let always = params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
+        let retries_elsewhere = params.word("balance", &BALANCES)?;
+        let redispatches_hashes =
+            params.word("redispatch_first", &[("roundrobin", false), ("any", true)])?;
         let backups = ctx.nodes_or("backup", NodeSet::EMPTY, registry)? & all_servers;
         let busy = params.flag("requests.busy")?;
         let errors_attract = busy && params.text("balance")? == "leastconn";
@@ -230,7 +234,7 @@ impl<const W: usize> Haproxy<W> {
         let sessions = Sessions::read(ctx)?;
         let retries = params.integer("retries", 0, 1000)?;
         let redispatch = params.flag("redispatch")? && retries > 0;
-        let rehashes = redispatch && !by_turns && !always;
+        let rehashes = redispatch && !retries_elsewhere && !redispatches_hashes;
         let connect_timeout = params.positive_duration("timeout.connect")?;
         let process = ctx.process("process")?;
         let signals = Signals::register(name, members, registry);
@@ -310,21 +314,35 @@ impl<const W: usize> Haproxy<W> {
         self.session_timers.map(|timers| timers.nth(pair))
     }
 
+    /// The servers believed UP that are not under maintenance. An operator disables no server
+    /// without another one to take its requests.
+    fn enabled(&self, believed: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let enabled = believed - step.get(self.disabled);
+        if enabled.is_empty() {
+            believed
+        } else {
+            enabled
+        }
+    }
+
     /// The servers that get requests, out of those believed UP.
     fn used(&self, believed: NodeSet<W>) -> NodeSet<W> {
-        let usual = believed - self.backups;
-        if !usual.is_empty() || self.all_backups {
-            return if usual.is_empty() { believed } else { usual };
+        let active = believed - self.backups;
+        if !active.is_empty() {
+            active
+        } else if self.all_backups {
+            believed
+        } else {
+            first_listed(&self.servers, believed, 1)
         }
-        first_listed(&self.servers, believed, 1)
     }
 
     /// The `used` servers that get new requests while the others have connections open.
-    fn drawn(&self, used: NodeSet<W>, actual: ServerStates<W>) -> NodeSet<W> {
-        let at_once = (used & actual.open) - actual.good - actual.silent;
+    fn under_load(&self, used: NodeSet<W>, actual: ServerStates<W>) -> NodeSet<W> {
+        let failing_fast = (used & actual.open) - actual.good - actual.silent;
         let answering = used - actual.silent;
-        if self.errors_attract && !at_once.is_empty() {
-            at_once
+        if self.errors_attract && !failing_fast.is_empty() {
+            failing_fast
         } else if self.hung_fills_up && !answering.is_empty() {
             answering
         } else {
@@ -334,7 +352,7 @@ impl<const W: usize> Haproxy<W> {
 
     /// Whether new requests wait in the queue without timing out. Queued requests are answered when
     /// the servers resume, so the first `timeout.queue` of a stall loses none.
-    fn waits(&self, view: usize, all_hang: bool, step: &mut Step<'_, W>) -> bool {
+    fn update_queue(&self, view: usize, all_hang: bool, step: &mut Step<'_, W>) -> bool {
         let Some((queue_timeout, timers)) = self.queue else {
             return false;
         };
@@ -474,31 +492,27 @@ impl<const W: usize> Haproxy<W> {
             }
             let actual = self.seen(view, step);
             let believed = step.get(balancer.believed);
-            // An operator disables no server without another one to take its requests.
-            let enabled =
-                Some(believed - step.get(self.disabled)).filter(|servers| !servers.is_empty());
-            let used = self.drawn(self.used(enabled.unwrap_or(believed)), actual);
+            let used = self.under_load(self.used(self.enabled(believed, step)), actual);
+            // Redispatch moves requests from closed ports to open ones.
             receiving |= if self.redispatch && used.intersects(actual.open) {
                 used & actual.open
             } else {
                 used
             };
             step.put(balancer.used, used);
-            step.put(balancer.kept, self.kept(step.get(balancer.believed), used));
+            step.put(balancer.kept, self.kept(believed, used));
             balancers.insert(balancer.node);
             pool |= used;
             let answered = used.intersects(actual.good);
-            if answered
-                && !self
-                    .refusing
-                    .is_some_and(|set| step.has(set, balancer.node))
-            {
+            let refuses = |set| step.has(set, balancer.node);
+            if answered && !self.refusing.is_some_and(refuses) {
                 serving.insert(balancer.node);
             }
             let all_hang = !used.is_empty() && (used - actual.silent).is_empty();
-            if self.waits(view, all_hang, step) {
+            if self.update_queue(view, all_hang, step) {
                 slow |= used;
             } else if self.redispatch && answered {
+                // Only failed connections are retried; a black hole costs `timeout.connect` first.
                 failing |= (used & actual.open) - actual.good;
                 slow |= (used & actual.vanished) - actual.open;
             } else {

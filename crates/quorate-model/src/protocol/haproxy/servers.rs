@@ -112,7 +112,7 @@ impl<const W: usize> Servers<W> {
         // A process opens its port when it is ready.
         let starting = |front: ProcessSignals| step.get(front.works) - step.get(front.active);
         let reachable = reachable - self.front.map_or(NodeSet::EMPTY, starting);
-        let or = |set: &OptionalSet<W>, other: NodeSet<W>| match set.is_given() {
+        let given_or = |set: &OptionalSet<W>, other: NodeSet<W>| match set.is_given() {
             true => set.value(step) & reachable,
             false => other,
         };
@@ -120,11 +120,11 @@ impl<const W: usize> Servers<W> {
             let set = self.front.as_ref().map(of);
             set.map_or(NodeSet::EMPTY, |set| step.get(set) & reachable)
         };
-        let mute = or(&self.hang, front(|process| process.frozen));
+        let mute = given_or(&self.hang, front(|process| process.frozen));
         let answers = (reachable & self.ok.value(step)) - mute;
-        let silent = or(&self.silent, mute.when(!self.good.is_given()));
-        let good = or(&self.good, answers) - silent;
-        let open = or(&self.accepts, front(|process| process.works)) | good | silent | mute;
+        let silent = given_or(&self.silent, mute.when(!self.good.is_given()));
+        let good = given_or(&self.good, answers) - silent;
+        let open = given_or(&self.accepts, front(|process| process.works)) | good | silent | mute;
         let (answers, mute) = match self.connects_only {
             true => (open, NodeSet::EMPTY),
             false => (answers, mute),
