@@ -135,12 +135,12 @@ pub fn order(text: &str) -> Result<Vec<Term>, String> {
 
 /// `[ROLE] NAME with [ROLE] NAME [SCORE] [with-rsc-role=ROLE]`.
 pub fn colocation(text: &str) -> Result<Colocation, String> {
-    let mut options = (None, None);
+    let (mut dependent_promoted, mut with_promoted) = (None, None);
     let mut words = Vec::new();
     for word in text.split_whitespace() {
         match word.split_once('=') {
-            Some(("rsc-role", role)) => options.0 = is_promoted(role),
-            Some(("with-rsc-role", role)) => options.1 = is_promoted(role),
+            Some(("rsc-role", role)) => dependent_promoted = is_promoted(role),
+            Some(("with-rsc-role", role)) => with_promoted = is_promoted(role),
             Some(("score", value)) => words.push(value),
             Some(_) => return Err(format!("`{word}` is not modelled")),
             None => words.push(word),
@@ -158,8 +158,8 @@ pub fn colocation(text: &str) -> Result<Colocation, String> {
         after = rest;
     }
     let (mut dependent, mut with) = (term(before)?, term(after)?);
-    dependent.promoted |= options.0 == Some(true);
-    with.promoted |= options.1 == Some(true);
+    dependent.promoted |= dependent_promoted == Some(true);
+    with.promoted |= with_promoted == Some(true);
     Ok(Colocation {
         dependent,
         with,

@@ -269,13 +269,13 @@ impl<const W: usize> Pacemaker<W> {
         step.set_node(fencing.vars.by.at(target), Some(controller));
         step.set_count(fencing.vars.tries.at(target), 0);
         let choices = vec![1.0; device.delay_choices];
-        let extra = if choices.len() > 1 {
+        let random_seconds = if choices.len() > 1 {
             step.choose(&choices)
         } else {
             0
         };
         let base = device.delay_base + self.priority_delay(controller, target, step);
-        let delay = Nanos(base.0 + extra as u64 * Nanos::SECOND.0);
+        let delay = Nanos(base.0 + random_seconds as u64 * Nanos::SECOND.0);
         step.arm(fencing.timers.request.at(target), Delay::Fixed(delay));
     }
 
@@ -295,8 +295,8 @@ impl<const W: usize> Pacemaker<W> {
             };
             self.resources.iter().filter(is_here).map(priority).sum()
         };
-        let all: Vec<i64> = self.members.iter().map(weight).collect();
-        let (min, max) = (all.iter().min(), all.iter().max());
+        let weights: Vec<i64> = self.members.iter().map(weight).collect();
+        let (min, max) = (weights.iter().min(), weights.iter().max());
         if min != max && Some(&weight(target)) == max {
             delay
         } else {
@@ -315,15 +315,15 @@ impl<const W: usize> Pacemaker<W> {
             return fencing.cancel_request(target, step);
         }
         let tries = step.count(fencing.vars.tries.at(target));
-        let round: u64 = fencing
+        let tries_per_attempt: u64 = fencing
             .devices_for(target)
             .map(|(_, device)| device.tries)
             .sum();
-        let mut turn = tries % round.max(1);
+        let mut tries_to_skip = tries % tries_per_attempt.max(1);
         let next = fencing.devices_for(target).find(|(_, device)| {
-            let now = turn < device.tries;
-            turn = turn.saturating_sub(device.tries);
-            now
+            let has_tries_left = tries_to_skip < device.tries;
+            tries_to_skip = tries_to_skip.saturating_sub(device.tries);
+            has_tries_left
         });
         let Some((index, device)) = next else {
             return fencing.give_up(controller, target, step);
@@ -341,7 +341,7 @@ impl<const W: usize> Pacemaker<W> {
             }
             return;
         }
-        if tries + 1 < self.settings.attempts * round {
+        if tries + 1 < self.settings.attempts * tries_per_attempt {
             step.set_count(fencing.vars.tries.at(target), tries + 1);
             step.arm(fencing.timers.request.at(target), device.retry);
         } else {

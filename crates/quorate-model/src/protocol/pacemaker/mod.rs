@@ -302,12 +302,44 @@ impl<const W: usize> Pacemaker<W> {
         step.has(self.world.running, controller) && !partition.any(has_left)
     }
 
+    /// Whether a controller's scheduler has finished computing, and its commands arrive.
+    fn is_acting(&self, controller: Node, step: &Step<'_, W>) -> bool {
+        !step.is_armed(self.timers.scheduler.at(controller)) && self.can_command(controller, step)
+    }
+
+    /// Applies a command for a process to the resource of that name.
+    fn handle_process_command(
+        &self,
+        index: usize,
+        command: &ProcessCommand,
+        nodes: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        match command {
+            ProcessCommand::Freeze | ProcessCommand::Thaw => {
+                let frozen = *command == ProcessCommand::Freeze;
+                step.mark(if frozen { Mark::Fault } else { Mark::Return });
+                for node in nodes & self.members {
+                    self.set_hung(index, node, frozen, step);
+                }
+            }
+            ProcessCommand::Kill(_) | ProcessCommand::Exit | ProcessCommand::Stop => {
+                let ending = step.get(self.resources[index].vars.running) & nodes;
+                if !ending.is_empty() {
+                    step.mark(Mark::Fault);
+                }
+                for node in ending {
+                    self.fail(index, node, step);
+                }
+            }
+            _ => {}
+        }
+    }
+
     /// Lets every partition act whose scheduler is not still computing.
     fn settle(&self, step: &mut Step<'_, W>) {
         for controller in self.controllers(step) {
-            if !step.is_armed(self.timers.scheduler.at(controller))
-                && self.can_command(controller, step)
-            {
+            if self.is_acting(controller, step) {
                 self.act(controller, step);
             }
         }
@@ -374,13 +406,10 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
 
     fn commands(&self) -> Vec<&str> {
         let mut commands = vec!["node"];
-        commands.extend(
-            (self
-                .resources
-                .iter()
-                .any(|resource| resource.software.is_some()))
-            .then_some("proc"),
-        );
+        let has_software = |resource: &Resource<W>| resource.software.is_some();
+        if self.resources.iter().any(has_software) {
+            commands.push("proc");
+        }
         commands
     }
 
@@ -442,24 +471,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                 else {
                     return;
                 };
-                if let ProcessCommand::Freeze | ProcessCommand::Thaw = order {
-                    let frozen = *order == ProcessCommand::Freeze;
-                    step.mark(if frozen { Mark::Fault } else { Mark::Return });
-                    for node in *nodes & self.members {
-                        self.set_hung(index, node, frozen, step);
-                    }
-                }
-                let ends = matches!(
-                    order,
-                    ProcessCommand::Kill(_) | ProcessCommand::Exit | ProcessCommand::Stop
-                );
-                let works = step.get(self.resources[index].vars.running);
-                if ends && works.intersects(*nodes) {
-                    step.mark(Mark::Fault);
-                    for node in works & *nodes {
-                        self.fail(index, node, step);
-                    }
-                }
+                self.handle_process_command(index, order, *nodes, step);
             }
             _ => {
                 let Some((action, nodes)) = command.action_for(&self.name) else {

@@ -2,7 +2,7 @@
 
 use super::Pacemaker;
 use super::resource::{OnFail, Operation, Resource};
-use super::schedule::{OrderingRule, Placement, ResourceStatus};
+use super::schedule::{OrderingRule, Placement, ResourceStatus, Role};
 use super::settings::NoQuorum;
 use crate::automaton::{Delay, Mark, Node, NodeSet, Step, Timer};
 
@@ -31,23 +31,7 @@ impl<const W: usize> Pacemaker<W> {
         let statuses: Vec<ResourceStatus<W>> = self
             .resources
             .iter()
-            .map(|resource| {
-                let (signals, vars) = (&resource.signals, &resource.vars);
-                let located = step.get(vars.located) & partition;
-                // Stop and start are one transition, which was planned while it ran.
-                let home = step.get(vars.home) & partition;
-                // A dead node keeps its promotion score until its loss is noticed.
-                let lost = step.get(vars.lost_promoted);
-                ResourceStatus {
-                    located: if located.is_empty() { home } else { located },
-                    promoted: resource.believed_promoted(step) & partition,
-                    banned: step.get(signals.banned),
-                    promotable: resource.promotable.value(step) | lost,
-                    preferred: resource.preferred.value(step) | lost,
-                    blocked: step.get(signals.blocked) & partition,
-                    goal: step.get(vars.goal),
-                }
-            })
+            .map(|resource| Self::status(resource, partition, step))
             .collect();
         let usable = partition - barred;
         if policy == Some(NoQuorum::Demote) {
@@ -61,6 +45,29 @@ impl<const W: usize> Pacemaker<W> {
             return self.resources.iter().zip(&statuses).map(demoted).collect();
         }
         self.policy.places(usable, &statuses, policy.is_some())
+    }
+
+    /// What the scheduler of a partition knows of a resource.
+    fn status(
+        resource: &Resource<W>,
+        partition: NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> ResourceStatus<W> {
+        let (signals, vars) = (&resource.signals, &resource.vars);
+        let located = step.get(vars.located) & partition;
+        // Stop and start are one transition, which was planned while it ran.
+        let home = step.get(vars.home) & partition;
+        // A dead node keeps its promotion score until its loss is noticed.
+        let lost = step.get(vars.lost_promoted);
+        ResourceStatus {
+            located: if located.is_empty() { home } else { located },
+            promoted: resource.believed_promoted(step) & partition,
+            banned: step.get(signals.banned),
+            promotable: resource.promotable.value(step) | lost,
+            preferred: resource.preferred.value(step) | lost,
+            blocked: step.get(signals.blocked) & partition,
+            goal: step.get(vars.goal),
+        }
     }
 
     /// Begins every operation that is runnable.
@@ -79,12 +86,12 @@ impl<const W: usize> Pacemaker<W> {
         let ends = self.plan_teardown(partition, &placements, step);
         let managed = partition - step.get(self.vars.maintenance);
         for (index, placement) in placements.iter().enumerate() {
-            self.begin_stops(index, (partition, managed), (&ends, placement), step);
+            self.begin_stops(index, partition, managed, placement, &ends, step);
         }
         // All starts wait for pending fencing.
         if step.get(self.vars.unclean.at(controller)).is_empty() {
             for index in 0..self.resources.len() {
-                self.begin_starts(index, (partition, managed), &placements, &ends, step);
+                self.begin_starts(index, partition, managed, &placements, &ends, step);
             }
         }
         for node in step.get(self.vars.leaving) & partition {
@@ -157,8 +164,7 @@ impl<const W: usize> Pacemaker<W> {
         loop {
             let mut changed = false;
             for (ordering, among) in self.scopes(partition) {
-                let first = (ordering.first, ordering.first_promoted);
-                if self.runs(first, among, ends, step) {
+                if self.stays_active(ordering.first_role(), among, ends, step) {
                     continue;
                 }
                 let then = &self.resources[ordering.then];
@@ -191,15 +197,16 @@ impl<const W: usize> Pacemaker<W> {
     }
 
     /// Whether a resource is active (or promoted) and not about to be stopped (or demoted).
-    fn runs(
+    fn stays_active(
         &self,
-        (index, promoted): (usize, bool),
+        role: Role,
         partition: NodeSet<W>,
         ends: &Teardown<W>,
         step: &Step<'_, W>,
     ) -> bool {
+        let index = role.resource;
         let resource = &self.resources[index];
-        let (active, ending) = if promoted {
+        let (active, ending) = if role.promoted {
             (resource.believed_promoted(step), ends.demote[index])
         } else {
             (step.get(resource.vars.located), ends.stop[index])
@@ -212,15 +219,15 @@ impl<const W: usize> Pacemaker<W> {
         step.is_armed(self.resources[index].timers.operation.at(node))
     }
 
-    /// Whether a resource that is ordered after `first` (index, promoted role) is still active.
-    fn is_held(
+    /// Whether a resource that is ordered after `first` is still active.
+    fn has_active_dependent(
         &self,
-        first: (usize, bool),
+        first: Role,
         node: Node,
         partition: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let follows = |rule: &&OrderingRule| (rule.first, rule.first_promoted) == first;
+        let follows = |rule: &&OrderingRule| rule.first_role() == first;
         self.policy
             .sequences
             .iter()
@@ -243,14 +250,16 @@ impl<const W: usize> Pacemaker<W> {
     fn begin_stops(
         &self,
         index: usize,
-        (partition, managed): (NodeSet<W>, NodeSet<W>),
-        (ends, placement): (&Teardown<W>, &Placement<W>),
+        partition: NodeSet<W>,
+        managed: NodeSet<W>,
+        placement: &Placement<W>,
+        ends: &Teardown<W>,
         step: &mut Step<'_, W>,
     ) {
         let resource = &self.resources[index];
         let (signals, vars) = (&resource.signals, &resource.vars);
         for node in (ends.demote[index] - step.get(vars.demoting)) & managed {
-            let held = self.is_held((index, true), node, partition, step);
+            let held = self.has_active_dependent(Role::promoted(index), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
                 step.insert_private(vars.demoting, node);
                 step.arm(resource.timers.operation.at(node), resource.demote);
@@ -258,7 +267,7 @@ impl<const W: usize> Pacemaker<W> {
         }
         let stays = resource.believed_promoted(step) | step.get(signals.blocked);
         for node in (ends.stop[index] - stays - step.get(vars.stopping)) & managed {
-            let held = self.is_held((index, false), node, partition, step);
+            let held = self.has_active_dependent(Role::started(index), node, partition, step);
             if !held && !self.is_busy(index, node, step) {
                 let restarts = placement.nodes.contains(node);
                 let home = NodeSet::single(node).when(restarts);
@@ -280,19 +289,19 @@ impl<const W: usize> Pacemaker<W> {
         }
     }
 
-    /// Whether everything ordered before `then` (index, promoted role) is active and stays so.
-    fn is_due(
+    /// Whether everything ordered before `then` is active and stays so.
+    fn is_runnable(
         &self,
-        then: (usize, bool),
+        then: Role,
         node: Node,
         partition: NodeSet<W>,
         ends: &Teardown<W>,
         step: &Step<'_, W>,
     ) -> bool {
-        let before = |rule: &&OrderingRule| (rule.then, rule.then_promoted) == then;
+        let before = |rule: &&OrderingRule| Role::new(rule.then, rule.then_promoted) == then;
         self.policy.sequences.iter().filter(before).all(|ordering| {
-            let first = (ordering.first, ordering.first_promoted);
-            self.runs(first, among(ordering, node, partition), ends, step)
+            let scope = among(ordering, node, partition);
+            self.stays_active(ordering.first_role(), scope, ends, step)
         })
     }
 
@@ -300,7 +309,8 @@ impl<const W: usize> Pacemaker<W> {
     fn begin_starts(
         &self,
         index: usize,
-        (partition, managed): (NodeSet<W>, NodeSet<W>),
+        partition: NodeSet<W>,
+        managed: NodeSet<W>,
         placements: &[Placement<W>],
         ends: &Teardown<W>,
         step: &mut Step<'_, W>,
@@ -311,7 +321,7 @@ impl<const W: usize> Pacemaker<W> {
             & partition;
         if resource.is_clone || active.is_empty() {
             for node in (placement.nodes - active) & managed {
-                if self.is_due((index, false), node, partition, ends, step) {
+                if self.is_runnable(Role::started(index), node, partition, ends, step) {
                     step.insert_private(vars.starting, node);
                     self.operate(index, node, resource.start, step);
                 }
@@ -325,7 +335,7 @@ impl<const W: usize> Pacemaker<W> {
         }
         let ready = (step.get(vars.located) & placement.promoted) - ends.stop[index];
         for node in (ready - promoted) & managed {
-            let due = self.is_due((index, true), node, partition, ends, step);
+            let due = self.is_runnable(Role::promoted(index), node, partition, ends, step);
             if due && !self.is_busy(index, node, step) {
                 step.insert_private(vars.promoting, node);
                 step.arm(resource.timers.operation.at(node), resource.promote);

@@ -32,6 +32,27 @@ pub struct Primitive {
     pub location: Vec<Score>,
 }
 
+/// One side of a constraint: a resource, either started or promoted.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct Role {
+    pub resource: usize,
+    pub promoted: bool,
+}
+
+impl Role {
+    pub fn new(resource: usize, promoted: bool) -> Self {
+        Role { resource, promoted }
+    }
+
+    pub fn started(resource: usize) -> Self {
+        Role::new(resource, false)
+    }
+
+    pub fn promoted(resource: usize) -> Self {
+        Role::new(resource, true)
+    }
+}
+
 /// A colocation: places `dependent` on the nodes of `with`, or elsewhere if the score is negative.
 #[derive(Clone, Copy, Debug)]
 pub struct ColocationRule {
@@ -40,6 +61,12 @@ pub struct ColocationRule {
     pub with: usize,
     pub with_promoted: bool,
     pub score: Score,
+}
+
+impl ColocationRule {
+    fn dependent_role(&self) -> Role {
+        Role::new(self.dependent, self.dependent_promoted)
+    }
 }
 
 /// An ordering: starts (or promotes) `then` after `first`, and stops it before.
@@ -53,13 +80,19 @@ pub struct OrderingRule {
     pub per_node: bool,
 }
 
+impl OrderingRule {
+    pub(super) fn first_role(&self) -> Role {
+        Role::new(self.first, self.first_promoted)
+    }
+}
+
 /// The resources, with their colocations (`together`) and orderings (`sequences`).
 #[derive(Clone, Debug, Default)]
 pub struct Policy {
     pub resources: Vec<Primitive>,
     pub together: Vec<ColocationRule>,
     pub sequences: Vec<OrderingRule>,
-    /// Resource indices, each after the resources that it is colocated with.
+    /// The assignment order: resource indices, each after those that it is colocated with.
     pub turn: Vec<usize>,
     /// Per resource: indices of the colocations that its waiting dependents have already applied.
     /// With "A with B" and "A with C", C is assigned knowing that A is tied to B's node.
@@ -91,6 +124,12 @@ pub struct ResourceStatus<const W: usize> {
 pub struct Placement<const W: usize> {
     pub nodes: NodeSet<W>,
     pub promoted: NodeSet<W>,
+}
+
+impl<const W: usize> Placement<W> {
+    fn in_role(&self, promoted: bool) -> NodeSet<W> {
+        if promoted { self.promoted } else { self.nodes }
+    }
 }
 
 /// The inputs of a scheduler run, and the placements so far.
@@ -211,7 +250,12 @@ impl Policy {
                 promoted: status.blocked & status.promoted,
             };
         }
-        let scores = self.scores(index, usable, statuses, placed, false);
+        let context = Context {
+            usable,
+            statuses,
+            placed,
+        };
+        let scores = self.scores(Role::started(index), &context);
         if !resource.is_clone {
             let goal = status.goal & usable;
             let nodes = match goal.first() {
@@ -232,7 +276,7 @@ impl Policy {
                 promoted: NodeSet::EMPTY,
             };
         }
-        let mut scores = self.scores(index, usable, statuses, placed, true);
+        let mut scores = self.scores(Role::promoted(index), &context);
         for node in status.preferred & usable {
             scores[node.index()] = add(scores[node.index()], PREFERRED_SCORE);
         }
@@ -248,27 +292,14 @@ impl Policy {
     }
 
     /// The score of each node for a resource, or for its promoted role.
-    fn scores<const W: usize>(
-        &self,
-        index: usize,
-        usable: NodeSet<W>,
-        statuses: &[ResourceStatus<W>],
-        placed: &[Placement<W>],
-        promoted: bool,
-    ) -> Vec<Score> {
-        let mut scores = self.base_scores(index, statuses, promoted);
-        let applies =
-            |rule: &&ColocationRule| rule.dependent == index && rule.dependent_promoted == promoted;
+    fn scores<const W: usize>(&self, role: Role, context: &Context<'_, W>) -> Vec<Score> {
+        let mut scores = self.base_scores(role, context.statuses);
+        let applies = |rule: &&ColocationRule| rule.dependent_role() == role;
         for colocation in self.together.iter().filter(applies) {
-            apply_colocation(&mut scores, colocation, placed, usable);
+            apply_colocation(&mut scores, colocation, context.placed, context.usable);
         }
-        let mut path = vec![index];
-        let context = Context {
-            usable,
-            statuses,
-            placed,
-        };
-        self.add_dependent_scores((index, promoted), 1.0, &context, &mut scores, &mut path);
+        let mut path = vec![role.resource];
+        self.add_dependent_scores(role, 1.0, context, &mut scores, &mut path);
         scores
     }
 
@@ -314,13 +345,12 @@ impl Policy {
     /// Location, failures and stickiness.
     fn base_scores<const W: usize>(
         &self,
-        index: usize,
+        role: Role,
         statuses: &[ResourceStatus<W>],
-        promoted: bool,
     ) -> Vec<Score> {
-        let (resource, status) = (&self.resources[index], &statuses[index]);
+        let (resource, status) = (&self.resources[role.resource], &statuses[role.resource]);
         let mut scores = resource.location.clone();
-        let active = if promoted {
+        let active = if role.promoted {
             status.promoted
         } else {
             status.located
@@ -337,11 +367,11 @@ impl Policy {
         scores
     }
 
-    /// Adds the weighted scores of the resources colocated with `with` (index, promoted role),
-    /// recursively. Weights multiply along `path`, which starts at the resource being assigned.
+    /// Adds the weighted scores of the resources colocated with `with`, recursively.
+    /// Weights multiply along `path`, which starts at the resource being assigned.
     fn add_dependent_scores<const W: usize>(
         &self,
-        with: (usize, bool),
+        with: Role,
         weight: f64,
         context: &Context<'_, W>,
         scores: &mut Vec<Score>,
@@ -349,16 +379,16 @@ impl Policy {
     ) {
         let usable = context.usable;
         let applied = self.heard.get(path[0]).map_or(&[][..], Vec::as_slice);
-        let follows = |rule: &&ColocationRule| (rule.with, rule.with_promoted) == with;
+        let follows = |rule: &&ColocationRule| Role::new(rule.with, rule.with_promoted) == with;
         for colocation in self.together.iter().filter(follows) {
-            let dependent = (colocation.dependent, colocation.dependent_promoted);
-            if path.contains(&dependent.0) {
+            let dependent = colocation.dependent_role();
+            if path.contains(&dependent.resource) {
                 continue;
             }
             let weight = weight * colocation.score as f64 / INFINITY as f64;
-            let mut dependent_scores = self.base_scores(dependent.0, context.statuses, dependent.1);
+            let mut dependent_scores = self.base_scores(dependent, context.statuses);
             let rules = applied.iter().map(|number| &self.together[*number]);
-            let rules = rules.filter(|rule| (rule.dependent, rule.dependent_promoted) == dependent);
+            let rules = rules.filter(|rule| rule.dependent_role() == dependent);
             for colocation in rules {
                 apply_colocation(&mut dependent_scores, colocation, context.placed, usable);
             }
@@ -369,7 +399,7 @@ impl Policy {
             }
             // Ignore a dependent whose preferences would leave no allowed node.
             if usable.iter().any(|node| merged[node.index()] >= 0) {
-                path.push(dependent.0);
+                path.push(dependent.resource);
                 self.add_dependent_scores(dependent, weight, context, &mut merged, path);
                 path.pop();
                 *scores = merged;
@@ -382,12 +412,7 @@ impl Policy {
         loop {
             let mut changed = false;
             for ordering in &self.sequences {
-                let first = &placed[ordering.first];
-                let first_nodes = if ordering.first_promoted {
-                    first.promoted
-                } else {
-                    first.nodes
-                };
+                let first_nodes = placed[ordering.first].in_role(ordering.first_promoted);
                 let then = &mut placed[ordering.then];
                 let then_nodes = if ordering.then_promoted {
                     &mut then.promoted
@@ -432,12 +457,7 @@ fn apply_colocation<const W: usize>(
     placed: &[Placement<W>],
     usable: NodeSet<W>,
 ) {
-    let with = &placed[colocation.with];
-    let targets = if colocation.with_promoted {
-        with.promoted
-    } else {
-        with.nodes
-    };
+    let targets = placed[colocation.with].in_role(colocation.with_promoted);
     if targets.is_empty() && colocation.score < 0 {
         return;
     }

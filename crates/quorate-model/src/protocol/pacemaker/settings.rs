@@ -1,6 +1,6 @@
 //! The parameters of a cluster, read and checked.
 
-use super::constraint::{self, Score, Term};
+use super::constraint::{self, Term};
 use super::schedule::{ColocationRule, OrderingRule, Policy, Primitive};
 use crate::automaton::{Delay, DistributionId, Nanos, Node, Registry};
 use crate::protocol::ProtocolContext;
@@ -41,12 +41,15 @@ pub struct Settings {
     pub startup_fencing: bool,
     pub fatal_start: bool,
     pub dc_deadtime: Nanos,
+    /// The scheduler's delay after a new membership; `reask` is added if it queries the CIB twice.
     pub overhead: DistributionId,
     pub reask_probability: f64,
     pub reask: Nanos,
+    /// The scheduler's delay after a failed monitor.
     pub failure: Delay,
     pub join: Delay,
     pub election: DistributionId,
+    /// The scheduler's delay after a fencing report.
     pub fenced: Delay,
 }
 
@@ -207,8 +210,15 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             let then = self.find(&pair[1].name, item)?[0];
             self.check_role(&pair[0], first, policy, item)?;
             self.check_role(&pair[1], then, policy, item)?;
-            let ordering = ordering((first, pair[0].promoted), (then, pair[1].promoted), policy);
-            policy.sequences.push(ordering);
+            let clones = policy.resources[first].is_clone && policy.resources[then].is_clone;
+            let per_node = clones && policy.resources[then].interleave;
+            policy.sequences.push(OrderingRule {
+                first,
+                first_promoted: pair[0].promoted,
+                then,
+                then_promoted: pair[1].promoted,
+                per_node,
+            });
         }
         Ok(())
     }
@@ -219,14 +229,13 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         let with = last_of(self.find(&spec.with.name, item)?);
         self.check_role(&spec.dependent, dependent, policy, item)?;
         self.check_role(&spec.with, with, policy, item)?;
-        let (promoted, with_promoted) = (spec.dependent.promoted, spec.with.promoted);
-        policy.together.push(colocation(
+        policy.together.push(ColocationRule {
             dependent,
-            promoted,
+            dependent_promoted: spec.dependent.promoted,
             with,
-            with_promoted,
-            spec.score,
-        ));
+            with_promoted: spec.with.promoted,
+            score: spec.score,
+        });
         Ok(())
     }
 
@@ -239,38 +248,6 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             ScenarioError::at(&item.origin, message, "in this constraint")
                 .help("a promotable clone has clone = true and promoted_max = 1"),
         )
-    }
-}
-
-/// Builds an ordering from two pairs of resource index and promoted role.
-fn ordering(
-    (first, first_promoted): (usize, bool),
-    (then, then_promoted): (usize, bool),
-    policy: &Policy,
-) -> OrderingRule {
-    let clones = policy.resources[first].is_clone && policy.resources[then].is_clone;
-    OrderingRule {
-        first,
-        first_promoted,
-        then,
-        then_promoted,
-        per_node: clones && policy.resources[then].interleave,
-    }
-}
-
-fn colocation(
-    dependent: usize,
-    dependent_promoted: bool,
-    with: usize,
-    with_promoted: bool,
-    score: Score,
-) -> ColocationRule {
-    ColocationRule {
-        dependent,
-        dependent_promoted,
-        with,
-        with_promoted,
-        score,
     }
 }
 

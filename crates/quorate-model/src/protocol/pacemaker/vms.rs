@@ -13,8 +13,7 @@ impl<const W: usize> Pacemaker<W> {
         let (mut sides, mut reached) = (0, NodeSet::EMPTY);
         for controller in self.controllers(step) {
             let partition = self.partition(controller, step);
-            let is_acting = !step.is_armed(self.timers.scheduler.at(controller))
-                && self.can_command(controller, step);
+            let is_acting = self.is_acting(controller, step);
             match self.without_quorum(controller, step) {
                 None => {
                     quorate |= partition;
@@ -39,6 +38,7 @@ impl<const W: usize> Pacemaker<W> {
         let unmanaged = step.get(self.vars.maintenance);
         let vacated = (step.get(self.vars.standby) | step.get(self.vars.leaving)) - unmanaged;
         eligible -= vacated | unmanaged;
+        // VMs leave hosts that are lost or drained, but only if some partition can place them.
         let gone = (self.members - quorate - unmanaged) | vacated;
         let released = (gone & step.get(vms.occupied)).when(sides > 0);
         step.put(vms.released, released);
