@@ -22,7 +22,7 @@ impl<const W: usize> Voting<W> for Corosync<W> {
         let host = server.and_then(|server| server.host).map(|(host, _)| host);
         let ballot = self
             .votes
-            .ballot(node, (present, self.members), (host, has_device), step);
+            .ballot(node, present, self.members, host, has_device, step);
         let reported = step.has(self.signals.quorate, node);
         let (quorate, rule) = match (is_forming, reported) {
             (true, _) => (reported && ballot.quorate, "forming"),

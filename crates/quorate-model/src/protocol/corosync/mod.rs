@@ -67,6 +67,7 @@ use crate::automaton::{
 use crate::scenario::error::Result;
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
+use crate::world::sets::first_largest;
 use crate::world::step::StepExt;
 use links::Links;
 use qdevice::{Device, Liveness};
@@ -376,10 +377,8 @@ impl<const W: usize> Corosync<W> {
         let answering = step.get(self.totem.answering);
         let mut chosen = NodeSet::EMPTY;
         if nodes.is_empty() {
-            let size = |node: &Node| self.votes.ring(*node, step).len();
-            let max_size = answering.iter().map(|node| size(&node)).max();
-            let first = answering.iter().find(|node| Some(size(node)) == max_size);
-            return first.map_or(chosen, NodeSet::single);
+            let target = first_largest(answering, |node| self.votes.ring(node, step).len());
+            return target.map_or(NodeSet::EMPTY, NodeSet::single);
         }
         for node in nodes & answering {
             if !self.votes.ring(node, step).intersects(chosen) {

@@ -57,6 +57,7 @@ pub struct DeviceSettings {
     /// Until a member notices that qnetd is silent, and qnetd that a member is.
     pub lost: Delay,
     pub dropped: Delay,
+    /// Until an `lms` client without a verdict asks again.
     pub again: Delay,
     /// Whether the half that has the votes of ffsplit keeps them at a tie.
     pub keeps_active: bool,
@@ -390,20 +391,25 @@ impl<const W: usize> Device<W> {
 
     /// The ring that gets the vote of ffsplit; none: empty.
     fn best_half(&self, held: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let (all, given) = (self.members.len(), step.get(self.vars.given));
+        let (member_count, given) = (self.members.len(), step.get(self.vars.given));
         let preferred = match self.settings.tie_breaker {
             Preferred::Lowest => self.members.first(),
             Preferred::Highest => self.members.iter().last(),
             Preferred::Member(node) => Some(node),
         };
         let rank = |ring: NodeSet<W>| {
-            let tie = preferred.is_some_and(|node| ring.contains(node));
+            let has_tie_breaker = preferred.is_some_and(|node| ring.contains(node));
             let active = self.settings.keeps_active && ring.intersects(given);
-            (2 * ring.len() > all, (ring & held).len(), active, tie)
+            (
+                2 * ring.len() > member_count,
+                (ring & held).len(),
+                active,
+                has_tie_breaker,
+            )
         };
         held.iter()
             .map(|node| self.report_of(node, step))
-            .filter(|ring| 2 * ring.len() >= all)
+            .filter(|ring| 2 * ring.len() >= member_count)
             .max_by_key(|ring| rank(*ring))
             .unwrap_or_default()
     }

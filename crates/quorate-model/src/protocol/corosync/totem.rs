@@ -67,6 +67,13 @@ pub struct Context<'a, const W: usize> {
     pub left: NodeSet<W>,
 }
 
+/// Members that can share a ring.
+struct Group<const W: usize> {
+    members: NodeSet<W>,
+    /// The nodes with which every member exchanges packets.
+    common_reach: NodeSet<W>,
+}
+
 /// Why members gather.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum GatherCause {
@@ -154,58 +161,77 @@ impl Totem {
     /// Finds who shares a ring and who could form one.
     pub fn regroup<const W: usize>(&self, context: &Context<'_, W>, step: &mut Step<'_, W>) {
         let answering = step.get(self.answering);
+        let mut groups: Vec<Group<W>> = Vec::new();
+        let (mut rest, mut left_out) = (answering, NodeSet::EMPTY);
+        while let Some(seed) = rest.first() {
+            let unit = self.surviving_unit(seed, rest, &mut left_out, context, step);
+            rest -= unit.members;
+            for node in unit.members {
+                step.put_private(self.unit.at(node), unit.members);
+            }
+            let can_merge = |group: &Group<W>| {
+                unit.members.is_subset(group.common_reach)
+                    && group.members.is_subset(unit.common_reach)
+            };
+            match groups.iter_mut().find(|group| can_merge(group)) {
+                Some(group) => {
+                    group.members |= unit.members;
+                    group.common_reach &= unit.common_reach;
+                }
+                None => groups.push(unit),
+            }
+        }
+        step.put_private(self.left_out, left_out);
+        for Group { members, .. } in groups {
+            for node in members {
+                step.put_private(self.group.at(node), members);
+            }
+        }
+    }
+
+    /// The members of `rest` that stay together in the ring of `seed`. Those that a broken path
+    /// excludes, possibly `seed` itself, are added to `left_out`.
+    fn surviving_unit<const W: usize>(
+        &self,
+        seed: Node,
+        rest: NodeSet<W>,
+        left_out: &mut NodeSet<W>,
+        context: &Context<'_, W>,
+        step: &mut Step<'_, W>,
+    ) -> Group<W> {
+        let answering = step.get(self.answering);
         let passing = |node: Node, step: &Step<'_, W>| {
             context
                 .links
                 .passing(node, answering, context.reach, step)
                 .with(node)
         };
-        let mut groups: Vec<(NodeSet<W>, NodeSet<W>)> = Vec::new();
-        let (mut rest, mut left_out) = (answering, NodeSet::EMPTY);
-        while let Some(seed) = rest.first() {
-            let (mut unit, mut all_reach) = (NodeSet::single(seed), passing(seed, step));
-            let mut any_reach = all_reach;
-            let ring = context.votes.ring(seed, step);
-            let peers = (rest & ring).filter(|node| context.votes.ring(node, step).contains(seed));
-            for node in peers.without(seed) {
-                let reached = passing(node, step);
-                if all_reach.contains(node) && unit.is_subset(reached) {
-                    unit.insert(node);
-                    all_reach &= reached;
-                    any_reach |= reached;
-                }
-            }
-            // A broken path, not a partition.
-            if any_reach.intersects(peers - unit) {
-                unit = if peers == ring && passes_token(ring, |node| passing(node, step)) {
-                    ring
-                } else {
-                    let before = step.get(self.left_out);
-                    (context.timing.broken_path).survivors(peers, before, passing, step)
-                };
-                left_out |= peers - unit;
-                all_reach = (unit.iter()).fold(answering, |all, node| all & passing(node, step));
-            }
-            rest -= unit;
-            for node in unit {
-                step.put_private(self.unit.at(node), unit);
-            }
-            let open = |(group, reach): &(NodeSet<W>, NodeSet<W>)| {
-                unit.is_subset(*reach) && group.is_subset(all_reach)
-            };
-            match groups.iter_mut().find(|group| open(group)) {
-                Some((group, reach)) => {
-                    *group |= unit;
-                    *reach &= all_reach;
-                }
-                None => groups.push((unit, all_reach)),
+        let (mut unit, mut all_reach) = (NodeSet::single(seed), passing(seed, step));
+        let mut any_reach = all_reach;
+        let ring = context.votes.ring(seed, step);
+        let peers = (rest & ring).filter(|node| context.votes.ring(node, step).contains(seed));
+        for node in peers.without(seed) {
+            let reached = passing(node, step);
+            if all_reach.contains(node) && unit.is_subset(reached) {
+                unit.insert(node);
+                all_reach &= reached;
+                any_reach |= reached;
             }
         }
-        step.put_private(self.left_out, left_out);
-        for (group, _) in groups {
-            for node in group {
-                step.put_private(self.group.at(node), group);
-            }
+        // A broken path, not a partition.
+        if any_reach.intersects(peers - unit) {
+            unit = if peers == ring && passes_token(ring, |node| passing(node, step)) {
+                ring
+            } else {
+                let before = step.get(self.left_out);
+                (context.timing.broken_path).survivors(peers, before, passing, step)
+            };
+            *left_out |= peers - unit;
+            all_reach = (unit.iter()).fold(answering, |all, node| all & passing(node, step));
+        }
+        Group {
+            members: unit,
+            common_reach: all_reach,
         }
     }
 
@@ -295,7 +321,7 @@ impl Totem {
         self.resume(group, step);
         let awaited = self.lost(group, context, step) - group - context.left;
         step.insert_all_private(self.gathering, group);
-        self.wait_for(group, (awaited, NodeSet::EMPTY), step);
+        self.wait_for(group, awaited, NodeSet::EMPTY, step);
         for node in group {
             step.cancel(self.form.at(node));
         }
@@ -309,7 +335,8 @@ impl Totem {
     fn wait_for<const W: usize>(
         &self,
         group: NodeSet<W>,
-        (awaited, late): (NodeSet<W>, NodeSet<W>),
+        awaited: NodeSet<W>,
+        late: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
         for node in group {
@@ -377,13 +404,14 @@ impl Totem {
         }
         let before = (awaited, late);
         awaited = (awaited | self.lost(newcomers, context, step)) - group - context.left;
+        // A member that joined and then vanished is missed only in the next consensus round.
         late = (late | (joined - group)) - group - context.left - awaited;
         if newcomers.is_empty() && joined == group && before == (awaited, late) {
             return;
         }
         self.resume(newcomers, step);
         step.insert_all_private(self.gathering, group);
-        self.wait_for(group, (awaited, late), step);
+        self.wait_for(group, awaited, late, step);
         for node in joined | group {
             step.cancel(self.form.at(node));
         }
@@ -423,7 +451,7 @@ impl Totem {
         if let Some(node) = self.consensus.node(timer) {
             let group = self.group_of(node, step);
             let late = step.get(self.late.at(node));
-            self.wait_for(group, (late, NodeSet::EMPTY), step);
+            self.wait_for(group, late, NodeSet::EMPTY, step);
             if late.is_empty() {
                 self.agree(group, GatherCause::Loss, context, step);
             } else {
@@ -434,7 +462,7 @@ impl Totem {
         if let Some(leader) = self.interruption.over(timer, step) {
             let group = self.group_of(leader, step);
             step.insert_all_private(self.gathering, group);
-            self.wait_for(group, (NodeSet::EMPTY, NodeSet::EMPTY), step);
+            self.wait_for(group, NodeSet::EMPTY, NodeSet::EMPTY, step);
             self.start_consensus(group, context, step);
             return None;
         }

@@ -158,7 +158,7 @@ impl<const W: usize> Votes<W> {
         for (sender, info) in messages {
             heard.insert(sender);
             for (node, stayed) in ring.iter().zip(&stayed) {
-                self.handle_node_info(node, (sender, info), *stayed | heard, step);
+                self.handle_node_info(node, sender, info, *stayed | heard, step);
             }
         }
         for node in ring {
@@ -202,7 +202,8 @@ impl<const W: usize> Votes<W> {
     fn handle_node_info(
         &self,
         node: Node,
-        (sender, info): (Node, NodeInfo),
+        sender: Node,
+        info: NodeInfo,
         here: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
@@ -229,7 +230,7 @@ impl<const W: usize> Votes<W> {
         let ring = self.ring(node, step);
         for other in ring {
             if self.ring(other, step).contains(node) {
-                self.handle_node_info(other, (node, info), self.ring(other, step), step);
+                self.handle_node_info(other, node, info, self.ring(other, step), step);
             }
         }
     }
@@ -278,8 +279,10 @@ impl<const W: usize> Votes<W> {
     pub(super) fn ballot(
         &self,
         node: Node,
-        (here, members): (NodeSet<W>, NodeSet<W>),
-        (host, has_device): (Option<Node>, bool),
+        here: NodeSet<W>,
+        members: NodeSet<W>,
+        host: Option<Node>,
+        has_device: bool,
         step: &Step<'_, W>,
     ) -> Ballot {
         let (rules, expected) = (&self.rules, step.count(self.expected(node, node)));
@@ -365,7 +368,7 @@ impl<const W: usize> Votes<W> {
             step.set_node(self.vars.lowest.at(node), here.first());
             step.set_node(self.vars.highest.at(node), here.iter().last());
         }
-        let quorate = enough || self.wins_tie(node, here, (total, expected, quorum), step);
+        let quorate = enough || self.wins_tie(node, here, total, expected, quorum, step);
         step.assign(self.vars.quorate, node, quorate);
         if self.rules.wait_for_all {
             step.assign(self.vars.waiting, node, !quorate);
@@ -377,7 +380,9 @@ impl<const W: usize> Votes<W> {
         &self,
         node: Node,
         here: NodeSet<W>,
-        (total, expected, quorum): (u64, u64, u64),
+        total: u64,
+        expected: u64,
+        quorum: u64,
         step: &Step<'_, W>,
     ) -> bool {
         let Some(tie_breaker) = &self.rules.tie_breaker else {
