@@ -12,21 +12,15 @@ impl<const W: usize> Voting<W> for Gluster<W> {
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
         let here = step.get(self.world.reach.at(node)) & self.working(step);
-        let (ballot, quorum) = (
-            Ballot::majority(self.all_bricks, here),
-            self.settings.quorum,
-        );
-        match quorum {
+        let ballot = Ballot::majority(self.all_bricks, here);
+        match self.settings.quorum {
             Quorum::Count(needed) => ballot
                 .needing(needed as u64)
                 .noting(2 * needed <= self.bricks.len(), "no_majority_needed"),
             Quorum::Auto => {
-                let (is_tie, holds) = (
-                    ballot.is_tie(),
-                    quorum.holds(here, self.bricks[0], self.bricks.len()),
-                );
+                let is_tie = ballot.is_tie();
                 ballot
-                    .decided(holds, "first_brick")
+                    .decided(self.has_quorum(here), "first_brick")
                     .noting(is_tie, "first_brick")
             }
         }

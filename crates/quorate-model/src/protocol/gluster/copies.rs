@@ -108,6 +108,7 @@ impl<const W: usize> Gluster<W> {
         }
     }
 
+    /// `resolve_split_brain`: keeps only the accusations against bricks that the winner accuses.
     pub(super) fn operate(&self, action: &str, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         if action != "resolve_split_brain" || step.get(self.signals.split_brain).is_empty() {
             return;

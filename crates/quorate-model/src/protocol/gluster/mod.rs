@@ -281,6 +281,12 @@ impl<const W: usize> Gluster<W> {
         (self.all_bricks & step.get(self.brick.works)) - step.get(self.vars.held)
     }
 
+    /// Whether a client that sees these bricks has quorum.
+    fn has_quorum(&self, seen: NodeSet<W>) -> bool {
+        let quorum = self.settings.quorum;
+        quorum.holds(seen, self.bricks[0], self.bricks.len())
+    }
+
     fn is_mounted(&self, client: Node, step: &Step<'_, W>) -> bool {
         let exists = self.mount.map_or(self.world.up, |mount| mount.present);
         step.has(exists, client)
@@ -326,7 +332,7 @@ impl<const W: usize> Gluster<W> {
     fn publish(&self, step: &mut Step<'_, W>) {
         let awake = step.get(self.vars.awake);
         let settling = step.get(self.vars.settling);
-        let (first, slow) = (self.bricks[0], self.slow_bricks(step));
+        let slow = self.slow_bricks(step);
         let (mut connected, mut seen) = (NodeSet::EMPTY, self.all_bricks);
         let (mut stalled, mut open_reads) = (settling, NodeSet::EMPTY);
         for client in self
@@ -335,10 +341,7 @@ impl<const W: usize> Gluster<W> {
             .filter(|client| awake.contains(client.node))
         {
             let (linked, silent) = (step.get(client.linked), step.get(client.silent));
-            if !self.settings.quorum.holds(linked, first, self.bricks.len()) {
-                continue;
-            }
-            if !self.sees_a_good_copy(linked, step) {
+            if !self.has_quorum(linked) || !self.sees_a_good_copy(linked, step) {
                 continue;
             }
             connected.insert(client.node);
@@ -349,6 +352,7 @@ impl<const W: usize> Gluster<W> {
             if (linked - silent).contains(client.node) || !stalled.contains(client.node) {
                 open_reads.insert(client.node);
             }
+            // Comes last, because a slow disk does not stall reads of open files.
             if linked.intersects(slow) {
                 stalled.insert(client.node);
             }

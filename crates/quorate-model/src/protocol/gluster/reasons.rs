@@ -41,10 +41,7 @@ impl<const W: usize> Gluster<W> {
         let stuck = self.clients.iter().filter(|client| {
             let seen = step.get(self.world.reach.at(client.node)) & working;
             awake.contains(client.node)
-                && self
-                    .settings
-                    .quorum
-                    .holds(seen, self.bricks[0], self.bricks.len())
+                && self.has_quorum(seen)
                 && !self.sees_a_good_copy(seen, step)
         });
         let nodes: NodeSet<W> = stuck.map(|client| client.node).collect();
@@ -53,14 +50,13 @@ impl<const W: usize> Gluster<W> {
 
     /// Clients that see too few bricks, with what the best of them sees.
     fn no_quorum(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (awake, first) = (step.get(self.vars.awake), self.bricks[0]);
+        let awake = step.get(self.vars.awake);
         let working = self.working(step);
         // Reachable bricks count too, because the client is about to reconnect to them.
         let inquorate = self.clients.iter().filter(|client| {
             let reached = step.get(self.world.reach.at(client.node)) & working;
             let seen = step.get(client.linked) | reached;
-            awake.contains(client.node)
-                && !self.settings.quorum.holds(seen, first, self.bricks.len())
+            awake.contains(client.node) && !self.has_quorum(seen)
         });
         let inquorate: Vec<_> = inquorate.collect();
         let seen = inquorate
