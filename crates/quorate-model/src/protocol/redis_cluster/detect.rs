@@ -262,6 +262,7 @@ impl<const W: usize> RedisCluster<W> {
             step.get(self.vars.alive) & self.owners(to, step) & step.get(opinions.contact.at(to));
         for x in accused {
             let is_proven = step.has(opinions.pfail.at(to), x) && self.is_proven(to, x, step);
+            // Once the reports make a majority, even a repeated one turns PFAIL into FAIL.
             for from in masters - step.get(self.reports(to, x)).when(!is_proven) {
                 if self.accused(from, step).contains(x) && step.has(opinions.contact.at(from), to) {
                     informers.insert(from);
@@ -279,11 +280,11 @@ impl<const W: usize> RedisCluster<W> {
         // `first` the instances that have or had any.
         let (mut news, mut first) = ([0u64; MAX_INSTANCES], step.get(self.vars.gossiping));
         for to in alive.when(!accused.is_empty()) {
-            let open = accused.without(to) - step.get(opinions.fail.at(to));
-            if open.is_empty() {
+            let not_yet_failed = accused.without(to) - step.get(opinions.fail.at(to));
+            if not_yet_failed.is_empty() {
                 continue;
             }
-            for from in self.informers(to, open, step) {
+            for from in self.informers(to, not_yet_failed, step) {
                 news[from.min(to).index()] |= 1 << from.max(to).0;
                 first.insert(from.min(to));
             }

@@ -1,4 +1,4 @@
-//! Shard ownership: views, replicas, elections.
+//! Shard ownership: views, replicas, elections. `i` is the acting instance, and `x` a peer.
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{Counter, Node, NodeSet, Step};
@@ -44,10 +44,16 @@ impl<const W: usize> RedisCluster<W> {
         self.sees_owner(i, i, step)
     }
 
+    /// The shard that `i` owns or replicates.
+    #[inline]
+    pub(super) fn shard_of(&self, i: Instance, step: &Step<'_, W>) -> usize {
+        step.count(self.shard.at(i)) as usize
+    }
+
     /// The master that a replica follows.
     #[inline]
     pub(super) fn master(&self, i: Instance, step: &Step<'_, W>) -> Instance {
-        let shard = step.count(self.shard.at(i)) as usize;
+        let shard = self.shard_of(i, step);
         self.view(i, shard, step).owner()
     }
 
@@ -103,7 +109,7 @@ impl<const W: usize> RedisCluster<W> {
             step.set_count(self.shard.at(i), shard as u64);
             step.insert(vars.expired, i);
         }
-        if step.count(self.shard.at(i)) as usize == shard {
+        if self.shard_of(i, step) == shard {
             // It follows another master now, and has to synchronise with it.
             step.remove(vars.synced, i);
             step.cancel(self.timers.sync.at(i));
@@ -203,11 +209,11 @@ impl<const W: usize> RedisCluster<W> {
         if !step.has(self.vars.expired, i) {
             return 0;
         }
-        let shard = step.count(self.shard.at(i));
+        let shard = self.shard_of(i, step);
         let newer = step.get(self.opinions.contact.at(i)) - step.get(self.vars.expired);
         newer
             .iter()
-            .filter(|x| step.count(self.shard.at(*x)) == shard && !self.is_owner(*x, step))
+            .filter(|x| self.shard_of(*x, step) == shard && !self.is_owner(*x, step))
             .count() as u64
     }
 
@@ -321,11 +327,12 @@ impl<const W: usize> RedisCluster<W> {
         let Some(any) = self.all.first() else {
             return;
         };
-        let moved = shards as u64 + 1;
+        let moved_epoch = shards as u64 + 1;
 
-        let is_late = (0..shards).any(|shard| self.view(any, shard, step).epoch() > moved);
+        let needs_normalising =
+            (0..shards).any(|shard| self.view(any, shard, step).epoch() > moved_epoch);
 
-        if !is_late || !self.all_agree(any, self.all, step) {
+        if !needs_normalising || !self.all_agree(any, self.all, step) {
             return;
         }
         for shard in 0..shards {
@@ -334,7 +341,10 @@ impl<const W: usize> RedisCluster<W> {
                 continue;
             }
             for i in self.all {
-                step.set_count(self.view_at(i, shard), Claim::new(moved, view.owner()).0);
+                step.set_count(
+                    self.view_at(i, shard),
+                    Claim::new(moved_epoch, view.owner()).0,
+                );
             }
         }
         for i in self.all {

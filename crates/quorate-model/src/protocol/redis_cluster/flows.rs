@@ -29,8 +29,8 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
             let view = |i| Claim(state.counter(self.view_at(i, shard)));
             let newest = self.all.iter().map(view).max().map(Claim::owner);
             let master = |i| {
-                Claim(state.counter(self.view_at(i, state.counter(self.shard.at(i)) as usize)))
-                    .owner()
+                let followed = state.counter(self.shard.at(i)) as usize;
+                Claim(state.counter(self.view_at(i, followed))).owner()
             };
             for last in self.last_writes.flows(alive, state) {
                 if last.from.iter().all(|i| view(i).owner() == i) {

@@ -34,8 +34,8 @@ impl<const W: usize> RedisCluster<W> {
 
     /// The other instances of its shard.
     pub(super) fn siblings(&self, i: Instance, step: &Step<'_, W>) -> NodeSet<W> {
-        let shard = step.count(self.shard.at(i));
-        (self.all.without(i)).filter(|x| step.count(self.shard.at(x)) == shard)
+        let shard = self.shard_of(i, step);
+        (self.all.without(i)).filter(|x| self.shard_of(x, step) == shard)
     }
 
     pub(super) fn reset_replicas(&self, i: Instance, to: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -84,8 +84,8 @@ impl<const W: usize> RedisCluster<W> {
         // Usually all running instances agree, which saves `knows_owners` for each.
         let agree = (alive.first()).is_some_and(|first| self.all_agree(first, alive, step));
         self.publish_owners(step);
-        let bad = self.nodes_of(alive - step.get(vars.ok));
-        step.put(signals.ok, self.nodes_of(alive) - bad);
+        let not_ok = self.nodes_of(alive - step.get(vars.ok));
+        step.put(signals.ok, self.nodes_of(alive) - not_ok);
         let read_only = self.read_only(step);
         let (mut masters, mut stale) = (NodeSet::EMPTY, NodeSet::EMPTY);
         let (mut whole, mut readable) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -97,8 +97,8 @@ impl<const W: usize> RedisCluster<W> {
                     stale.insert(node);
                 }
             }
-            let reaches = |reads| {
-                self.reaches_owners(i, reads, step) && (agree || self.knows_owners(i, step))
+            let reaches = |even_if_down| {
+                self.reaches_owners(i, even_if_down, step) && (agree || self.knows_owners(i, step))
             };
             if reaches(false) {
                 if !self.owners(i, step).intersects(read_only) {
@@ -145,15 +145,16 @@ impl<const W: usize> RedisCluster<W> {
         step.put(self.signals.serving, owners - refusing);
     }
 
-    /// Whether all owners in the view of `i` answer at its node.
+    /// Whether all owners in the view of `i` answer at its node. With `even_if_down`, as under
+    /// `cluster-allow-reads-when-down`, their cluster state does not matter.
     #[inline]
-    fn reaches_owners(&self, i: Instance, reads: bool, step: &Step<'_, W>) -> bool {
+    fn reaches_owners(&self, i: Instance, even_if_down: bool, step: &Step<'_, W>) -> bool {
         let vars = &self.vars;
         let mut answering = step.get(vars.alive) & self.on(step.get(self.reach.at(self.node(i))));
-        if !reads {
+        if !even_if_down {
             answering = (answering & step.get(vars.ok)) - step.get(vars.refusing);
         }
-        (reads || step.has(vars.ok, i)) && self.owners(i, step).is_subset(answering)
+        (even_if_down || step.has(vars.ok, i)) && self.owners(i, step).is_subset(answering)
     }
 
     /// Whether each owner in the view of `i` regards itself as the owner.
@@ -175,7 +176,7 @@ impl<const W: usize> RedisCluster<W> {
         (0..self.layout.shards).all(|shard| {
             answering.iter().any(|x| {
                 let owner = self.view(x, shard, step).owner() == x;
-                let follows = step.count(self.shard.at(x)) as usize == shard;
+                let follows = self.shard_of(x, step) == shard;
                 let copy = follows && (step.has(vars.synced, x) || !step.has(vars.expired, x));
                 (owner || copy) && reach.contains(self.node(x))
             })
@@ -190,15 +191,15 @@ impl<const W: usize> RedisCluster<W> {
         }
         let linked = step.get(self.opinions.linked.at(i)).with(i);
         let owners = self.owners(i, step);
-        let alone = (owners & linked).len() <= owners.len() / 2;
-        let beyond = step.get(self.vars.alive) - linked;
+        let in_minority = (owners & linked).len() <= owners.len() / 2;
+        let unreachable = step.get(self.vars.alive) - linked;
         for shard in 0..self.layout.shards {
             let claim = self.view(i, shard, step);
             if claim.owner() != i {
                 continue;
             }
-            let rival = |x: Node| step.count(self.shard.at(x)) as usize == shard;
-            if alone && (beyond - owners).iter().any(rival) {
+            let is_replica = |x: Node| self.shard_of(x, step) == shard;
+            if in_minority && (unreachable - owners).iter().any(is_replica) {
                 return true;
             }
             for x in self.all {

@@ -9,7 +9,7 @@ impl<const W: usize> RedisCluster<W> {
     /// The replicas of a shard that `i` takes for working, and whether there are others.
     fn replicas_of(&self, shard: usize, i: Instance, step: &Step<'_, W>) -> (NodeSet<W>, bool) {
         let owner = self.view(i, shard, step).owner();
-        let follows = |x| step.count(self.shard.at(x)) as usize == shard;
+        let follows = |x| self.shard_of(x, step) == shard;
         let all: NodeSet<W> = self.all.without(owner).filter(follows);
         let working = (all & step.get(self.opinions.contact.at(i)).with(i)) - self.accused(i, step);
         (working, working != all)
@@ -17,7 +17,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// A shard whose master has lost all its replicas, as `i` sees it.
     fn orphan(&self, i: Instance, step: &Step<'_, W>) -> Option<usize> {
-        let home = step.count(self.shard.at(i)) as usize;
+        let home = self.shard_of(i, step);
         let others = (0..self.layout.shards).filter(|shard| *shard != home);
         let heard = step.get(self.opinions.contact.at(i)) - self.accused(i, step);
         others.into_iter().find(|shard| {
@@ -31,7 +31,7 @@ impl<const W: usize> RedisCluster<W> {
 
     /// Whether `i` is the first replica of a master that has the most, and can spare one.
     fn should_migrate(&self, i: Instance, step: &Step<'_, W>) -> bool {
-        let home = step.count(self.shard.at(i)) as usize;
+        let home = self.shard_of(i, step);
         let (siblings, _) = self.replicas_of(home, i, step);
         let max_replicas = || {
             (0..self.layout.shards)

@@ -2,6 +2,7 @@
 
 use super::{Instance, RedisCluster};
 use crate::automaton::{NodeSet, Step};
+use crate::world::sets::first_largest;
 
 impl<const W: usize> RedisCluster<W> {
     /// `nodes` are those that the operator named; empty: the operator chooses.
@@ -145,11 +146,8 @@ impl<const W: usize> RedisCluster<W> {
         let vars = &self.vars;
         let from = step.get(vars.fixing) & step.get(vars.alive);
         step.put(vars.fixing, NodeSet::EMPTY);
-        let size = |i: &Instance| step.get(self.opinions.contact.at(*i)).len();
-        let Some(max) = from.iter().map(|i| size(&i)).max() else {
-            return;
-        };
-        let Some(entry) = from.iter().find(|i| size(i) == max) else {
+        let contacts = |i| step.get(self.opinions.contact.at(i)).len();
+        let Some(entry) = first_largest(from, contacts) else {
             return;
         };
         let heard = step.get(self.opinions.contact.at(entry)).with(entry);

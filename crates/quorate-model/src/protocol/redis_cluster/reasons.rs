@@ -27,9 +27,7 @@ impl<const W: usize> RedisCluster<W> {
             if alive.contains(owner) {
                 continue;
             }
-            let follows = |i: Instance| {
-                step.count(self.shard.at(i)) as usize == shard && !self.is_owner(i, step)
-            };
+            let follows = |i: Instance| self.shard_of(i, step) == shard && !self.is_owner(i, step);
             let replicas = alive.filter(follows);
             if replicas.is_empty() {
                 alone.insert(owner);

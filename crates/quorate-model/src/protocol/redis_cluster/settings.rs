@@ -36,6 +36,7 @@ pub struct Settings {
     /// How long FAIL stays at least.
     pub hold: Delay,
     pub pong: Delay,
+    /// How long a master refuses requests after its start, and after leaving a minority.
     pub writable: Delay,
     pub rejoin: Delay,
     pub election_fixed: Nanos,
@@ -43,9 +44,12 @@ pub struct Settings {
     election_drawn: DistributionId,
     next_cron: Delay,
     pub vote: Delay,
+    /// How long a voter refuses other replicas of the same master.
     pub vote_bar: Delay,
+    /// The pause after a lost election, and the remainder of one already in progress.
     pub retry: Delay,
     pub retry_phase: Delay,
+    /// Until the first pong after the observer's start, the peer's start, a healed cut or a thaw.
     pub contact_fresh: Delay,
     pub contact_start: Delay,
     pub contact_heal: Delay,

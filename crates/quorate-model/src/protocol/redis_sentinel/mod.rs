@@ -189,14 +189,19 @@ freshest: SetId,
 
 variables! {
     struct SentinelTimers {
+        /// Per sentinel: until it sets or clears SDOWN.
         watch: Timers,
+        /// Per sentinel: until it asks for votes, has them, may ask again, and has promoted.
         attempt: Timers,
         vote: Timers,
         pause: Timers,
         promote: Timers,
+        /// Per server: until it is pointed at the newest master, and until it is in sync.
         convert: Timers,
         sync: Timers,
+        /// Per replica: until its link has been down for too long for a promotion.
         link: Timers,
+        /// Per master: `min_replicas_max_lag`.
         lag: Timers,
     }
 }
@@ -367,9 +372,8 @@ impl<const W: usize> RedisSentinel<W> {
         let masters = running & step.get(vars.masters);
         let newest = NodeSet::single(self.newest(step).owner());
         step.put(signals.master, masters);
-        let (live, named) = (self.live_sentinels(step), |sentinel| {
-            self.config(sentinel, step).owner()
-        });
+        let live = self.live_sentinels(step);
+        let named = |sentinel| self.config(sentinel, step).owner();
         let announced: NodeSet<W> = live.iter().map(named).collect();
         let outdated =
             (live - step.get(vars.sdown)).filter(|sentinel| !newest.contains(named(sentinel)));

@@ -100,6 +100,7 @@ impl<const W: usize> Slurm<W> {
             }
             step.remove(vars.resigned, node);
             self.ping_in(node, Delay::phase(self.settings.ping), step);
+            // The timeout passed long ago; any time well beyond it will do.
             step.set_count(self.vars.silent.at(node), self.settings.timeout.times(2).0);
         } else if step.has(vars.fresh, node) {
             step.remove(vars.fresh, node);
@@ -176,6 +177,7 @@ impl<const W: usize> Slurm<W> {
     pub(super) fn ping_failed(&self, node: Node, step: &mut Step<'_, W>) {
         let cost = Nanos(step.count(self.vars.ping_cost.at(node)));
         let silent = Nanos(step.count(self.vars.silent.at(node))) + cost;
+        // Slurm compares whole seconds, so the first second beyond the timeout may not count.
         let beyond = silent.seconds() - self.settings.timeout.seconds();
         if step.chance(beyond.clamp(0.0, 1.0)) {
             if self.forbidden_for_good(node, step) {

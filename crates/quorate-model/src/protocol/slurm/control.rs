@@ -15,11 +15,10 @@ impl<const W: usize> Slurm<W> {
     /// Handles the daemons that have ended, started or thawed since the last reaction.
     pub(super) fn follow_daemons(&self, step: &mut Step<'_, W>) {
         let daemons = self.daemons(step);
-        // Ended, or on its way down or up again.
-        let moving = step.get(self.process.works) | step.get(self.process.frozen);
-        let gone = (daemons - step.get(self.process.present))
-            | ((daemons & step.get(self.world.running)) - moving);
-        for node in gone {
+        let serving_or_frozen = step.get(self.process.works) | step.get(self.process.frozen);
+        let ended = daemons - step.get(self.process.present);
+        let stopping_or_restarting = (daemons & step.get(self.world.running)) - serving_or_frozen;
+        for node in ended | stopping_or_restarting {
             self.forget(node, step);
         }
         let live = self.live(step);

@@ -102,6 +102,7 @@ pub struct Slurm<const W: usize> {
     /// The members on which client commands are simulated.
     clients: NodeSet<W>,
     settings: Settings,
+    /// The nodes on which StateSaveLocation works.
     state: OptionalSet<W>,
     accounting: OptionalSet<W>,
     world: WorldSignals,
@@ -169,6 +170,7 @@ pub const ABOUT: About = About {
 variables! {
     /// What the daemons know, frozen ones too.
     struct Variables {
+        /// Daemons in control, and backups that stand by.
         acting: SetId,
         waits: SetId,
         /// Backups that have not pinged yet.
@@ -191,6 +193,7 @@ variables! {
         /// Nanoseconds since the last answer, at the last or next ping, and what that ping costs.
         silent: Counters,
         ping_cost: Counters,
+        /// The stage of a startup or takeover (see `control.rs`), or 0.
         stage: Counters,
         /// How long a client's call has lasted at its last try; calls that gave up.
         waited: Counters,
@@ -201,10 +204,13 @@ variables! {
 
 variables! {
     struct SlurmTimers {
+        /// The end of the current `stage`.
         control: Timers,
         ping: Timers,
+        /// Until an unanswered ping has failed.
         verdict: Timers,
         heartbeat: Timers,
+        /// Until a controller with an empty state kills the running jobs.
         purge: Timers,
         retry: Timers,
         down: Timers = "slurmd_timeout",
