@@ -33,34 +33,18 @@ impl<const W: usize> Patroni<W> {
         };
 
         step.put(vars.connected, connected);
-        let idle = (step.get(vars.idle) - connected) | step.get(self.signals.paused) & connected;
+        // Connected members read the pause flag; the others keep what they read last.
+        let idle = (step.get(vars.idle) - connected) | (step.get(self.signals.paused) & connected);
         step.put(vars.idle, idle);
-        let querying = step.get(vars.querying).when(settings.retakes_key > 0.0);
-        // An old primary that thaws may overwrite its successor's key.
-        for node in
-            (connected & (step.get(vars.stale_leaders) | querying) & self.db.primaries(step))
-                - step.get(self.signals.key)
-                - step.get(self.signals.standby)
-        {
-            if querying.contains(node) || step.chance(settings.retakes_key) {
-                self.release(self.peers(node), step);
-                step.insert(self.signals.key, node);
-                self.promote(node, step);
-            }
-        }
+        self.retake_key(connected, step);
         let key = step.get(self.signals.key);
-        let believing = (step.get(vars.believing) - connected) | key & connected;
-        step.put(vars.believing, believing);
-        let stale = step.get(vars.stale_leaders) | (believing - self.agents.live(step));
-        step.put(vars.stale_leaders, (stale & believing) - self.looping(step));
-        step.put(
-            vars.querying,
-            believing - self.looping(step) - step.get(vars.stale_leaders),
-        );
+        self.update_cached_leaders(key, connected, step);
         step.remove_all(vars.overdue, connected);
         step.insert_all(vars.registered, connected);
+        // A store without a leader restarts all TTLs when it has elected one.
         step.insert_all(vars.extended, self.agents.members - served);
         step.retain(vars.extended, (step.get(vars.registered) | key) - renewing);
+        // Each connected leader records the current members of its cluster.
         let led = self.clusters_of(key & connected);
         let topology = (step.get(vars.topology) - led) | step.get(vars.registered) & led;
         step.put(vars.topology, topology);
@@ -70,6 +54,38 @@ impl<const W: usize> Patroni<W> {
             Store::Kubernetes => self.agents.members - renewing,
             _ => served - renewing,
         }
+    }
+
+    /// An old primary that thaws may overwrite its successor's key.
+    fn retake_key(&self, connected: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, settings) = (&self.vars, &self.settings);
+        let querying = step.get(vars.querying).when(settings.retakes_key > 0.0);
+        let thawed = connected & (step.get(vars.stale_leaders) | querying);
+        let deposed =
+            self.db.primaries(step) - step.get(self.signals.key) - step.get(self.signals.standby);
+        for node in thawed & deposed {
+            if querying.contains(node) || step.chance(settings.retakes_key) {
+                self.release(self.peers(node), step);
+                step.insert(self.signals.key, node);
+                self.promote(node, step);
+            }
+        }
+    }
+
+    /// Updates who believes that it holds the key, and whether its Patroni or only its PostgreSQL hangs.
+    fn update_cached_leaders(
+        &self,
+        key: NodeSet<W>,
+        connected: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let vars = &self.vars;
+        let believing = (step.get(vars.believing) - connected) | (key & connected);
+        step.put(vars.believing, believing);
+        let hung = believing - self.looping(step);
+        let patroni_froze = step.get(vars.stale_leaders) | (believing - self.agents.live(step));
+        step.put(vars.stale_leaders, hung & patroni_froze);
+        step.put(vars.querying, hung - patroni_froze);
     }
 
     /// Deletes the leader key if one of `nodes` holds it.
@@ -88,6 +104,28 @@ impl<const W: usize> Patroni<W> {
             .renewal
             .keep(leading - connected - overdue, settings.next_loop(), step);
 
+        self.update_ttls(ageing, step);
+        let retrying = (overdue & self.looping(step)) - idle;
+        let leaders = retrying & self.db.primaries(step) & step.get(vars.promoted);
+        let safe = leaders.filter(|leader| self.passes_failsafe(leader, step));
+        let unsafe_leaders =
+            (retrying & (self.db.primaries(step) | step.get(vars.believing))) - safe;
+        waits
+            .retry
+            .keep(unsafe_leaders, Delay::Fixed(settings.retry_timeout), step);
+
+        let readable = self.readable(step);
+        let serving = step.get(self.db.signals.primary) | step.get(self.signals.standby) & readable;
+        // A paused leader does not restart its PostgreSQL, so it deletes the key.
+        let useless = (key & connected & idle) - serving - step.get(vars.candidate);
+        waits.release.keep(useless, settings.next_loop(), step);
+        self.update_watchdog(overdue - safe, step);
+    }
+
+    /// Runs the TTLs of the leader key and of the member keys.
+    fn update_ttls(&self, ageing: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
+        let key = step.get(self.signals.key);
         let extended = step
             .get(vars.extended)
             .when(settings.store != Store::Kubernetes);
@@ -98,8 +136,11 @@ impl<const W: usize> Patroni<W> {
             }
             _ => usual,
         };
+        // A ZooKeeper session ages from the failure, not from the next loop.
+        let sessions = key.when(settings.store == Store::Zookeeper);
+        let unrenewed = step.get(vars.overdue) | extended | sessions;
         waits.ttl.keep_each(
-            key & ageing & (overdue | extended | key.when(settings.store == Store::Zookeeper)),
+            key & ageing & unrenewed,
             &|node, step| remaining(node, settings.expiry.leader, step),
             step,
         );
@@ -108,34 +149,30 @@ impl<const W: usize> Patroni<W> {
             &|node, step| remaining(node, settings.expiry.member, step),
             step,
         );
+    }
 
-        let trying = (overdue & self.looping(step)) - idle;
-        let safe = (trying & self.db.primaries(step) & step.get(vars.promoted)).filter(|node| {
-            let topology = step.get(vars.topology) & self.peers(node);
-            let refusing = self.refusals.nodes(step).without(node);
-            settings.failsafe && topology.is_subset(self.agents.answering(node, step) - refusing)
-        });
-        let unsafe_leaders = (trying & (self.db.primaries(step) | step.get(vars.believing))) - safe;
+    /// Whether `failsafe_mode` lets a leader go on without the store: every known member answers.
+    fn passes_failsafe(&self, leader: Node, step: &Step<'_, W>) -> bool {
+        let topology = step.get(self.vars.topology) & self.peers(leader);
+        let refusing = self.refusals.nodes(step).without(leader);
+        self.settings.failsafe && topology.is_subset(self.agents.answering(leader, step) - refusing)
+    }
+
+    /// Runs the open watchdogs of the members that are `not_feeding` them.
+    fn update_watchdog(&self, not_feeding: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
+        let Some(limit) = settings.watchdog else {
+            return;
+        };
+        // Only a running Patroni closes the device, and a frozen machine's watchdog pauses.
+        let (primaries, world) = (self.db.primaries(step), &self.agents.world);
+        let open = primaries | (step.get(vars.guarded) - self.looping(step));
+        let guarded = (open & step.get(world.up)) - step.get(vars.idle);
+        step.put(vars.guarded, guarded);
+        let unfed = guarded & not_feeding & step.get(world.running);
         waits
-            .retry
-            .keep(unsafe_leaders, Delay::Fixed(settings.retry_timeout), step);
-
-        let readable = self.readable(step);
-        let serving = step.get(self.db.signals.primary) | step.get(self.signals.standby) & readable;
-        let useless = (key & connected & idle) - serving - step.get(vars.candidate);
-        waits.release.keep(useless, settings.next_loop(), step);
-
-        if let Some(limit) = settings.watchdog {
-            // Only a running Patroni closes the device, and a frozen machine's watchdog pauses.
-            let (primaries, world) = (self.db.primaries(step), &self.agents.world);
-            let open = primaries | (step.get(vars.guarded) - self.looping(step));
-            let guarded = (open & step.get(world.up)) - idle;
-            step.put(vars.guarded, guarded);
-            let unfed = (guarded & overdue & step.get(world.running)) - safe;
-            waits
-                .watchdog
-                .keep(unfed, Delay::Fixed(limit.since(settings.loop_wait)), step);
-        }
+            .watchdog
+            .keep(unfed, Delay::Fixed(limit.since(settings.loop_wait)), step);
     }
 
     /// Resets a node whose watchdog has expired.

@@ -237,11 +237,14 @@ variables! {
 
 variables! {
     struct PatroniWaits {
+        /// Until the first loop in which a leader fails to renew its key.
         renewal: Waits,
         ttl: Waits,
         member_ttl: Waits,
+        /// `retry_timeout`, after which that leader demotes itself.
         retry: Waits,
         watchdog: Waits,
+        /// Until a replica is more than `maximum_lag_on_failover` behind.
         lag: Waits,
         start: Waits,
         recovery: Waits,
@@ -250,9 +253,12 @@ variables! {
         promote: Waits,
         follow: Waits,
         shutdown: Waits,
+        /// Until a leader rewrites `synchronous_standby_names`.
         synchronous: Waits,
         sync_lag: Waits,
+        /// Until a paused leader without PostgreSQL deletes the key.
         release: Waits,
+        /// Until the log that an absent replica needs is removed.
         slot: Waits,
     }
 }
@@ -332,14 +338,10 @@ impl<const W: usize> Patroni<W> {
     }
 
     fn publish(&self, step: &mut Step<'_, W>) {
-        let (signals, answering) = (
-            &self.signals,
-            self.looping(step) - self.refusals.nodes(step),
-        );
-        let (leading, standby) = (
-            answering & step.get(self.vars.believing),
-            step.get(signals.standby),
-        );
+        let signals = &self.signals;
+        let answering = self.looping(step) - self.refusals.nodes(step);
+        let leading = answering & step.get(self.vars.believing);
+        let standby = step.get(signals.standby);
         let replicas = self.readable(step) - self.db.primaries(step);
         step.put(signals.leader, leading - standby);
         step.put(signals.standby_leader, leading & standby & replicas);

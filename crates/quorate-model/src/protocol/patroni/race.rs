@@ -2,7 +2,7 @@
 
 use super::Patroni;
 use super::settings::Mode;
-use crate::automaton::{Node, NodeSet, Step};
+use crate::automaton::{Delay, Node, NodeSet, Step};
 use crate::world::sets::union_of;
 
 impl<const W: usize> Patroni<W> {
@@ -95,9 +95,10 @@ impl<const W: usize> Patroni<W> {
             return vacant;
         }
         let primaries = (self.promotable(step) & self.db.primaries(step)) - self.superseded(step);
-        let first = (primaries | step.get(self.vars.candidate)) & vacant;
-        let racers = (self.racers(step) & vacant) - self.clusters_of(first);
-        first | racers.filter(|node| self.is_healthiest(node, step))
+        // A running primary or a designated candidate takes the key without a race.
+        let unopposed = (primaries | step.get(self.vars.candidate)) & vacant;
+        let racers = (self.racers(step) & vacant) - self.clusters_of(unopposed);
+        unopposed | racers.filter(|node| self.is_healthiest(node, step))
     }
 
     /// A member that loses a race tries again in its next loop, and follows no primary until then.
@@ -127,24 +128,11 @@ impl<const W: usize> Patroni<W> {
         let (key, standby) = (step.get(self.signals.key), step.get(self.signals.standby));
         step.retain(self.vars.candidate, self.promotable(step) - (key & standby));
         let candidates = step.get(self.vars.candidate);
-        let race_delay = |node, step: &Step<'_, W>| {
-            if candidates.contains(node) {
-                return settings.cycle;
-            }
-            let listed = step.get(self.vars.topology) & self.voters(step) & self.peers(node);
-            let silent = self.agents.silent(node, step) | step.get(self.db.servers.process.frozen);
-            let times_out =
-                (listed - settings.nofailover - step.get(self.vars.parting)).intersects(silent);
-            let pause = match (detached.contains(node), step.has(self.vars.beaten, node)) {
-                (true, _) => settings.cycle.plus(settings.loop_wait),
-                (false, true) => settings.next_loop(),
-                (false, false) => settings.cycle,
-            };
-            pause.plus(settings.api_timeout.times(u64::from(times_out)))
-        };
+        let race_delay = |node, step: &Step<'_, W>| self.race_delay(node, detached, step);
         waits
             .race
             .keep_each(self.contenders(step), &race_delay, step);
+        // Leaders that make way for a candidate.
         let leaving =
             (key & step.get(self.vars.connected) & self.clusters_of(candidates)) - candidates;
         // A graceful shutdown writes a checkpoint.
@@ -154,15 +142,33 @@ impl<const W: usize> Patroni<W> {
             settings.shutdown,
             step,
         );
-        let leads = step.get(self.db.signals.primary)
+        let already_promoted = step.get(self.db.signals.primary)
             & step.get(self.vars.promoted)
             & step.get(self.signals.replaced).with(self.db.newest(step));
         let promoting = key & self.readable(step) & (self.acting(step) | candidates);
         waits.promote.keep(
-            promoting - leads - leaving - parting - standby,
+            promoting - already_promoted - leaving - parting - standby,
             settings.promote,
             step,
         );
+    }
+
+    /// The time until a contender takes the key: its next loop, and the wait for silent peers.
+    fn race_delay(&self, node: Node, detached: NodeSet<W>, step: &Step<'_, W>) -> Delay {
+        let settings = &self.settings;
+        if step.has(self.vars.candidate, node) {
+            return settings.cycle;
+        }
+        let listed = step.get(self.vars.topology) & self.voters(step) & self.peers(node);
+        let silent = self.agents.silent(node, step) | step.get(self.db.servers.process.frozen);
+        let times_out =
+            (listed - settings.nofailover - step.get(self.vars.parting)).intersects(silent);
+        let pause = match (detached.contains(node), step.has(self.vars.beaten, node)) {
+            (true, _) => settings.cycle.plus(settings.loop_wait),
+            (false, true) => settings.next_loop(),
+            (false, false) => settings.cycle,
+        };
+        pause.plus(settings.api_timeout.times(u64::from(times_out)))
     }
 
     pub(super) fn promote(&self, node: Node, step: &mut Step<'_, W>) {

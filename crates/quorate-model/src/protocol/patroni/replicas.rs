@@ -65,14 +65,15 @@ impl<const W: usize> Patroni<W> {
             }
         }
         // A standby cluster finds a new primary through its connection string, without the store.
-        let told = (step.get(self.vars.connected) | standby) & step.get(self.vars.started);
+        let informed = (step.get(self.vars.connected) | standby) & step.get(self.vars.started);
         let primaries = self.db.primaries(step);
-        let deposed = primaries & ((self.clusters_of(key) - key) | standby) | self.superseded(step);
-        self.waits.follow.keep(
-            ((astray & told) - primaries) | deposed & self.acting(step),
-            self.settings.cycle,
-            step,
-        );
+        let led_by_another = self.clusters_of(key) - key;
+        let deposed = (primaries & (led_by_another | standby)) | self.superseded(step);
+        let to_repoint = (astray & informed) - primaries;
+        let to_demote = deposed & self.acting(step);
+        self.waits
+            .follow
+            .keep(to_repoint | to_demote, self.settings.cycle, step);
     }
 
     pub(super) fn follow(&self, node: Node, step: &mut Step<'_, W>) {
@@ -101,19 +102,23 @@ impl<const W: usize> Patroni<W> {
         let advancing = relaying | step.get(db.writable) | step.get(db.stale);
         let mut falling = NodeSet::EMPTY;
         for leader in key & (step.get(db.primary) | relaying) {
-            let is_near = |node| synchronous.contains(node) || self.db.lag(node) <= longest;
-            let near = match relaying.contains(leader) {
+            let is_caught_up = |node| synchronous.contains(node) || self.db.lag(node) <= longest;
+            let caught_up = match relaying.contains(leader) {
                 true => streaming,
-                false => self.db.replicas(leader, step).filter(is_near).with(leader),
+                false => self
+                    .db
+                    .replicas(leader, step)
+                    .filter(is_caught_up)
+                    .with(leader),
             };
             let peers = self.peers(leader);
-            step.remove_all(self.signals.lagging, near & peers);
+            step.remove_all(self.signals.lagging, caught_up & peers);
             let is_idle = !relaying.contains(leader)
                 && (self.requests.as_ref())
                     .is_some_and(|requests| requests.has_lost_clients(leader, step));
             let publishes =
                 advancing.contains(leader) && !is_idle && step.has(self.vars.connected, leader);
-            falling |= (peers - near - step.get(self.signals.lagging)).when(publishes);
+            falling |= (peers - caught_up - step.get(self.signals.lagging)).when(publishes);
         }
         self.waits.lag.keep(
             falling,
@@ -133,8 +138,10 @@ impl<const W: usize> Patroni<W> {
         let held = slotted & (step.get(self.vars.registered) | standby);
         let away = self.db.away(step) - held;
         let is_written = step.has(self.db.signals.primary, self.db.newest(step));
+        // The wait starts only while a primary writes, but then outlasts that primary.
+        let losing_log = away.when(is_written) | (away & self.waits.slot.nodes(step));
         self.waits.slot.keep_each(
-            away.when(is_written) | away & self.waits.slot.nodes(step),
+            losing_log,
             &|node, _| match slotted.contains(node) {
                 true => retention.after_key,
                 false => retention.without_slot,

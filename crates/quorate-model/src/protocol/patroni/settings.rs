@@ -132,18 +132,7 @@ impl<const W: usize> Settings<W> {
             longest_sync_lag: written_in(sync_lag).filter(|_| sync_lag > 0.0),
             retention: Retention::read(params, ttl, written_in(params.bytes("wal_keep_size")?))?,
             primary_start_timeout: params.duration("primary_start_timeout")?,
-            mode: match params.flag("synchronous_mode") {
-                Ok(true) => Mode::On,
-                Ok(false) => Mode::Off,
-                Err(_) => params.word(
-                    "synchronous_mode",
-                    &[
-                        ("off", Mode::Off),
-                        ("on", Mode::On),
-                        ("quorum", Mode::Quorum),
-                    ],
-                )?,
-            },
+            mode: synchronous_mode(params)?,
             is_strict: params.flag("synchronous_mode_strict")?,
             node_count: params.integer("synchronous_node_count", 1, 1024)? as usize,
             standbys: Standbys::read(ctx, registry)?,
@@ -265,6 +254,20 @@ fn store(ctx: &ProtocolContext<'_>) -> Result<Store> {
         of_store(ctx).and_then(|store| STORES.iter().find(|entry| entry.0 == store.preset())?.1);
     let written = ctx.parameters.word("dcs", &STORES)?;
     Ok(written.or(implied).unwrap_or(Store::Etcd))
+}
+
+/// `synchronous_mode` is a boolean or a word.
+fn synchronous_mode(params: &Parameters) -> Result<Mode> {
+    let modes = [
+        ("off", Mode::Off),
+        ("on", Mode::On),
+        ("quorum", Mode::Quorum),
+    ];
+    match params.flag("synchronous_mode") {
+        Ok(true) => Ok(Mode::On),
+        Ok(false) => Ok(Mode::Off),
+        Err(_) => params.word("synchronous_mode", &modes),
+    }
 }
 
 /// Patroni's way to write "off" or "automatic" for a number.

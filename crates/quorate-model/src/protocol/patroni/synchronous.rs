@@ -119,6 +119,7 @@ impl<const W: usize> Patroni<W> {
         let mut wanted = (possible - settings.nofailover).when(settings.mode == Mode::Quorum);
         for rank in &settings.sync_ranks {
             let equals = (possible & *rank) - wanted;
+            // Within a rank: the current standbys, then the most advanced, then any.
             for next in [equals & kept, self.db.most_advanced(equals, step), equals] {
                 wanted |= (next - wanted).at_most(settings.node_count.saturating_sub(wanted.len()));
             }
