@@ -105,6 +105,8 @@ impl<const W: usize> FailoverManager<W> {
         (self.api.as_ref()).map_or(NodeSet::EMPTY, |api| step.get(api.vars.starting))
     }
 
+    /// Starts instances that reach an API server: as replicas, unless the Cluster names them as
+    /// its primary. A primary that is being replaced waits for the end of the promotion.
     pub(super) fn start_instances(&self, ended: NodeSet<W>, step: &mut Step<'_, W>) {
         let (db, Some(api)) = (&self.db, &self.api) else {
             return;
@@ -182,6 +184,7 @@ impl<const W: usize> FailoverManager<W> {
         Quorum { count, of }
     }
 
+    /// With `data_durability = "preferred"`, the operator lists only the ready replicas.
     pub(super) fn update_standby_list(&self, step: &mut Step<'_, W>) {
         let (db, settings, primary) = (&self.db, &self.settings, self.db.newest(step));
         let Some(api) = self.api.as_ref().filter(|api| api.is_preferred) else {

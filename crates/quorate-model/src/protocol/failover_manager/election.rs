@@ -155,26 +155,41 @@ impl<const W: usize> FailoverManager<W> {
             None => running | step.get(db.servers.world.frozen),
         };
         let started = step.get(election.vars.started) & present;
+        // repmgrd starts after the local PostgreSQL.
         let fresh = running - started - (db.servers.members - self.live(step));
         step.put(election.vars.started, started | fresh);
         for node in fresh | step.get(self.signals.exited) {
-            let upstream = db.source(node, step);
-            let fails = upstream.is_some_and(|source| !self.answering(node, step).contains(source));
-            let exits = step.count(election.vars.exits.at(node));
-            if !fails || !step.has(db.servers.world.running, node) {
-                step.set_count(election.vars.exits.at(node), 0);
-                let is_over = running.contains(node) || !step.has(db.servers.world.running, node);
-                step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
-            } else if fresh.contains(node) {
-                step.insert(self.signals.exited, node);
-                if let Some(name) = self.daemon().filter(|_| exits < MAX_EXITS) {
-                    step.set_count(election.vars.exits.at(node), exits + 1);
-                    let local = NodeSet::single(node);
-                    step.order_process(ProcessCommand::Exit, name, local);
-                }
-            }
+            self.check_upstream(election, node, fresh, running, step);
         }
         running & self.started_daemons(step)
+    }
+
+    /// A `fresh` repmgrd exits if its upstream does not answer. It counts as exited until it runs
+    /// with an upstream that does, or its node stops running.
+    fn check_upstream(
+        &self,
+        election: &Election<W>,
+        node: Node,
+        fresh: NodeSet<W>,
+        running: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let db = &self.db;
+        let upstream = db.source(node, step);
+        let fails = upstream.is_some_and(|source| !self.answering(node, step).contains(source));
+        let exits = step.count(election.vars.exits.at(node));
+        if !fails || !step.has(db.servers.world.running, node) {
+            step.set_count(election.vars.exits.at(node), 0);
+            let is_over = running.contains(node) || !step.has(db.servers.world.running, node);
+            step.remove_all(self.signals.exited, NodeSet::single(node).when(is_over));
+        } else if fresh.contains(node) {
+            step.insert(self.signals.exited, node);
+            if let Some(name) = self.daemon().filter(|_| exits < MAX_EXITS) {
+                step.set_count(election.vars.exits.at(node), exits + 1);
+                let local = NodeSet::single(node);
+                step.order_process(ProcessCommand::Exit, name, local);
+            }
+        }
     }
 
     /// An operator starts repmgrd where it has exited.
@@ -192,9 +207,9 @@ impl<const W: usize> FailoverManager<W> {
         };
         let primary = db.newest(step);
         let registered = db.followers(primary, step) | self.settings.witness;
-        let near = registered & db.servers.reach(primary, step);
-        let near = near.when(step.has(db.signals.primary, primary));
-        let reporting = near & step.get(self.signals.acting);
+        let reaching_primary = registered & db.servers.reach(primary, step);
+        let reaching_primary = reaching_primary.when(step.has(db.signals.primary, primary));
+        let reporting = reaching_primary & step.get(self.signals.acting);
         let process = &db.servers.process;
         let ended = election.has_database - (step.get(process.present) - step.get(process.stopped));
         let returned = reporting & self.databases(step) | db.primaries(step);
@@ -205,7 +220,7 @@ impl<const W: usize> FailoverManager<W> {
             .vars
             .deactivate
             .keep((reporting & ended) - inactive, notice, step);
-        for standby in near & self.live(step) {
+        for standby in reaching_primary & self.live(step) {
             step.put(election.vars.voters.at(standby), registered - inactive);
         }
         for node in db.primaries(step) {

@@ -73,15 +73,16 @@ impl<const W: usize> FailoverManager<W> {
         for manager in step.get(self.vars.unaware) {
             let (old, answering) = (self.view(manager, step), self.answering(manager, step));
             let is_demoted = answering.contains(old) && !db.primaries(step).contains(old);
-            let is_free = self.selection.is_none() || step.has(self.signals.suspecting, manager);
+            let may_switch = self.selection.is_none() || step.has(self.signals.suspecting, manager);
             let finds_newest = (answering & step.get(db.signals.primary)).contains(newest);
-            if is_demoted || is_free && finds_newest || !step.has(self.signals.acting, manager) {
+            if is_demoted || may_switch && finds_newest || !step.has(self.signals.acting, manager) {
                 self.set_view(manager, newest, step);
                 step.remove(self.signals.suspecting, manager);
             }
         }
     }
 
+    /// Runs the managers' health checks, and begins a promotion if none is in progress.
     pub(super) fn watch_primary(&self, step: &mut Step<'_, W>) {
         let (settings, waits) = (&self.settings, &self.waits);
         self.update_views(step);
@@ -105,16 +106,7 @@ impl<const W: usize> FailoverManager<W> {
         let is_blocked = self.is_blocked(step);
         let mut promoting = waits.promote.nodes(step) & self.live(step);
         if promoting.is_empty() {
-            let primary = self.db.newest(step);
-            let is_told = (settings.restart == Restart::Told
-                || settings.makes_writable && !is_blocked)
-                && !(seeing - step.get(self.vars.unaware)).is_empty()
-                && (self.live(step) - self.db.primaries(step)).contains(primary);
-            let mut deciding = suspecting.when(self.election.is_none()).iter();
-            let chosen = is_told
-                .then_some(primary)
-                .or_else(|| deciding.find_map(|manager| self.choice(manager, step).ok()));
-            promoting = chosen.into_iter().collect();
+            promoting = self.next_promotion(seeing, step).into_iter().collect();
         }
         waits.promote.keep(promoting, settings.promote, step);
         step.retain(self.vars.ordered, promoting);
@@ -122,6 +114,24 @@ impl<const W: usize> FailoverManager<W> {
         let blocked = blocked.filter(|manager| self.veto_of_replicas(manager, step).is_none());
         step.put(self.signals.blocked, blocked);
         self.update_selection(step);
+    }
+
+    /// The server to promote: the primary itself if it is back read-only and one of the managers
+    /// `seeing` it makes it writable, or else the choice of a manager that has declared it down.
+    fn next_promotion(&self, seeing: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
+        let (settings, primary) = (&self.settings, self.db.newest(step));
+        let reinstates = settings.restart == Restart::Told
+            || (settings.makes_writable && !self.is_blocked(step));
+        if reinstates
+            && !(seeing - step.get(self.vars.unaware)).is_empty()
+            && (self.live(step) - self.db.primaries(step)).contains(primary)
+        {
+            return Some(primary);
+        }
+        // Standbys that elect decide only once, in `hold_election`.
+        let suspecting = step.get(self.signals.suspecting);
+        let mut deciding = suspecting.when(self.election.is_none()).iter();
+        deciding.find_map(|manager| self.choice(manager, step).ok())
     }
 
     pub(super) fn is_blocked(&self, step: &Step<'_, W>) -> bool {

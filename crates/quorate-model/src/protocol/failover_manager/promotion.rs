@@ -10,6 +10,7 @@ use super::FailoverManager;
 use crate::automaton::{Delay, Nanos, Node, NodeSet, Step};
 
 impl<const W: usize> FailoverManager<W> {
+    /// Completes a promotion: repoints the replicas that learn of it, and starts the block period.
     pub(super) fn promoted(&self, node: Node, step: &mut Step<'_, W>) {
         let (db, settings, promoted) = (&self.db, &self.settings, NodeSet::single(node));
         let (previous, is_ordered) = (db.newest(step), step.has(self.vars.ordered, node));
@@ -26,10 +27,12 @@ impl<const W: usize> FailoverManager<W> {
         step.put(self.vars.yielding, NodeSet::EMPTY);
         step.remove(self.vars.ordered, node);
         self.make_newest(node, informed, step);
+        // repmgrd does not follow a sibling that it is ahead of.
         let refusing = db
             .diverged(step)
             .when(self.election.is_some() && !is_ordered);
         self.repoint((notified - refusing) & self.answering(node, step), step);
+        // A crashed primary may have had no writes that its successor lacks.
         if old != node && db.servers.ended(step).contains(old) && !step.chance(settings.diverges) {
             db.forgive(NodeSet::single(old).when(old == previous), step);
         }

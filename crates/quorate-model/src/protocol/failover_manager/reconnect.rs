@@ -48,6 +48,7 @@ impl Reconnect {
 }
 
 impl<const W: usize> FailoverManager<W> {
+    /// Updates replication. A replica that waits to retry, or has given up, does not connect.
     pub(super) fn update_streams(&self, step: &mut Step<'_, W>) {
         let (db, live) = (&self.db, self.live(step));
         let Some(reconnect) = self.reconnect else {
@@ -59,6 +60,12 @@ impl<const W: usize> FailoverManager<W> {
             (all - idle) & db.servers.reach(source, step)
         };
         db.reconcile_with(live, &links, step);
+        self.schedule_retries(reconnect, live, step);
+    }
+
+    /// Runs the retry timers of the replicas that have lost their source.
+    fn schedule_retries(&self, reconnect: Reconnect, live: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (db, stopped) = (&self.db, self.signals.disconnected);
         let [mut replicas, mut reachable, mut connected] = [NodeSet::EMPTY; 3];
         let accepting = live - db.refusals.nodes(step);
         for source in db.servers.members {
@@ -70,13 +77,14 @@ impl<const W: usize> FailoverManager<W> {
                 connected |= db.connected(source, step);
             }
         }
+        // A restart resets the attempts.
         let present = replicas - db.servers.ended(step);
         step.retain(stopped, present);
-        let before = step.get(reconnect.retrying) & present;
+        let retrying = step.get(reconnect.retrying) & present;
         // Replicas that have just noticed the loss of their connection.
-        let cut = (replicas & live) - reachable - connected - before - step.get(stopped);
-        step.put(reconnect.retrying, before | cut);
-        let trying = (before | cut) & live;
+        let cut = (replicas & live) - reachable - connected - retrying - step.get(stopped);
+        step.put(reconnect.retrying, retrying | cut);
+        let trying = (retrying | cut) & live;
         let retry_window = reconnect.retry_window();
         let simulates_each = retry_window.is_some() && reconnect.attempts <= MAX_TIMED_ATTEMPTS;
         // Otherwise a timer runs only for the first retry, and once the source is reachable.

@@ -132,11 +132,8 @@ impl<const W: usize> FailoverManager<W> {
 
     /// Why no monitor sends writes to a primary.
     pub(super) fn withheld(&self, primary: Node, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
-        let (db, conditions, primary_set) = (
-            &self.db,
-            self.selection?.conditions,
-            NodeSet::single(primary),
-        );
+        let (db, conditions) = (&self.db, self.selection?.conditions);
+        let primary_set = NodeSet::single(primary);
         let monitors = self.running_managers(step);
         if monitors.is_empty() {
             return None;
@@ -154,16 +151,13 @@ impl<const W: usize> FailoverManager<W> {
             let running = replicas & answering;
             // A replica that is down counts as it was last seen.
             let connected = running & db.connected(primary, step) | (replicas - answering);
-            let meeting = if conditions.connected {
-                connected
-            } else {
-                replicas
-            };
-            let meeting = if conditions.running {
-                meeting & running
-            } else {
-                meeting
-            };
+            let mut meeting = replicas;
+            if conditions.connected {
+                meeting &= connected;
+            }
+            if conditions.running {
+                meeting &= running;
+            }
             self.view(monitor, step) == primary && !meeting.is_empty()
         });
         (!is_met).then(|| Reason::keyed("failover_manager.master_conditions", primary_set))

@@ -16,6 +16,7 @@ const GRACE_PERIOD: &str = "node_monitor_grace_period";
 pub(super) enum Restart {
     Primary,
     ReadOnly,
+    /// Whatever the manager or the API server says.
     Told,
 }
 
@@ -36,6 +37,7 @@ pub(super) struct Settings<const W: usize> {
     pub auto_rejoin: bool,
     pub restart: Restart,
     pub makes_writable: bool,
+    /// The probability that a crashed primary has writes that its successor lacks.
     pub diverges: f64,
     pub isolation_timeout: Option<Delay>,
     pub standbys: Standbys,
