@@ -351,7 +351,7 @@ impl<const W: usize> Leg<W> {
     }
 
     /// The probability that a new connection's request meets `timeout` despite packet loss.
-    pub fn in_time(&self, (from, to): (Caller, Node), timeout: Nanos, step: &Step<'_, W>) -> f64 {
+    pub fn in_time(&self, from: Caller, to: Node, timeout: Nanos, step: &Step<'_, W>) -> f64 {
         let path = (self.gray.as_ref()).map(|gray| gray.path(from, Some(to), step));
         let lossy = path.filter(|path| !path.is_healthy());
         lossy.map_or(1.0, |path| path.connects_within(timeout.seconds()))

@@ -25,7 +25,7 @@ impl<const W: usize> Client<W> {
     /// New connections of the clients, divided evenly among `entries`.
     pub(super) fn outcome_of_new(&self, entries: NodeSet<W>, step: &Step<'_, W>) -> Outcome<W> {
         let calls = |server| self.calls_succeed(server, step);
-        self.follow(&self.first, (None, entries), &calls, step)
+        self.follow(&self.first, None, entries, &calls, step)
     }
 
     /// Requests on the open connection to `server`. Packet loss stalls that instead of failing them.
@@ -42,8 +42,9 @@ impl<const W: usize> Client<W> {
     /// The probability that all calls of a server succeed.
     pub(super) fn calls_succeed(&self, server: Node, step: &Step<'_, W>) -> f64 {
         let of_call = |leg: &Leg<W>| {
-            let from = (Some(server), leg.entries(Some(server), step));
-            self.follow(leg, from, &|_| 1.0, step).success
+            let caller = Some(server);
+            let entries = leg.entries(caller, step);
+            self.follow(leg, caller, entries, &|_| 1.0, step).success
         };
         self.calls.iter().map(of_call).product()
     }
@@ -52,7 +53,8 @@ impl<const W: usize> Client<W> {
     fn follow(
         &self,
         leg: &Leg<W>,
-        (caller, entries): (Caller, NodeSet<W>),
+        caller: Caller,
+        entries: NodeSet<W>,
         downstream: &dyn Fn(Node) -> f64,
         step: &Step<'_, W>,
     ) -> Outcome<W> {
@@ -67,14 +69,13 @@ impl<const W: usize> Client<W> {
             outcome.target |= answering;
             let mut sum = 0.0;
             for server in answering & ok {
-                let success =
-                    leg.in_time((Some(entry), server), timeout, step) * downstream(server);
+                let success = leg.in_time(Some(entry), server, timeout, step) * downstream(server);
                 outcome.served |= NodeSet::single(server).when(success > 0.0);
                 sum += success;
             }
             outcome.success += sum / spread.open.len().max(1) as f64
                 * leg.placed(spread, timeout)
-                * leg.in_time((caller, entry), timeout, step);
+                * leg.in_time(caller, entry, timeout, step);
         }
         outcome.success /= entries.len().max(1) as f64;
         outcome

@@ -45,11 +45,11 @@ impl<const W: usize> Client<W> {
         let Some(pause) = forwarding.retry_pause else {
             return;
         };
-        let in_time = forwarding
+        let timely_retries = forwarding
             .retries
             .min(self.settings.timeout.0.saturating_sub(1) / pause.0);
         // Only the last retry may go to another server.
-        if in_time == 0 || forwarding.redispatches && in_time < forwarding.retries {
+        if timely_retries == 0 || forwarding.redispatches && timely_retries < forwarding.retries {
             return;
         }
         let (mut refusing, mut open) = (NodeSet::EMPTY, NodeSet::EMPTY);
@@ -59,16 +59,18 @@ impl<const W: usize> Client<W> {
                 .when(forwarding.detour.is_none() || spread.open.is_empty());
             open |= self.first.open(Some(entry), step);
         }
-        let left =
+        let left_pool =
             ((step.get(retries.refusing) | retries.last_retries.nodes(step)) - refusing - open)
                 .when(!forwarding.redispatches);
-        let delay = Delay::Fixed(Nanos(pause.0 * in_time));
+        let delay = Delay::Fixed(Nanos(pause.0 * timely_retries));
         step.put_private(retries.refusing, refusing);
-        step.retain(retries.exhausted, refusing | left);
-        retries.last_retries.keep(left, delay, step);
-        retries
-            .first_retries
-            .keep((refusing | left) - step.get(retries.exhausted), delay, step);
+        step.retain(retries.exhausted, refusing | left_pool);
+        retries.last_retries.keep(left_pool, delay, step);
+        retries.first_retries.keep(
+            (refusing | left_pool) - step.get(retries.exhausted),
+            delay,
+            step,
+        );
     }
 
     /// The servers on which the requests that complete now have had their last attempt.
@@ -84,15 +86,12 @@ impl<const W: usize> Client<W> {
         let failing = retries.last_retries.nodes(step) & step.get(retries.exhausted);
         spread.used = ((spread.used - retries.first_retries.nodes(step)) | spread.open) | failing;
         let leg = &self.first;
+        // With no server left, the last retry is redispatched to a backup.
         if spread.used.is_empty()
-            && leg
-                .balancers
-                .iter()
-                .any(|tier| tier.forwarding.redispatches)
+            && let Some(tier) = &leg.balancers
+            && tier.forwarding.redispatches
         {
-            let backups = leg.balancers.as_ref().map_or(NodeSet::EMPTY, |tier| {
-                NodeSet::from_iter(tier.forwarding.backups.iter().copied())
-            });
+            let backups = NodeSet::<W>::from_iter(tier.forwarding.backups.iter().copied());
             spread.open = (backups & leg.open(Some(entry), step) & leg.ok(step)).at_most(1);
             spread.used = spread.open;
         }

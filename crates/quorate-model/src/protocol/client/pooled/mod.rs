@@ -209,7 +209,10 @@ impl<const W: usize> Client<W> {
         });
         if !troubled.is_empty() {
             let mut weights = vec![1.0; troubled.len()];
-            weights.extend((troubled != servers).then(|| (servers - troubled).len() as f64));
+            // The last choice stands for all healthy servers.
+            if troubled != servers {
+                weights.push((servers - troubled).len() as f64);
+            }
             let drawn = troubled.iter().nth(step.choose(&weights));
             let left = drawn.map_or(servers - troubled, NodeSet::single);
             step.put_private(self.pooled.server, left);
@@ -287,6 +290,7 @@ impl<const W: usize> Client<W> {
             let is_dropped = step.has(pooled.dropped, entry);
             is_held = is_unanswered && !is_dropped && self.stalls(entry, server, step);
             is_probed_in_vain = is_unanswered && (is_dropped || !self.arrives(entry, step));
+            // The lifetime matters only if a new connection would go elsewhere.
             is_misplaced = is_open
                 && settings.lifetime.is_some()
                 && !(self.entries(step).contains(entry)
@@ -295,37 +299,34 @@ impl<const W: usize> Client<W> {
         let forwarding = leg.balancers.as_ref().map(|tier| &tier.forwarding);
         let server_timeout = forwarding.and_then(|config| config.server_timeout);
         let retry_pause = forwarding.and_then(|config| config.retry_pause);
-        for (timer, delay, runs) in [
-            (
-                pooled.read_timeout,
-                settings.read_timeout,
-                is_unacknowledged || is_unanswered,
-            ),
-            (
-                pooled.tcp_timeout,
-                Some(settings.tcp_timeout),
-                is_unacknowledged,
-            ),
-            (
-                pooled.server_timeout,
-                server_timeout.map(Delay::Fixed),
-                is_held,
-            ),
-            (
-                pooled.server_tcp_timeout,
-                Some(settings.default_tcp_timeout),
-                !step.get(pooled.unacknowledged).is_empty(),
-            ),
-            (
-                pooled.retry_pause,
-                retry_pause.map(Delay::Fixed),
-                phase == Phase::Refused,
-            ),
-            (pooled.keepalive, settings.keepalive, is_probed_in_vain),
-            (pooled.lifetime, settings.lifetime, is_misplaced),
-        ] {
+        let server_is_silent = !step.get(pooled.unacknowledged).is_empty();
+        let is_waiting = is_unacknowledged || is_unanswered;
+        let mut run_if = |runs: bool, timer: Timer, delay: Option<Delay>| {
             keep(timer, delay.filter(|_| runs), step);
-        }
+        };
+        run_if(is_waiting, pooled.read_timeout, settings.read_timeout);
+        run_if(
+            is_unacknowledged,
+            pooled.tcp_timeout,
+            Some(settings.tcp_timeout),
+        );
+        run_if(
+            is_held,
+            pooled.server_timeout,
+            server_timeout.map(Delay::Fixed),
+        );
+        run_if(
+            server_is_silent,
+            pooled.server_tcp_timeout,
+            Some(settings.default_tcp_timeout),
+        );
+        run_if(
+            phase == Phase::Refused,
+            pooled.retry_pause,
+            retry_pause.map(Delay::Fixed),
+        );
+        run_if(is_probed_in_vain, pooled.keepalive, settings.keepalive);
+        run_if(is_misplaced, pooled.lifetime, settings.lifetime);
         let silent =
             step.get(pooled.entry).when(is_unacknowledged) | step.get(pooled.unacknowledged);
         self.retransmissions.keep(silent, step);
@@ -366,7 +367,8 @@ impl<const W: usize> Client<W> {
 
     /// Why the client waits, if the far side will not end the wait.
     pub(super) fn obstacle(&self, step: &Step<'_, W>) -> Option<(&'static str, Node)> {
-        let (entry, server) = self.ends(step).0.zip(self.ends(step).1)?;
+        let (entry, server) = self.ends(step);
+        let (entry, server) = (entry?, server?);
         let is_lost = step.has(self.pooled.dropped, entry) || !self.can_reply(entry, step);
         let entries = match self.first.entry_kind {
             EntryKind::Hosts => self.first.entries(None, step),
