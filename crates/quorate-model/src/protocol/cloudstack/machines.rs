@@ -45,7 +45,7 @@ impl<const W: usize> Cloudstack<W> {
         };
         for host in self.hosts {
             let timer = self.timers.heartbeat.at(host);
-            let machines = step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
+            let machines = self.vms_on(host, step);
             let hangs = without.contains(host) && machines > 0;
             step.arm_while(timer, hangs, timeout);
         }
@@ -143,7 +143,7 @@ impl<const W: usize> Cloudstack<W> {
     /// How many more VMs these hosts can run.
     pub(super) fn free_capacity(&self, step: &Step<'_, W>) -> u64 {
         let free = |host| {
-            let runs = step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
+            let runs = self.vms_on(host, step);
             self.settings.capacity.saturating_sub(runs)
         };
         self.targets(step).iter().map(free).sum()
@@ -156,8 +156,7 @@ impl<const W: usize> Cloudstack<W> {
         }
         let targets = self.targets(step);
         let mut left = step.count(self.vars.queue);
-        let load =
-            |host: Node| step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host));
+        let load = |host: Node| self.vms_on(host, step);
         let mut by_load: BinaryHeap<_> = targets
             .iter()
             .map(|host| Reverse((load(host), host)))

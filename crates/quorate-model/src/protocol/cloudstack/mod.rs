@@ -330,6 +330,11 @@ impl<const W: usize> Cloudstack<W> {
         step.get(self.world.running) & self.storage.value(step) & self.hosts
     }
 
+    /// The number of VMs that run or hang on a host.
+    fn vms_on(&self, host: Node, step: &Step<'_, W>) -> u64 {
+        step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host))
+    }
+
     fn is_managed(&self, step: &Step<'_, W>) -> bool {
         !self.management.value(step).is_empty()
     }
@@ -342,10 +347,7 @@ impl<const W: usize> Cloudstack<W> {
 
     fn publish(&self, step: &mut Step<'_, W>) {
         let sound = self.sound(step);
-        let on = |host: Node, step: &Step<'_, W>| {
-            step.count(self.vars.ha.at(host)) + step.count(self.vars.plain.at(host))
-        };
-        let running = sound.iter().map(|host| on(host, step)).sum();
+        let running = sound.iter().map(|host| self.vms_on(host, step)).sum();
         step.put_level(self.levels.running, running);
         let waiting = step.count(self.vars.queue);
         step.put_level(self.levels.waiting, waiting);

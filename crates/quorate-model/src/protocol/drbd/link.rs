@@ -186,8 +186,7 @@ impl<const W: usize> Drbd<W> {
         self.record_outdated(node, stale & NodeSet::single(peer), step);
         for (target, source) in [(node, peer), (peer, node)] {
             if step.node(self.vars.source.at(target)) == Some(source) {
-                step.cancel(self.timers.sync.at(target));
-                step.set_node(self.vars.source.at(target), None);
+                self.cancel_resync(target, step);
             }
         }
     }

@@ -70,6 +70,7 @@ impl<const W: usize> Drbd<W> {
             return true;
         }
         let (voters, diskless) = (self.voters(node, here, step), self.members - self.data);
+        // The diskless tie-breaker keeps a quorum at exactly half of the voters.
         let short_by_one = (here & self.data).len() + 1 == self.settings.quorum.of(voters);
         let tie = voters > 0 && voters.is_multiple_of(2) && short_by_one;
         tie && 2 * (here & diskless).len() > diskless.len() && quorate.contains(node)

@@ -137,6 +137,11 @@ impl<const W: usize> Drbd<W> {
         true
     }
 
+    pub(super) fn cancel_resync(&self, target: Node, step: &mut Step<'_, W>) {
+        step.cancel(self.timers.sync.at(target));
+        step.set_node(self.vars.source.at(target), None);
+    }
+
     /// A node throws its own changes away.
     fn discard_changes(&self, loser: Node, winner: Node, step: &mut Step<'_, W>) -> bool {
         for peer in step.get(self.vars.behind.at(loser)) {
@@ -329,8 +334,7 @@ impl<const W: usize> Drbd<W> {
     /// An operator declares the data of these nodes up to date.
     pub(super) fn force(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes {
-            step.cancel(self.timers.sync.at(node));
-            step.set_node(self.vars.source.at(node), None);
+            self.cancel_resync(node, step);
             step.remove(self.signals.outdated, node);
             step.remove_private(self.vars.inconsistent, node);
             step.remove_private(self.vars.waiting, node);
@@ -368,8 +372,7 @@ impl<const W: usize> Drbd<W> {
         }
         step.put_private(self.vars.failed, failed.with(node));
         step.remove_private(self.vars.newest, node);
-        step.cancel(self.timers.sync.at(node));
-        step.set_node(self.vars.source.at(node), None);
+        self.cancel_resync(node, step);
         for peer in step.get(self.vars.behind.at(node)) {
             self.mark_in_sync(node, peer, step);
         }

@@ -207,22 +207,18 @@ impl Settings {
         let slowest = params.rate("clients.slowest_connection")?;
         let seconds = params.duration("clients.seconds_before_retry")?;
         let queries = params.integer("clients.queries_before_retry", 0, 1_000_000_000)? as f64;
-        // Zero switches either of them off.
-        let by_queries = match slowest > 0.0 && queries > 0.0 {
-            true => Nanos::from_seconds(queries / slowest),
-            false => Nanos(u64::MAX),
-        };
-        let by_time = if seconds.0 > 0 {
-            seconds
-        } else {
-            Nanos(u64::MAX)
-        };
+        // Zero switches either limit off.
+        let by_queries =
+            (slowest > 0.0 && queries > 0.0).then(|| Nanos::from_seconds(queries / slowest));
+        let by_time = (seconds.0 > 0).then_some(seconds);
         let tested = params.word("clients.pool", &[("plain", false), ("hikari", true)])?;
-        let oldest = match tested {
-            true => params.positive_duration("clients.longest_life")?,
-            false => Nanos(u64::MAX),
-        };
-        let away = by_queries.min(by_time).min(oldest);
+        let by_lifetime = tested
+            .then(|| params.positive_duration("clients.longest_life"))
+            .transpose()?;
+        let away = [by_queries, by_time, by_lifetime]
+            .into_iter()
+            .flatten()
+            .min();
         let silent = if tested {
             "clients.test_timeout"
         } else {
@@ -246,7 +242,7 @@ impl Settings {
             give_up: Delay::Fixed(retry.times(RETRY_COUNT - replica::ATTEMPTS_SIMULATED)),
             catch_up: delay("catch_up")?,
             loss: params.share("loss")?,
-            away: (away.0 < u64::MAX).then_some(away),
+            away: away.filter(|time| time.0 < u64::MAX),
             semi_sync: match params.flag("semi_sync")? {
                 true => Some(Delay::Fixed(params.positive_duration("semi_sync_timeout")?)),
                 false => None,
@@ -302,6 +298,11 @@ impl<const W: usize> MariadbReplication<W> {
         step.get(self.process.works) & self.members
     }
 
+    /// Whether the replica of a stream is connected to its source and has caught up.
+    fn is_connected(&self, stream: usize, step: &Step<'_, W>) -> bool {
+        step.count(self.by_stream.flows.nth(stream)) == 1
+    }
+
     /// Whether a client or replica on `from` can talk to `server`.
     #[inline]
     fn can_use(&self, from: Node, server: Node, step: &Step<'_, W>) -> bool {
@@ -340,7 +341,7 @@ impl<const W: usize> MariadbReplication<W> {
         let stopped = step.get(self.signals.stopped);
         let mut replicating = self.members;
         for (index, (_, replica)) in self.streams.iter().enumerate() {
-            if step.count(self.by_stream.flows.nth(index)) == 0 || stopped.contains(*replica) {
+            if !self.is_connected(index, step) || stopped.contains(*replica) {
                 replicating.remove(*replica);
             }
         }

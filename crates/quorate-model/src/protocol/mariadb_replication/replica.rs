@@ -53,7 +53,7 @@ impl<const W: usize> MariadbReplication<W> {
         }
         let mut lacking = NodeSet::EMPTY;
         for (index, (from, replica)) in self.streams.iter().enumerate() {
-            if *from == source && step.count(self.by_stream.flows.nth(index)) == 1 {
+            if *from == source && self.is_connected(index, step) {
                 lacking.insert(*replica);
             }
         }
@@ -86,7 +86,7 @@ impl<const W: usize> MariadbReplication<W> {
             self.by_stream.notice.nth(index),
             self.by_stream.retry.nth(index),
         );
-        if step.count(self.by_stream.flows.nth(index)) == 1 {
+        if self.is_connected(index, step) {
             if can_connect {
                 return;
             }
@@ -123,7 +123,7 @@ impl<const W: usize> MariadbReplication<W> {
     /// The last replica of a source is lost: its commits wait for one until they give up.
     fn misses_replica(&self, source: Node, step: &mut Step<'_, W>) {
         let follows = |(index, (from, _)): (usize, &(Node, Node))| {
-            *from == source && step.count(self.by_stream.flows.nth(index)) == 1
+            *from == source && self.is_connected(index, step)
         };
         if let Some(timeout) = self.settings.semi_sync
             && !self.streams.iter().enumerate().any(follows)
@@ -175,8 +175,7 @@ impl<const W: usize> MariadbReplication<W> {
     fn flowing(&self, step: &Step<'_, W>) -> impl Iterator<Item = (Node, Node)> {
         let numbered = self.streams.iter().enumerate();
         numbered.filter_map(|(index, (source, replica))| {
-            let flows = step.count(self.by_stream.flows.nth(index)) == 1
-                && !step.has(self.signals.stopped, *replica);
+            let flows = self.is_connected(index, step) && !step.has(self.signals.stopped, *replica);
             flows.then_some((*source, *replica))
         })
     }
@@ -230,7 +229,7 @@ impl<const W: usize> MariadbReplication<W> {
         step.put(self.signals.diverged, diverged);
         self.start_replicas(nodes, step);
         for (index, (_, replica)) in self.streams.iter().enumerate() {
-            if nodes.contains(*replica) && step.count(self.by_stream.flows.nth(index)) == 0 {
+            if nodes.contains(*replica) && !self.is_connected(index, step) {
                 self.retried(index, step);
             }
         }
