@@ -16,6 +16,7 @@ impl<const W: usize> GroupReplication<W> {
         if step.get(self.signals.online).is_empty() {
             let survivor = self.most_advanced(among & step.get(self.vars.recovered), step);
             let best = self.most_advanced(among, step);
+            // `recover` bootstraps instead if a server outside the group has newer data.
             let is_good = |node: &Node| {
                 !may("bootstrap")
                     || best.is_none_or(|best| !self.positions().is_newer(best, *node, step))

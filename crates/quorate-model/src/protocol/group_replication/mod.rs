@@ -309,6 +309,18 @@ impl<const W: usize> GroupReplication<W> {
             settings.recovery,
             step,
         );
+        self.elect_primary(online, suspects, step);
+        if !online.is_empty() && step.get(vars.behind) != self.servers.members - online {
+            self.positions().renew(online, self.servers.members, step);
+            self.positions().close_gaps(self.servers.members, step);
+        }
+    }
+
+    /// Replaces a primary that has left the view, once no member is suspected. The new one first
+    /// applies its backlog.
+    fn elect_primary(&self, online: NodeSet<W>, suspects: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, waits, settings) = (&self.vars, &self.waits, &self.settings);
+        let view = step.get(self.signals.view);
         let has_left = step
             .get(vars.elected)
             .intersects(self.servers.stopped(step));
@@ -325,10 +337,6 @@ impl<const W: usize> GroupReplication<W> {
                 .plus(settings.leaving.times(u64::from(has_left))),
             step,
         );
-        if !online.is_empty() && step.get(vars.behind) != self.servers.members - online {
-            self.positions().renew(online, self.servers.members, step);
-            self.positions().close_gaps(self.servers.members, step);
-        }
     }
 
     fn update_outsiders(&self, suspects: NodeSet<W>, step: &mut Step<'_, W>) {

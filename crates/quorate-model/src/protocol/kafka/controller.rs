@@ -51,6 +51,7 @@ impl<const W: usize> Kafka<W> {
         step.put(vars.connected, connected);
 
         let mut session = Delay::after(self.session.since(self.heartbeat), self.heartbeat);
+        // A new controller gives every broker a whole session.
         if controller != step.get(vars.controller) {
             step.put(vars.controller, controller);
             vars.session.keep(NodeSet::EMPTY, session, step);

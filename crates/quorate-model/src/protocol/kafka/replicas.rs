@@ -60,6 +60,7 @@ impl<const W: usize> Kafka<W> {
                 acknowledging.insert(node);
             }
             if leader.contains(node) {
+                // A broker that does not fetch keeps the whole log only while nothing is written.
                 caught_up = (caught_up & fetching) | caught_up.when(!accepts) | (isr & fetching);
             }
             // Only the controller changes the ISR, at the leader's request.

@@ -98,7 +98,7 @@ impl<const W: usize> Mongodb<W> {
 
     /// Starts and stops the timers of elections and takeovers.
     pub(super) fn campaign(&self, step: &mut Step<'_, W>) {
-        let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
+        let (settings, waits) = (&self.settings, &self.waits);
         let eligible = self.eligible(step);
         let elected =
             (step.get(self.vars.elected) & eligible).filter(|node| self.can_lead(node, step));
@@ -136,6 +136,19 @@ impl<const W: usize> Mongodb<W> {
         };
         waits.election.keep_each(standing - hopeless, &delay, step);
 
+        self.schedule_takeovers(eligible, leadership, step);
+    }
+
+    /// Priority takeover: a secondary in sync that outranks the primary stands after a delay that
+    /// grows with its rank.
+    fn schedule_takeovers(
+        &self,
+        eligible: NodeSet<W>,
+        leadership: Leadership<W>,
+        step: &mut Step<'_, W>,
+    ) {
+        let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
+        let elected = step.get(self.vars.elected);
         let close = eligible & self.db.replicas(newest, step) & self.daemons.reach(newest, step);
         let rivals = (close.when(leadership.holder == Some(newest) && elected.is_empty()))
             .filter(|node| settings.outranks(node, newest) && self.can_lead(node, step));
@@ -220,7 +233,7 @@ impl<const W: usize> Mongodb<W> {
         for other in seen {
             self.db.level_with(node, other, step);
         }
-        self.gather(node, seen, step);
+        self.delay_source_selection(node, seen, step);
         self.db.promote(node, step);
         self.db.follow(seen, step);
         step.put(self.vars.elected, NodeSet::EMPTY);

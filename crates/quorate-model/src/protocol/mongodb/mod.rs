@@ -144,9 +144,11 @@ variables! {
         catch_up_timeout: Waits,
         promote: Waits,
         step_down: Waits,
+        /// After `rs.stepDown()`: the period in which the old primary does not stand.
         rest: Waits,
         follow: Waits,
         sync_source: Waits,
+        /// A secondary that needs a new sync source waits for a silent member.
         is_self: Waits,
         handover: Waits,
     }
@@ -417,9 +419,9 @@ impl<const W: usize> Automaton<W> for Mongodb<W> {
             ("mongodb.too_stale", stale),
             ("mongodb.removed", step.get(self.signals.removed)),
         ] {
-            all.extend(
-                (is_led && !nodes.is_empty()).then(|| Reason::keyed(key, nodes).needs_operator()),
-            );
+            if is_led && !nodes.is_empty() {
+                all.push(Reason::keyed(key, nodes).needs_operator());
+            }
         }
         all
     }

@@ -16,29 +16,14 @@ impl<const W: usize> Mongodb<W> {
 
     /// Updates the streams of the `serving` members.
     pub(super) fn replicate(&self, serving: NodeSet<W>, step: &mut Step<'_, W>) {
-        let (db, waits, newest) = (&self.db, &self.waits, self.db.newest(step));
+        let (db, newest) = (&self.db, self.db.newest(step));
         let interrupted = self.lose_sources(serving, step);
-        let waiting =
-            waits.sync_source.nodes(step) | waits.is_self.nodes(step) | waits.handover.nodes(step);
-        let mut held = NodeSet::EMPTY;
-        if !waiting.is_empty() {
-            // A connection that waits goes on as soon as the other end answers again.
-            let deaf = serving.filter(|node| !self.daemons.silent(node, step).is_empty());
-            let troubled = serving.when(!self.daemons.silent(newest, step).is_empty()) | deaf;
-            let unused = Delay::Fixed(self.settings.heartbeat_interval);
-            for (wait, stay) in [
-                (waits.sync_source, troubled),
-                (waits.is_self, deaf),
-                (waits.handover, serving),
-            ] {
-                wait.keep(wait.nodes(step) & stay, unused, step);
-                held |= wait.nodes(step);
-            }
-        }
+        let held = self.update_source_waits(serving, step);
         let update = |held: NodeSet<W>, step: &mut Step<'_, W>| {
             let links = |primary, all, step: &Step<'_, W>| self.fed(primary, all - held, step);
             db.reconcile_with(serving, &links, step);
         };
+        // Break their streams first, so that they have to catch up with the new source.
         if !interrupted.is_empty() {
             update(held | interrupted, step);
         }
@@ -51,6 +36,30 @@ impl<const W: usize> Mongodb<W> {
         step.put_private(self.vars.indirect, indirect);
         let chained = (step.get(self.vars.chained) & serving) - step.get(db.signals.streaming);
         step.put_private(self.vars.chained, chained);
+    }
+
+    /// Ends the waits whose cause is gone. Returns the secondaries that still have no sync source.
+    fn update_source_waits(&self, serving: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
+        let (waits, newest) = (&self.waits, self.db.newest(step));
+        let waiting =
+            waits.sync_source.nodes(step) | waits.is_self.nodes(step) | waits.handover.nodes(step);
+        let mut held = NodeSet::EMPTY;
+        if waiting.is_empty() {
+            return held;
+        }
+        // A connection that waits goes on as soon as the other end answers again.
+        let deaf = serving.filter(|node| !self.daemons.silent(node, step).is_empty());
+        let troubled = serving.when(!self.daemons.silent(newest, step).is_empty()) | deaf;
+        let unused = Delay::Fixed(self.settings.heartbeat_interval);
+        for (wait, stay) in [
+            (waits.sync_source, troubled),
+            (waits.is_self, deaf),
+            (waits.handover, serving),
+        ] {
+            wait.keep(wait.nodes(step) & stay, unused, step);
+            held |= wait.nodes(step);
+        }
+        held
     }
 
     /// Makes the secondaries wait whose source has just gone silent. Returns those whose source
@@ -97,7 +106,12 @@ impl<const W: usize> Mongodb<W> {
     }
 
     /// Sets how long the members that a winner reaches take to choose it as their source.
-    pub(super) fn gather(&self, primary: Node, seen: NodeSet<W>, step: &mut Step<'_, W>) {
+    pub(super) fn delay_source_selection(
+        &self,
+        primary: Node,
+        seen: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) {
         let (settings, waits) = (&self.settings, &self.waits);
         // The end of a chain has the new primary as its source already.
         let settled = step.get(self.vars.chained).with(primary);
@@ -113,21 +127,15 @@ impl<const W: usize> Mongodb<W> {
             && !deaf.is_empty()
             && step.chance(settings.is_self_blocks);
         let by_handover = step.has(self.vars.handed, primary);
-        for (wait, time, nodes) in [
-            (
-                waits.is_self,
-                settings.is_self_timeout,
-                deaf.when(is_blocked),
-            ),
-            (
-                waits.handover,
-                settings.handover,
-                searching.when(by_handover),
-            ),
-        ] {
-            if let Some(time) = time {
-                wait.keep(nodes, Delay::Fixed(time), step);
-            }
+        if let Some(time) = settings.is_self_timeout {
+            waits
+                .is_self
+                .keep(deaf.when(is_blocked), Delay::Fixed(time), step);
+        }
+        if let Some(time) = settings.handover {
+            waits
+                .handover
+                .keep(searching.when(by_handover), Delay::Fixed(time), step);
         }
     }
 }

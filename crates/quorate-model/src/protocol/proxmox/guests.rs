@@ -11,6 +11,13 @@ use crate::scenario::error::Result;
 use crate::world::step::StepExt;
 use quorate_core::variables;
 
+/// A dry run tells whether the timer of the next round is needed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Round {
+    Act,
+    DryRun,
+}
+
 /// A virtual machine or container that HA manages.
 pub(super) struct Guest<const W: usize> {
     pub hosted: Hosted<W>,
@@ -231,8 +238,9 @@ impl<const W: usize> Proxmox<W> {
         missed - step.get(self.signals.fence)
     }
 
-    /// One round of a master. Without `acts` it only tells whether there is anything to do.
-    fn manage(&self, master: Node, acts: bool, step: &mut Step<'_, W>) -> bool {
+    /// One round of a master. Returns whether there is anything to do.
+    fn manage(&self, master: Node, round: Round, step: &mut Step<'_, W>) -> bool {
+        let acts = round == Round::Act;
         let ring = self.ring(master, step);
         let fence = step.get(self.signals.fence);
         let lrm = self.writing(self.lrm, step);
@@ -257,6 +265,7 @@ impl<const W: usize> Proxmox<W> {
             let home = step.get(hosted.vars.home);
             let best = guest.best(online);
             let Some(node) = (home & ring).first() else {
+                // Recovery: the guest has no node in this partition.
                 if (home.is_empty() || !taken.is_empty()) && !best.is_empty() {
                     busy = true;
                     if acts {
@@ -270,10 +279,12 @@ impl<const W: usize> Proxmox<W> {
                 continue;
             };
             let here = NodeSet::single(node);
+            // Extra copies are left when two quorate partitions merge.
             let copies =
                 ((home | step.get(hosted.vars.alive)) & ring) - here - step.get(self.vars.expired);
             let thaws = step.has(vars.frozen, node) && lrm.contains(node);
             let refused = step.has(vars.refused, node) && !fence.contains(node);
+            // It returns to the node that it left for a shutdown, or fails back by priority.
             let back = step.get(vars.fallback) & online & lrm;
             let better = match (back & best).is_empty() {
                 true => best.when(guest.failback && !best.contains(node)),
@@ -357,7 +368,9 @@ impl<const W: usize> Proxmox<W> {
         let missed = self.missed(masters & step.get(self.crm.works), step);
         let masters = masters & self.writing(self.crm, step);
         let (active, lrm) = (step.get(self.signals.active), self.unfenced(step));
-        let due = lrm & ((to_start & active) | (managed - active - step.get(vars.agent_locked)));
+        // An idle LRM with guests becomes active once its lock is free.
+        let activating = managed - active - step.get(vars.agent_locked);
+        let due = lrm & ((to_start & active) | activating);
         let idle = (active - homes) & step.get(self.lrm.works) & step.get(self.membership.quorate);
         for node in self.members {
             let delay = times.rest_of(times.fence_delay);
@@ -375,7 +388,7 @@ impl<const W: usize> Proxmox<W> {
         }
         let busy = masters
             .iter()
-            .any(|master| self.manage(master, false, step));
+            .any(|master| self.manage(master, Round::DryRun, step));
         step.arm_while(vars.crm_round, busy, Delay::phase(times.round));
     }
 
@@ -386,7 +399,7 @@ impl<const W: usize> Proxmox<W> {
         }
         if marked.is_some() || timer == self.vars.crm_round {
             for master in step.get(self.signals.master) & self.writing(self.crm, step) {
-                self.manage(master, true, step);
+                self.manage(master, Round::Act, step);
             }
         } else if let Some(node) = self.vars.lrm_round.node(timer) {
             self.start_guests(node, step);

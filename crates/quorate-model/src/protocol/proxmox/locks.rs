@@ -33,8 +33,14 @@ impl<const W: usize> Proxmox<W> {
             | (step.get(self.signals.master) - crm - crm_stopped);
         step.put_private(vars.expired, (step.get(vars.expired) | crashed) & up);
         step.retain(self.signals.active, up);
+        self.update_masters(crm - crm_stopped, step);
+    }
 
-        let mut elected = (step.get(vars.elected) & crm) - crm_stopped;
+    /// Keeps as masters the elected CRMs that are still `present`.
+    fn update_masters(&self, present: NodeSet<W>, step: &mut Step<'_, W>) {
+        let vars = &self.vars;
+
+        let mut elected = step.get(vars.elected) & present;
         // Of the masters of two partitions that merge, one keeps the lock.
         for node in elected & self.writing(self.crm, step) {
             if elected.contains(node) {

@@ -324,7 +324,9 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
 
     fn commands(&self) -> Vec<&str> {
         let mut commands = vec!["node", &self.cluster];
-        commands.extend((self.hosted().any(|guest| guest.software.is_some())).then_some("proc"));
+        if self.hosted().any(|guest| guest.software.is_some()) {
+            commands.push("proc");
+        }
         commands
     }
 

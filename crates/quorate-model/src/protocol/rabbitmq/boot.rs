@@ -42,6 +42,7 @@ impl<const W: usize> Rabbitmq<W> {
         let forced =
             step.get(vars.forced) | (new - step.get(vars.resumed)).when(self.always_forces_boot);
         let alone = new.filter(|node| forced.contains(node) || self.is_last(node, step));
+        // Each node that joins may let others join.
         loop {
             let waiting = step.get(vars.booting) & live;
             let able = waiting.filter(|node| {

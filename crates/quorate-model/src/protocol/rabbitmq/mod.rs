@@ -292,48 +292,38 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
 
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let (vars, signals) = (&self.vars, &self.signals);
-        let mut reasons = Vec::new();
-        let mut add =
-            |nodes: NodeSet<W>, reason| reasons.extend((!nodes.is_empty()).then_some(reason));
         let (halted, partitioned) = (step.get(signals.halted), step.get(signals.partitioned));
         let waiting = step.get(signals.waiting) - halted;
         let unable = match self.has_khepri {
             true => Reason::keyed("rabbitmq.boot_needs_majority", waiting),
             false => Reason::keyed("rabbitmq.boot_needs_peers", waiting),
         };
-        add(waiting, unable.with([self.boot.seconds()]));
-        add(
-            halted,
-            Reason::keyed("rabbitmq.halted", halted).needs_operator(),
-        );
         let paused = step.get(signals.paused) - step.get(vars.restarting);
         let partial = paused & step.get(vars.wants_all);
-        add(
-            partial,
-            Reason::keyed("rabbitmq.partial_partition", partial),
-        );
         let isolated = paused - partial;
         let pausing = match self.pause {
             Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", isolated),
             _ => Reason::keyed("rabbitmq.paused_minority", isolated),
         };
-        add(isolated, pausing);
         let split = match self.autoheals {
             true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
             false => Reason::keyed("rabbitmq.split_brain", partitioned).needs_operator(),
         };
-        add(
-            partitioned,
-            split.only_for(std::slice::from_ref(&signals.partitioned)),
-        );
         let minority =
             (step.get(signals.running) - step.get(signals.metadata_writable)).when(self.has_khepri);
         let metadata = std::slice::from_ref(&signals.metadata_writable);
-        add(
-            minority,
+        let reasons = [
+            unable.with([self.boot.seconds()]),
+            Reason::keyed("rabbitmq.halted", halted).needs_operator(),
+            Reason::keyed("rabbitmq.partial_partition", partial),
+            pausing,
+            split.only_for(std::slice::from_ref(&signals.partitioned)),
             Reason::keyed("rabbitmq.khepri_minority", minority).only_for(metadata),
-        );
+        ];
         reasons
+            .into_iter()
+            .filter(|reason| !reason.nodes.is_empty())
+            .collect()
     }
 
     fn actions(&self) -> &[&'static str] {

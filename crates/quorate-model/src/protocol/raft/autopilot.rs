@@ -105,8 +105,10 @@ impl<const W: usize> Raft<W> {
         }
         let failed = members - union_of(group, |node| self.in_reach(node, step));
         let (voters, non_voting) = (step.get(self.signals.voter), step.get(self.vars.non_voting));
-        let potential = (members - non_voting).len();
-        let others = (failed - voters.when(potential < 3)).when(potential > pilot.min_quorum);
+        let potential_voters = (members - non_voting).len();
+        // At least two voters, and `min_quorum`, must remain. Non-voters can always go.
+        let others =
+            (failed - voters.when(potential_voters < 3)).when(potential_voters > pilot.min_quorum);
         failed & non_voting | others
     }
 

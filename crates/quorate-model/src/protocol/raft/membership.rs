@@ -21,7 +21,7 @@ impl<const W: usize> Raft<W> {
             return;
         }
         let named = named & self.servers;
-        let or = |default: NodeSet<W>| if named.is_empty() { default } else { named };
+        let named_or = |default: NodeSet<W>| if named.is_empty() { default } else { named };
         let (members, spare) = (self.members(step), self.spare(step));
         let before = (step.get(self.signals.voter), members);
         step.put(self.signals.refused, NodeSet::EMPTY);
@@ -35,22 +35,22 @@ impl<const W: usize> Raft<W> {
                 let learners = step.get(self.vars.non_voting).when(named.is_empty());
                 let add =
                     |node, step: &mut Step<'_, W>| self.add(node, !learners.contains(node), step);
-                self.change_each(or(nodes), add, step);
+                self.change_each(named_or(nodes), add, step);
             }
             "add_learner" => {
                 let add = |node, step: &mut Step<'_, W>| self.add(node, false, step);
-                self.change_each(or(spare.at_most(1)), add, step);
+                self.change_each(named_or(spare.at_most(1)), add, step);
             }
             "promote_learner" => {
-                let nodes = or(step.get(self.signals.learner) - self.unreachable(step));
+                let nodes = named_or(step.get(self.signals.learner) - self.unreachable(step));
                 self.change_each(nodes, |node, step| self.promote(node, step), step);
             }
             "remove_member" => {
-                let nodes = or(self.unreachable(step));
+                let nodes = named_or(self.unreachable(step));
                 self.change_each(nodes, |node, step| self.remove(node, step), step);
             }
             "replace_member" => self.replace(named, step),
-            "force_new_cluster" => self.force(or(self.survivors(step)), step),
+            "force_new_cluster" => self.force(named_or(self.survivors(step)), step),
             _ => {}
         }
         if before != (step.get(self.signals.voter), self.members(step)) {

@@ -225,6 +225,15 @@ variables! {
     }
 }
 
+/// Whether a system on any of these nodes has a primary whose node is independent of the leader's.
+fn shares_nodes_with_primary<const W: usize>(ctx: &ProtocolContext<'_>, nodes: NodeSet<W>) -> bool {
+    ctx.protocols
+        .iter()
+        .filter(|other| nodes.intersects(NodeSet::of_indices(&other.nodes)))
+        .filter_map(|other| operations::of(&other.kind).switchover.as_ref())
+        .any(|role| role.is_independent)
+}
+
 impl<const W: usize> Raft<W> {
     /// Reads the parameters and registers what the instance needs.
     pub fn new(ctx: &ProtocolContext<'_>, registry: &mut Registry<W>) -> Result<Self> {
@@ -274,17 +283,7 @@ impl<const W: usize> Raft<W> {
         );
         if system == System::Etcd {
             raft.leases = Leases::new(ctx, registry);
-            let mut colocated = ctx
-                .protocols
-                .iter()
-                .filter(|other| servers.intersects(NodeSet::of_indices(&other.nodes)));
-            raft.placement = colocated
-                .any(|other| {
-                    operations::of(&other.kind)
-                        .switchover
-                        .as_ref()
-                        .is_some_and(|role| role.is_independent)
-                })
+            raft.placement = shares_nodes_with_primary(ctx, servers)
                 .then(|| RandomPlacement::new(ctx.name, registry));
         }
         Ok(raft)

@@ -71,6 +71,12 @@ impl<const W: usize> Wsfc<W> {
         groups
     }
 
+    /// The first of the largest groups, with or without a majority; empty if there is none.
+    fn largest_group(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        let groups = self.largest(nodes, false, step);
+        groups.first().copied().unwrap_or_default()
+    }
+
     /// The group of these nodes that gets quorum; empty if none does.
     fn winner(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) -> NodeSet<W> {
         let groups = self.largest(nodes, true, step);
@@ -129,8 +135,7 @@ impl<const W: usize> Wsfc<W> {
         let witness = self.witness != Witness::None;
         step.put_private(self.vars.witness_votes, self.members.when(witness));
         step.put_private(self.vars.current, self.members);
-        let groups = self.largest(self.ready(step), false, step);
-        self.form(groups.first().copied().unwrap_or_default(), step);
+        self.form(self.largest_group(self.ready(step), step), step);
     }
 
     /// Nodes that can form or join a cluster.
@@ -185,11 +190,8 @@ impl<const W: usize> Wsfc<W> {
         let (before, beating) = (step.get(self.vars.cluster), self.beating(step));
         let cluster = self.winner(before & beating, step);
         self.form(cluster, step);
-        let forced = self.largest(step.get(self.vars.forced) & beating, false, step);
-        step.put_private(
-            self.vars.forced,
-            forced.first().copied().unwrap_or_default(),
-        );
+        let forced = self.largest_group(step.get(self.vars.forced) & beating, step);
+        step.put_private(self.vars.forced, forced);
         let dropped = (before - cluster).when(!cluster.is_empty());
         self.isolate(dropped, step);
         for node in dropped.when(self.quarantine_threshold > 0) {
@@ -225,12 +227,7 @@ impl<const W: usize> Wsfc<W> {
             // An operator prefers the side that serves clients.
             let waiting = step.get(self.signals.no_quorum);
             let served = waiting & step.get(self.world.clients);
-            let groups = self.largest(
-                if served.is_empty() { waiting } else { served },
-                false,
-                step,
-            );
-            groups.first().copied().unwrap_or_default()
+            self.largest_group(if served.is_empty() { waiting } else { served }, step)
         } else {
             (named & free).at_most(1)
         };
@@ -250,11 +247,9 @@ impl<const W: usize> Wsfc<W> {
     }
 
     pub(super) fn update_membership(&self, step: &mut Step<'_, W>) {
-        let (vars, times) = (&self.vars, &self.times);
-        let (present, stopped) = (
-            step.get(self.process.present),
-            step.get(self.process.stopped),
-        );
+        let vars = &self.vars;
+        let present = step.get(self.process.present);
+        let stopped = step.get(self.process.stopped);
         step.remove_all_private(vars.forced, stopped);
         let cluster = step.get(vars.cluster);
         let leaving = (cluster & stopped) - step.get(vars.lost);
@@ -277,6 +272,7 @@ impl<const W: usize> Wsfc<W> {
             step.put_private(vars.forced, NodeSet::EMPTY);
         }
         let (cluster, forced) = (step.get(vars.cluster), step.get(vars.forced));
+        // A forced cluster prevails once the other one is gone or in reach.
         let meets = self.extend(forced, cluster & beating, step) != forced;
         if !forced.is_empty() && (cluster.is_empty() || meets) {
             self.impose(forced, step);
@@ -285,6 +281,15 @@ impl<const W: usize> Wsfc<W> {
         let lost = step.get(vars.lost) & (cluster | forced);
         step.put_private(vars.lost, lost);
         step.put(self.signals.member, (cluster | forced) - lost);
+        self.update_cluster_timers(beating, step);
+        self.update_node_timers(beating, step);
+    }
+
+    /// Runs the timers of failure detection, joins and the witness, and publishes `no_quorum`.
+    fn update_cluster_timers(&self, beating: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, times) = (&self.vars, &self.times);
+        let (cluster, forced) = (step.get(vars.cluster), step.get(vars.forced));
+        let lost = step.get(vars.lost);
 
         let detection = self
             .detection(cluster, step)
@@ -313,6 +318,11 @@ impl<const W: usize> Wsfc<W> {
             !online && reached,
             Delay::phase(times.witness_retry),
         );
+    }
+
+    /// Runs each node's timers for a hung Cluster service and for the end of its quarantine.
+    fn update_node_timers(&self, beating: NodeSet<W>, step: &mut Step<'_, W>) {
+        let (vars, times) = (&self.vars, &self.times);
         let hung = (step.get(self.signals.member) & beating) - step.get(self.process.works);
         for node in self.members {
             step.arm_while(

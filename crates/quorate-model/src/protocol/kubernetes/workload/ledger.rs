@@ -73,11 +73,12 @@ impl Ledger {
     pub fn advance<const W: usize>(
         self,
         nodes: NodeSet<W>,
-        phases: (Phase, Phase),
+        from: Phase,
+        to: Phase,
         step: &mut Step<'_, W>,
     ) {
         if !nodes.is_empty() {
-            self.advance_some(nodes, phases, u64::MAX, step);
+            self.advance_some(nodes, from, to, u64::MAX, step);
         }
     }
 
@@ -85,14 +86,15 @@ impl Ledger {
     pub fn advance_some<const W: usize>(
         self,
         nodes: NodeSet<W>,
-        (from, phase): (Phase, Phase),
+        from: Phase,
+        to: Phase,
         mut count: u64,
         step: &mut Step<'_, W>,
     ) -> u64 {
         for ordinal in (0..self.len).rev() {
             let pod = self.get(ordinal, step);
             if count > 0 && pod.phase == from && pod.is_on(nodes) {
-                self.put(ordinal, Pod { phase, ..pod }, step);
+                self.put(ordinal, Pod { phase: to, ..pod }, step);
                 count -= 1;
             }
         }

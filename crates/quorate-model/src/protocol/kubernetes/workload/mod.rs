@@ -236,7 +236,7 @@ impl<const W: usize> Workload<W> {
             pods.copy(vars.bound, step);
         }
         self.ledger
-            .advance(ready, (Phase::Starting, Phase::Started), step);
+            .advance(ready, Phase::Starting, Phase::Started, step);
     }
 
     fn view(&self, cluster: &Cluster<W>, step: &Step<'_, W>) -> View<W> {
@@ -311,8 +311,8 @@ impl<const W: usize> Workload<W> {
             step.insert(vars.terminating, node);
         }
         for from in [Phase::Starting, Phase::Started] {
-            let (nodes, phases) = (NodeSet::single(node), (from, Phase::Terminating));
-            count = self.ledger.advance_some(nodes, phases, count, step);
+            let (nodes, to) = (NodeSet::single(node), Phase::Terminating);
+            count = self.ledger.advance_some(nodes, from, to, count, step);
         }
     }
 
@@ -325,7 +325,7 @@ impl<const W: usize> Workload<W> {
             false => Phase::Missing,
         };
         step.insert_all(self.vars.attached, nodes.when(self.settings.attaches()));
-        self.ledger.advance(nodes, (Phase::Terminating, next), step);
+        self.ledger.advance(nodes, Phase::Terminating, next, step);
     }
 
     /// Deletes the pods of these nodes without waiting for their kubelets.
@@ -363,7 +363,7 @@ impl<const W: usize> Workload<W> {
         let freed = step.get(vars.attached) & (cluster.connected | forced);
         step.remove_all(vars.attached, freed);
         self.ledger
-            .advance(freed, (Phase::Detaching, Phase::Missing), step);
+            .advance(freed, Phase::Detaching, Phase::Missing, step);
     }
 
     pub fn reconcile(&self, cluster: &Cluster<W>, step: &mut Step<'_, W>) {
@@ -462,8 +462,8 @@ impl<const W: usize> Workload<W> {
                 step.insert(vars.unready, node);
             }
             vars.running.put(node, vars.bound.on(node, step), step);
-            let phases = (Phase::Starting, Phase::Started);
-            self.ledger.advance(NodeSet::single(node), phases, step);
+            self.ledger
+                .advance(NodeSet::single(node), Phase::Starting, Phase::Started, step);
         } else if let Some(node) = vars.toleration.over(timer, step) {
             step.insert(vars.expired, node);
         } else if let Some(node) = vars.detach.over(timer, step) {
