@@ -158,7 +158,11 @@ impl<const W: usize> Blame<W> {
         let failing = self.parts.iter().filter(|part| !part.test.holds(state));
         let causes = failing.map(|part| match &part.rule {
             Rule::Whole(cause) => (part, *cause),
-            Rule::Meet(operands, needed) => (part, operands[narrow(operands, *needed, state).1].1),
+            Rule::Meet(operands, needed) => {
+                let (_, blamed) = narrow(operands, *needed, state);
+                let (_, cause) = &operands[blamed];
+                (part, *cause)
+            }
         });
         causes.min_by_key(|(_, cause)| *cause)
     }
@@ -209,7 +213,7 @@ fn narrow<const W: usize>(
     needed: usize,
     state: &State<W>,
 ) -> (usize, usize) {
-    let mut smallest = (0, usize::MAX);
+    let (mut smallest, mut min_size) = (0, usize::MAX);
     for (index, (set, _)) in operands.iter().enumerate() {
         if matches!(set, Set::Fixed(_)) {
             continue;
@@ -218,16 +222,17 @@ fn narrow<const W: usize>(
         if size < needed {
             return (index, index);
         }
-        if size <= smallest.1 {
-            smallest = (index, size);
+        if size <= min_size {
+            (smallest, min_size) = (index, size);
         }
     }
-    let mut candidates = operands[smallest.0].0.value(state);
+    let (smallest_set, _) = &operands[smallest];
+    let mut candidates = smallest_set.value(state);
     let blamed = operands.iter().position(|(set, _)| {
         candidates &= set.value(state);
         candidates.len() < needed
     });
-    (smallest.0, blamed.unwrap_or(smallest.0))
+    (smallest, blamed.unwrap_or(smallest))
 }
 
 /// The nodes that a test can count.

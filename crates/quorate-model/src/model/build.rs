@@ -162,6 +162,7 @@ impl<'a, const W: usize> Builder<'a, W> {
         }
     }
 
+    /// Assigns what is registered from now on to the next automaton added, and returns its index.
     fn claim_owner(&mut self) -> usize {
         let owner = self.automata.len();
         self.registry.set_owner(Owner(owner as u32));
@@ -230,27 +231,33 @@ impl<'a, const W: usize> Builder<'a, W> {
                 Partitions::new(&mut self.registry, sides, clients, &scenario.partitions);
             self.add(partitions.within(scenario, listed));
         }
-        if !scenario.processes.is_empty() {
-            self.process_signals = scenario
-                .processes
-                .iter()
-                .map(|process| {
-                    ProcessSignals::register(
-                        &mut self.registry,
-                        &process.name,
-                        NodeSet::of_indices(&process.nodes),
-                    )
-                })
-                .collect();
-            self.process_owner = self.claim_owner();
-            self.processes = Some(Processes::new(
-                &mut self.registry,
-                &self.signals,
-                &scenario.processes,
-                &self.process_signals,
-            ));
-            self.add(Placeholder);
+        self.add_processes();
+    }
+
+    fn add_processes(&mut self) {
+        let scenario = self.scenario;
+        if scenario.processes.is_empty() {
+            return;
         }
+        self.process_signals = scenario
+            .processes
+            .iter()
+            .map(|process| {
+                ProcessSignals::register(
+                    &mut self.registry,
+                    &process.name,
+                    NodeSet::of_indices(&process.nodes),
+                )
+            })
+            .collect();
+        self.process_owner = self.claim_owner();
+        self.processes = Some(Processes::new(
+            &mut self.registry,
+            &self.signals,
+            &scenario.processes,
+            &self.process_signals,
+        ));
+        self.add(Placeholder);
     }
 
     fn protocols(&mut self, files: &dyn Files) -> Result<()> {
@@ -327,6 +334,36 @@ impl<'a, const W: usize> Builder<'a, W> {
     fn link(&mut self) -> Result<()> {
         // Signals may be made of coverages and coverages of signals.
         self.narrow_coverages()?;
+        self.link_derived()?;
+        self.narrow_coverages()?;
+        self.link_paces()?;
+        self.link_virtual_machines()?;
+        self.link_processes()?;
+        let mut protocols = std::mem::take(&mut self.protocols);
+        for (_, protocol) in &mut protocols {
+            protocol.read_units(&self.scenario.processes);
+            protocol.link(&|located| self.compile_set(located))?;
+            self.pools.pools.extend(protocol.pools());
+            self.pools.receivers.extend(protocol.receivers());
+        }
+        for (owner, mut protocol) in protocols {
+            protocol.read_pools(&self.pools.pools);
+            self.automata[owner] = protocol;
+        }
+        self.link_coverages()?;
+        self.link_transitions()?;
+        self.link_maintenances()?;
+        if let Some(processes) = self.processes.take() {
+            self.automata[self.process_owner] = Box::new(processes);
+        }
+        self.link_load()?;
+        self.link_human_errors();
+        self.link_hangs();
+        self.link_failovers()?;
+        self.link_operators()
+    }
+
+    fn link_derived(&mut self) -> Result<()> {
         for (index, id) in self.derived.clone().into_iter().enumerate() {
             let spec = &self.scenario.signals[index];
             let set = Set::compile(&spec.expression, &self.registry, &self.for_clients())
@@ -356,9 +393,10 @@ impl<'a, const W: usize> Builder<'a, W> {
             self.registry.adopt(id);
             self.add(DerivedSignal::new(spec.name.clone(), id, set));
         }
-        self.narrow_coverages()?;
-        self.link_paces()?;
-        self.link_virtual_machines()?;
+        Ok(())
+    }
+
+    fn link_processes(&mut self) -> Result<()> {
         if let Some(mut processes) = self.processes.take() {
             for (index, spec) in self.scenario.processes.iter().enumerate() {
                 if let Some(ready) = &spec.ready {
@@ -377,27 +415,10 @@ impl<'a, const W: usize> Builder<'a, W> {
             }
             self.processes = Some(processes);
         }
-        let mut protocols = std::mem::take(&mut self.protocols);
-        for (_, protocol) in &mut protocols {
-            protocol.read_units(&self.scenario.processes);
-            protocol.link(&|located| self.compile_set(located))?;
-            self.pools.pools.extend(protocol.pools());
-            self.pools.receivers.extend(protocol.receivers());
-        }
-        for (owner, mut protocol) in protocols {
-            protocol.read_pools(&self.pools.pools);
-            self.automata[owner] = protocol;
-        }
-        self.link_coverages()?;
-        self.link_transitions()?;
-        self.link_maintenances()?;
-        if let Some(processes) = self.processes.take() {
-            self.automata[self.process_owner] = Box::new(processes);
-        }
-        self.link_load()?;
-        self.link_human_errors();
-        self.link_hangs();
-        self.link_failovers()?;
+        Ok(())
+    }
+
+    fn link_operators(&mut self) -> Result<()> {
         for spec in &self.scenario.operators {
             self.check_operator(spec)?;
             self.claim_owner();
@@ -599,24 +620,7 @@ impl<'a, const W: usize> Builder<'a, W> {
                 (automaton, stream)
             })
             .collect();
-        let scenario = self.scenario;
-        let slowest = scenario
-            .nodes
-            .iter()
-            .map(|node| node.repair.mean())
-            .chain(scenario.components.iter().map(|spec| spec.repair.mean()))
-            .chain(scenario.partitions.iter().map(|spec| spec.lasts.mean()))
-            .chain(scenario.dependencies.iter().map(|spec| spec.repair.mean()))
-            .chain(scenario.gray.random().map(|fault| fault.lasts.mean()))
-            .chain(upkeep::recovery_times(scenario))
-            .chain(
-                scenario
-                    .operators
-                    .iter()
-                    .map(|spec| spec.notices.mean() + spec.acts.mean()),
-            )
-            .filter(|mean| mean.is_finite())
-            .fold(0.0, f64::max);
+
         let owners = (0..self.registry.timer_count())
             .map(|i| self.registry.timer_info(Timer(i as u32)).owner.0)
             .collect();
@@ -640,7 +644,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             planned: self.planned,
             rounds: self.rounds,
             derived: self.derived,
-            slowest_repair: Nanos::from_seconds(slowest),
+            slowest_repair: Nanos::from_seconds(upkeep::slowest_recovery_s(self.scenario)),
         };
         if cfg!(debug_assertions) {
             model.rights = model.rights();

@@ -152,6 +152,7 @@ impl<const W: usize> Pools<W> {
         visits.filter_map(of_visit).reduce(product)
     }
 
+    /// The servers that answer over those that get requests, summed over the load balancers in use.
     fn of_pool(
         &self,
         pool: &Pool<W>,

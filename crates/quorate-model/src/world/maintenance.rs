@@ -134,6 +134,7 @@ pub struct Maintenance<const W: usize> {
     /// Nodes that are stopped now.
     stopped: SetId,
     rounds: RoundCounters,
+    /// The signals of this task.
     own: MaintenanceSignals,
     planned: SetId,
     trouble: FaultSigns<W>,
@@ -261,9 +262,9 @@ impl<const W: usize> Maintenance<W> {
         let done = step.get(drain.cordoned) - next - step.get(self.own.at_work);
         step.remove_all(drain.cordoned, done);
         send_action(&drain.protocol, "uncordon", done, step);
-        let is_empty =
+        let is_drained =
             |(nodes, drained): &(_, SetId)| (next & *nodes).is_subset(step.get(*drained));
-        if !next.is_empty() && drain.drained.iter().all(is_empty) {
+        if !next.is_empty() && drain.drained.iter().all(is_drained) {
             step.cancel(self.limit);
             step.put_private(drain.next, NodeSet::EMPTY);
             self.work_on(next, step);
@@ -352,7 +353,7 @@ impl<const W: usize> Maintenance<W> {
             runbook.enable_all_but(step.get(self.own.at_work), step);
         }
         if step.count(self.phase) == HANDOVER {
-            self.act(step);
+            self.mark_planned(step);
             if let Some(nodes) = runbook.hand_over(step) {
                 match nodes & step.get(self.trouble.up) {
                     up if up.is_empty() => self.begin_pause(step),
@@ -366,7 +367,7 @@ impl<const W: usize> Maintenance<W> {
         let Some(drain) = &self.drain else {
             return self.work_on(nodes, step);
         };
-        self.act(step);
+        self.mark_planned(step);
         step.set_count(self.phase, DRAIN);
         step.put_private(drain.next, nodes);
         step.insert_all(drain.cordoned, nodes);
@@ -398,7 +399,7 @@ impl<const W: usize> Maintenance<W> {
     }
 
     /// Marks what follows as planned, unless a fault is active.
-    fn act(&self, step: &mut Step<'_, W>) {
+    fn mark_planned(&self, step: &mut Step<'_, W>) {
         if !self.trouble.at_work(step) {
             step.plan();
             step.put(self.planned, self.trouble.all);
@@ -417,7 +418,7 @@ impl<const W: usize> Maintenance<W> {
         if is_only_bad && self.work == Work::Reboot && self.takes == Delay::Fixed(Nanos::ZERO) {
             self.install(nodes, step);
         }
-        self.act(step);
+        self.mark_planned(step);
         step.set_count(self.phase, STOPPED);
         if self.work == Work::Reboot {
             step.order(Command::Nodes(NodeCommand::Hold, nodes));
@@ -490,7 +491,7 @@ impl<const W: usize> Maintenance<W> {
             STOPPED => {
                 let nodes = step.get(self.stopped);
                 self.install(nodes, step);
-                self.act(step);
+                self.mark_planned(step);
                 self.start(nodes, step);
                 self.begin_pause(step);
             }

@@ -24,7 +24,8 @@ pub struct Network<const W: usize> {
     /// Nodes behind a working switch; kept by the shared components.
     connected: SetId,
     /// The sides of random partitions, for each node and for the clients; written by `Partitions`.
-    random_sides: (Sets, SetId),
+    random_side: Sets,
+    random_client_side: SetId,
     /// Nodes whose cable is pulled.
     unplugged: SetId,
     /// Nodes whose packets are dropped on the way, with the link still up.
@@ -57,6 +58,7 @@ impl<const W: usize> Network<W> {
         connected: SetId,
         random_sides: (Sets, SetId),
     ) -> Self {
+        let (random_side, random_client_side) = random_sides;
         Network {
             all: registry.all_nodes(),
             reach: signals.reach,
@@ -64,7 +66,8 @@ impl<const W: usize> Network<W> {
             carrier: signals.carrier,
             clients: signals.clients,
             connected,
-            random_sides,
+            random_side,
+            random_client_side,
             unplugged: registry.private_set("net.unplugged"),
             filtered: registry.private_set("net.filtered"),
             side: registry.private_sets("net.side"),
@@ -85,6 +88,8 @@ impl<const W: usize> Network<W> {
         hosting.listed_at_random
     }
 
+    /// Computes paths through two layers of partitions, scripted and random. In each, physical
+    /// and listed nodes are *anchored* to their own side; other VMs take that of their host.
     fn update_with_vms(&self, hosting: &Hosting<W>, open: NodeSet<W>, step: &mut Step<'_, W>) {
         let (guests, machines) = (hosting.guests, self.all - hosting.guests.vms);
         // `set`, with each VM outside `anchored` included exactly if its host is.
@@ -93,7 +98,7 @@ impl<const W: usize> Network<W> {
         };
         let listed = [hosting.listed, hosting.listed_at_random].map(|id| step.get(id) | machines);
         let side = |node: Node, host: Node, step: &Step<'_, W>| {
-            let layers = [self.side, self.random_sides.0].into_iter().zip(listed);
+            let layers = [self.side, self.random_side].into_iter().zip(listed);
             layers.fold(open, |both, (sides, anchored)| {
                 let anchor = if anchored.contains(node) { node } else { host };
                 both & followed(step.get(sides.at(anchor)), anchored, step)
@@ -116,7 +121,7 @@ impl<const W: usize> Network<W> {
             }
         }
         let open = open - step.get(self.client_blocked);
-        let layers = [self.client_side, self.random_sides.1]
+        let layers = [self.client_side, self.random_client_side]
             .into_iter()
             .zip(listed);
         let clients = layers.fold(
@@ -146,11 +151,11 @@ impl<const W: usize> Network<W> {
             return self.update_with_vms(hosting, open, step);
         }
         for node in self.all {
-            let side = step.get(self.side.at(node)) & step.get(self.random_sides.0.at(node));
+            let side = step.get(self.side.at(node)) & step.get(self.random_side.at(node));
             let others = (side & open) - step.get(self.blocked.at(node));
             self.set_reach(node, others.when(open.contains(node)), step);
         }
-        let clients = step.get(self.client_side) & step.get(self.random_sides.1) & open;
+        let clients = step.get(self.client_side) & step.get(self.random_client_side) & open;
         step.put(self.clients, clients - step.get(self.client_blocked));
     }
 
@@ -225,12 +230,12 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let sides = self.all.iter().map(|node| self.random_sides.0.at(node));
+        let sides = self.all.iter().map(|node| self.random_side.at(node));
         let hosting = self.hosting.iter();
         let of_vms =
             hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_at_random]));
         (sides
-            .chain([self.connected, self.random_sides.1])
+            .chain([self.connected, self.random_client_side])
             .chain(of_vms))
         .collect()
     }
@@ -244,10 +249,10 @@ impl<const W: usize> Automaton<W> for Network<W> {
     fn begin(&self, step: &mut Step<'_, W>) {
         for node in self.all {
             step.put(self.side.at(node), self.all);
-            step.put(self.random_sides.0.at(node), self.all);
+            step.put(self.random_side.at(node), self.all);
         }
         step.put(self.client_side, self.all);
-        step.put(self.random_sides.1, self.all);
+        step.put(self.random_client_side, self.all);
         step.put(self.connected, self.all);
         self.update(step);
     }

@@ -116,7 +116,7 @@ impl<const W: usize> Runbook<W> {
         if step.is_armed(self.progress.switchover) {
             let mut is_waiting = false;
             for role in &self.roles {
-                is_waiting |= self.moves(role, leaving, step);
+                is_waiting |= self.request_switchover(role, leaving, step);
             }
             if is_waiting {
                 return None;
@@ -135,8 +135,14 @@ impl<const W: usize> Runbook<W> {
         Some(leaving)
     }
 
-    /// Whether a role has yet to arrive on another node.
-    fn moves(&self, role: &Role<W>, leaving: NodeSet<W>, step: &mut Step<'_, W>) -> bool {
+    /// Requests the switchover of a role once a successor is ready. Returns whether the role has
+    /// yet to arrive on another node.
+    fn request_switchover(
+        &self,
+        role: &Role<W>,
+        leaving: NodeSet<W>,
+        step: &mut Step<'_, W>,
+    ) -> bool {
         let (active, is_asked) = (step.get(role.active), !step.get(role.requested).is_empty());
         let is_leaving = if role.is_sharded {
             active.intersects(leaving)

@@ -15,13 +15,34 @@ use crate::world::operator::Task;
 use crate::world::planned::{FaultSigns, MaintenanceSignals, Watch};
 
 /// Mean durations of interventions, rollbacks and maintenance, in seconds.
-pub(super) fn recovery_times(scenario: &Scenario) -> impl Iterator<Item = f64> {
+fn recovery_times(scenario: &Scenario) -> impl Iterator<Item = f64> {
     let coverages = scenario.coverages.iter().map(|spec| spec.intervenes.mean());
     let maintenances = scenario.maintenances.iter();
     let rollbacks = maintenances.clone().filter_map(|task| task.bad.as_ref());
     coverages
         .chain(rollbacks.map(|bad| bad.rollback.mean()))
         .chain(maintenances.map(|task| task.takes.mean()))
+}
+
+/// The longest finite mean time of any repair or intervention, in seconds.
+pub(super) fn slowest_recovery_s(scenario: &Scenario) -> f64 {
+    scenario
+        .nodes
+        .iter()
+        .map(|node| node.repair.mean())
+        .chain(scenario.components.iter().map(|spec| spec.repair.mean()))
+        .chain(scenario.partitions.iter().map(|spec| spec.lasts.mean()))
+        .chain(scenario.dependencies.iter().map(|spec| spec.repair.mean()))
+        .chain(scenario.gray.random().map(|fault| fault.lasts.mean()))
+        .chain(recovery_times(scenario))
+        .chain(
+            scenario
+                .operators
+                .iter()
+                .map(|spec| spec.notices.mean() + spec.acts.mean()),
+        )
+        .filter(|mean| mean.is_finite())
+        .fold(0.0, f64::max)
 }
 
 /// Working hours, each with the nodes that keep them, as indices.

@@ -11,8 +11,8 @@ impl<const W: usize> Builder<'_, W> {
     pub(super) fn virtual_machines(&mut self, supplied: SetId) {
         let Some(guests) = self.guests else { return };
         let owner = self.claim_owner();
-        let sets = (self.signals, supplied);
-        let vms = VirtualMachines::new(self.scenario, guests, sets, &mut self.registry);
+        let registry = &mut self.registry;
+        let vms = VirtualMachines::new(self.scenario, guests, self.signals, supplied, registry);
         self.vms = Some((owner, vms));
         self.add(Placeholder);
     }

@@ -74,7 +74,8 @@ struct Group<const W: usize> {
     /// For a plain restart delay: the hosts whose VMs wait for it.
     restart: Option<(Waits, Delay)>,
     storage: Option<Storage<W>>,
-    failback: (Timer, Delay),
+    failback_timer: Timer,
+    failback: Delay,
 }
 
 struct Storage<const W: usize> {
@@ -159,7 +160,7 @@ impl<const W: usize> Group<W> {
             Restart::After(delay) => Some(registry.delay(delay)),
             _ => None,
         };
-        let failback = registry.timer(name, "failback", TimerClass::Chance);
+        let failback_timer = registry.timer(name, "failback", TimerClass::Chance);
         Group {
             name: name.clone(),
             nodes: NodeSet::of_indices(&spec.nodes),
@@ -174,7 +175,8 @@ impl<const W: usize> Group<W> {
                 lacking: Waits::register(name, "storage_timeout", registry),
                 timeout: spec.storage_timeout,
             }),
-            failback: (failback, registry.delay(&spec.failback)),
+            failback_timer,
+            failback: registry.delay(&spec.failback),
         }
     }
 
@@ -211,7 +213,8 @@ impl<const W: usize> VirtualMachines<W> {
     pub fn new(
         scenario: &Scenario,
         guests: Guests<W>,
-        (world, supplied): (WorldSignals, SetId),
+        world: WorldSignals,
+        supplied: SetId,
         registry: &mut Registry<W>,
     ) -> Self {
         let specs = &scenario.vms.groups;
@@ -365,20 +368,20 @@ impl<const W: usize> VirtualMachines<W> {
         );
         let started = step.get(self.vars.started);
         for group in &self.groups {
-            let with =
+            let hosts_of =
                 |vms, hosts, step: &Step<'_, W>| self.guests.hosts_of(vms, hosts, step.state());
             if let Some(storage) = &group.storage
                 && let Some(timeout) = storage.timeout
             {
-                let hanging = with(group.nodes & started, group.without_storage(step), step);
+                let hanging = hosts_of(group.nodes & started, group.without_storage(step), step);
                 (storage.lacking).keep(hanging, Delay::Fixed(timeout), step);
             }
             if let Some((waits, delay)) = group.restart {
                 // Without a working host, nothing could notice or act.
                 let is_noticed = !self.targets(group, step).is_empty();
                 let placed = group.nodes - step.get(self.vars.unplaced);
-                let silent = with(placed, group.hosts - step.get(self.world.running), step);
-                let failed = with(placed - started, group.without_storage(step), step);
+                let silent = hosts_of(placed, group.hosts - step.get(self.world.running), step);
+                let failed = hosts_of(placed - started, group.without_storage(step), step);
                 waits.keep((silent | failed).when(is_noticed), delay, step);
             }
         }
@@ -537,7 +540,7 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
                 .and_then(|restart| restart.0.over(timer, step))
             {
                 self.release(group.nodes, NodeSet::single(host), step);
-            } else if timer == group.failback.0 {
+            } else if timer == group.failback_timer {
                 let returning = self.returning(self.all, step).into_iter();
                 let vms = NodeSet::from_iter(returning.map(|(vm, _)| vm));
                 step.insert_all(self.vars.evacuated, group.nodes & vms);

@@ -33,7 +33,8 @@ impl<const W: usize> VirtualMachines<W> {
     /// Reserves room for a VM: on its usual host, or else on the least loaded of `targets`.
     fn reserve(
         &self,
-        (group, vm): (usize, Node),
+        group: usize,
+        vm: Node,
         targets: NodeSet<W>,
         allocation: &mut Allocation<'_>,
     ) -> Option<Node> {
@@ -108,7 +109,7 @@ impl<const W: usize> VirtualMachines<W> {
             let ready = step.get(self.vars.unplaced) - step.get(self.vars.abandoned);
             let wanted = ready | (lost - step.get(self.vars.unplaced)).when(!group.is_pinned);
             for vm in (wanted & group.nodes).when(!targets.is_empty()) {
-                let mut host = self.reserve((index, vm), targets, &mut allocation);
+                let mut host = self.reserve(index, vm, targets, &mut allocation);
                 if host.is_none() && ready.contains(vm) && self.spec.groups[index].preempts {
                     host = self.preempt(index, targets, &mut allocation, step);
                 }
@@ -142,7 +143,8 @@ impl<const W: usize> VirtualMachines<W> {
         Some(host)
     }
 
-    /// The VMs, each with its group, without which a host would admit one of `group`.
+    /// The VMs, each with its group, without which a host would admit one of `group`. They are
+    /// removed from `allocation` on trial, and put back.
     fn victims(
         &self,
         group: usize,
@@ -212,7 +214,7 @@ impl<const W: usize> VirtualMachines<W> {
         for (index, group) in self.groups.iter().enumerate() {
             let targets = (self.targets(group, step) - hosts).when(group.migrates);
             for vm in (leaving & group.nodes).when(!targets.is_empty()) {
-                if let Some(host) = self.reserve((index, vm), targets, &mut allocation) {
+                if let Some(host) = self.reserve(index, vm, targets, &mut allocation) {
                     self.assign(vm, hosts, host, step);
                     step.assign(self.vars.evacuated, vm, host != self.home(vm));
                 }
@@ -268,9 +270,8 @@ impl<const W: usize> VirtualMachines<W> {
         }
         let waiting = self.returning(self.all, step);
         for group in &self.groups {
-            let (timer, delay) = group.failback;
             let waits = waiting.iter().any(|(vm, _)| group.nodes.contains(*vm));
-            step.arm_while(timer, waits, delay);
+            step.arm_while(group.failback_timer, waits, group.failback);
         }
     }
 }
