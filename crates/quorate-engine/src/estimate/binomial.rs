@@ -5,7 +5,7 @@
 //! works for ten trials works for 1e12. The textbook way through the inverse incomplete beta
 //! function does not (see [`super::distribution`]).
 
-use super::distribution::normal_upper;
+use super::distribution::{bisect, normal_upper};
 
 /// Above this count, tails are not summed: the normal expansion is accurate enough, and faster.
 const LARGE_COUNT: u64 = 1_000_000;
@@ -52,7 +52,7 @@ fn search_lower(k: u64, n: u64, ln_tail: f64) -> f64 {
         high = low;
         low /= 2.0;
     }
-    bisect(low, high, |p| ln_at_least(k, n, p) > ln_tail).0
+    bisect(low, high, |p| ln_at_least(k, n, p) > ln_tail).start
 }
 
 fn search_upper(k: u64, n: u64, ln_tail: f64) -> f64 {
@@ -63,23 +63,7 @@ fn search_upper(k: u64, n: u64, ln_tail: f64) -> f64 {
         low = high;
         high = further(high);
     }
-    bisect(low, high, |p| ln_at_most(k, n, p) <= ln_tail).1
-}
-
-/// Narrows `low..high` to rounding, where `beyond` is false at `low` and true at `high`.
-fn bisect(mut low: f64, mut high: f64, beyond: impl Fn(f64) -> bool) -> (f64, f64) {
-    for _ in 0..60 {
-        let middle = low + (high - low) / 2.0;
-        if beyond(middle) {
-            high = middle;
-        } else {
-            low = middle;
-        }
-        if high - low <= f64::EPSILON * high {
-            break;
-        }
-    }
-    (low, high)
+    bisect(low, high, |p| ln_at_most(k, n, p) <= ln_tail).end
 }
 
 /// Natural logarithm of P(X <= k) for X binomial(n, p), 0 < p < 1. Quick for k below the mean.

@@ -18,6 +18,7 @@ pub struct Controls {
 }
 
 impl Controls {
+    /// Orthonormalises the controls by Gram-Schmidt, as many as the observations support.
     pub fn new(columns: impl Iterator<Item = Vec<f64>>) -> Controls {
         let mut controls = Controls { basis: Vec::new() };
         for column in columns {
@@ -85,6 +86,6 @@ fn interval(mean: f64, variance: f64, freedom: f64, confidence: f64) -> Estimate
     }
 }
 
-fn dot(a: &[f64], b: &[f64]) -> f64 {
+pub(super) fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(a, b)| a * b).sum()
 }

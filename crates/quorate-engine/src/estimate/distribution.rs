@@ -12,6 +12,7 @@
 use statrs::distribution::{ContinuousCDF, Normal};
 use statrs::function::beta::beta_reg;
 use statrs::function::gamma::{gamma_lr, gamma_ur, ln_gamma};
+use std::ops::Range;
 
 /// Probability in each tail of a two-sided interval.
 ///
@@ -46,7 +47,7 @@ pub(super) fn student_upper(freedom: f64, tail: f64) -> f64 {
     while beyond(2.0 * low) > tail && low < f64::MAX / 4.0 {
         low *= 2.0;
     }
-    bisect(low, 2.0 * low, |t| beyond(t) <= tail)
+    bisect(low, 2.0 * low, |t| beyond(t) <= tail).end
 }
 
 /// Student quantile from the normal one: Abramowitz & Stegun (1964), formula 26.7.5.
@@ -86,16 +87,13 @@ pub(super) fn gamma_quantile(shape: f64, p: f64) -> f64 {
     while !reached(high) && high < f64::MAX / 2.0 {
         high *= 2.0;
     }
-    bisect(
-        if high > 2.0 * low { high / 2.0 } else { low },
-        high,
-        reached,
-    )
+    let low = if high > 2.0 * low { high / 2.0 } else { low };
+    bisect(low, high, reached).end
 }
 
-/// The end of `low..high`, both positive and a factor of two apart, at which `reached` becomes
-/// true, to rounding.
-fn bisect(mut low: f64, mut high: f64, reached: impl Fn(f64) -> bool) -> f64 {
+/// Narrows `low..high` to rounding, where `reached` is false at `low` and true at `high`. The ends
+/// are positive and at most a factor of two apart, so 60 halvings exhaust the 53 bits of an `f64`.
+pub(super) fn bisect(mut low: f64, mut high: f64, reached: impl Fn(f64) -> bool) -> Range<f64> {
     for _ in 0..60 {
         let middle = low + (high - low) / 2.0;
         if reached(middle) {
@@ -107,7 +105,7 @@ fn bisect(mut low: f64, mut high: f64, reached: impl Fn(f64) -> bool) -> f64 {
             break;
         }
     }
-    high
+    low..high
 }
 
 /// Gamma quantile from the normal one: the Cornish-Fisher expansion of chi-square (Goldberg &

@@ -76,45 +76,59 @@ fn coarse_fit(
 ) -> PhaseType {
     let cdf_of = |phases: &PhaseType| tabulate(|time_s| phases.share_within(time_s), horizon_s);
     let fine = cdf_of(fine);
-    let mut errors = distances(&fine, exact);
-    errors[0] = errors[0].max(MIN_COARSE_DISTANCE * exact[GRID_POINTS - 1]);
-    let scored = candidates.map(|phases| {
-        let distances = distances(&fine, &cdf_of(&phases));
-        let ratios = distances.iter().zip(errors);
-        let ratios = ratios.map(|(other, error)| {
-            if error > 0.0 {
-                other / error
-            } else {
-                f64::INFINITY
-            }
-        });
-        (ratios.fold(f64::INFINITY, f64::min), distances[0], phases)
-    });
-    let enough = scored.iter().filter(|(ratio, ..)| *ratio >= 1.0);
-    let nearest = enough.min_by(|a, b| a.1.total_cmp(&b.1));
-    let farthest = scored.iter().max_by(|a, b| a.0.total_cmp(&b.0));
-    let (.., phases) = nearest.or(farthest).expect("there are others");
+    let mut fine_error = CdfDistance::between(&fine, exact);
+    fine_error.max = fine_error
+        .max
+        .max(MIN_COARSE_DISTANCE * exact[GRID_POINTS - 1]);
+    let scored = candidates.map(|phases| (CdfDistance::between(&fine, &cdf_of(&phases)), phases));
+    let ratio = |distance: &CdfDistance| distance.min_ratio_to(&fine_error);
+    let far_enough = scored.iter().filter(|(distance, _)| ratio(distance) >= 1.0);
+    let nearest = far_enough.min_by(|(a, _), (b, _)| a.max.total_cmp(&b.max));
+    let farthest = scored
+        .iter()
+        .max_by(|(a, _), (b, _)| ratio(a).total_cmp(&ratio(b)));
+    let (_, phases) = nearest.or(farthest).expect("there are others");
     phases.clone()
 }
 
-/// Distances between two CDFs: the maximum, that of their means, and that of their mean squares.
-/// The square is the CDF of a redundant pair.
-fn distances(a: &Cdf, b: &Cdf) -> [f64; 3] {
-    let mut distances = [0.0f64; 3];
-    for (a, b) in a.iter().zip(b) {
-        distances[0] = distances[0].max((a - b).abs());
-        distances[1] += (a - b) / GRID_POINTS as f64;
-        distances[2] += (a * a - b * b) / GRID_POINTS as f64;
+/// Three measures of the distance between two CDFs.
+struct CdfDistance {
+    max: f64,
+    of_means: f64,
+    /// The square is the CDF of a redundant pair.
+    of_mean_squares: f64,
+}
+
+impl CdfDistance {
+    fn between(a: &Cdf, b: &Cdf) -> CdfDistance {
+        let (mut max, mut means, mut squares) = (0f64, 0f64, 0f64);
+        for (a, b) in a.iter().zip(b) {
+            max = max.max((a - b).abs());
+            means += (a - b) / GRID_POINTS as f64;
+            squares += (a * a - b * b) / GRID_POINTS as f64;
+        }
+        CdfDistance {
+            max,
+            of_means: means.abs(),
+            of_mean_squares: squares.abs(),
+        }
     }
-    distances.map(f64::abs)
+
+    fn min_ratio_to(&self, other: &CdfDistance) -> f64 {
+        let ratio = |a: f64, b: f64| if b > 0.0 { a / b } else { f64::INFINITY };
+        f64::INFINITY
+            .min(ratio(self.max, other.max))
+            .min(ratio(self.of_means, other.of_means))
+            .min(ratio(self.of_mean_squares, other.of_mean_squares))
+    }
 }
 
 /// Fits the mean and the probability of failure within the horizon.
 fn by_share(mean: f64, exact: &Cdf, aim: &Aim) -> Option<PhaseType> {
     let horizon_s = aim.horizon_s;
     let (ended, early) = (exact[GRID_POINTS - 1], exact[GRID_POINTS / 4 - 1]);
-    let two = hyperexponential_fit(mean, horizon_s, ended, early);
-    if let Some((error, phases)) = &two
+    let two_phases = hyperexponential_fit(mean, horizon_s, ended, early);
+    if let Some((error, phases)) = &two_phases
         && *error <= MAX_EARLY_ERROR * early
     {
         return Some(phases.clone());
@@ -124,7 +138,7 @@ fn by_share(mean: f64, exact: &Cdf, aim: &Aim) -> Option<PhaseType> {
     }
     let excess = |phases: &PhaseType| phases.share_within(horizon_s) - ended;
     if excess(&PhaseType::exponential(mean)) <= 0.0 {
-        return two.map(|(_, phases)| phases);
+        return two_phases.map(|(_, phases)| phases);
     }
     let narrowest = 1.0 / aim.max_stages.max(1) as f64;
     let spread = bisect(narrowest, 1.0, |c2| excess(&mixed_erlang(mean, c2)));
@@ -139,10 +153,13 @@ fn hyperexponential_fit(
     ended: f64,
     early: f64,
 ) -> Option<(f64, PhaseType)> {
+    // The long phase's mean runs over a logarithmic grid. For each, its probability is a root of
+    // `excess`, and the short phase's mean follows from the overall mean.
     let longest = (16.0 * horizon_s.max(mean) / mean).ln();
     let mut best: Option<(f64, PhaseType)> = None;
-    for life in 0..MEAN_STEPS {
-        let long_s = 1.0001 * mean * (longest * f64::from(life) / f64::from(MEAN_STEPS - 1)).exp();
+    for mean_step in 0..MEAN_STEPS {
+        let long_s =
+            1.0001 * mean * (longest * f64::from(mean_step) / f64::from(MEAN_STEPS - 1)).exp();
         let max_share = mean / long_s * (1.0 - 1e-6);
         let mixture = |share: f64| {
             let short_s = (mean - share * long_s) / (1.0 - share);

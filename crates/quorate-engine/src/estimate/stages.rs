@@ -138,6 +138,8 @@ pub enum Kept {
     Share,
 }
 
+/// Fits the first raw moments: Erlang phases below the variance of an exponential distribution, and
+/// a hyperexponential above it.
 pub(super) fn by_moments(moments: &[f64; 3], max_stages: usize) -> PhaseType {
     let [mean, second, third] = *moments;
     let squared_variation = second / (mean * mean) - 1.0;
@@ -189,6 +191,8 @@ pub(super) fn mixed_erlang(mean: f64, squared_variation: f64) -> PhaseType {
 
 /// Two exponential distributions with these three moments, where they exist.
 fn three_moments(mean: f64, second: f64, third: f64) -> Option<PhaseType> {
+    // The k-th moment over k! is the k-th moment of the two phases' means. These are the roots of a
+    // quadratic, whose coefficients are their sum and product.
     let (a, b, c) = (mean, second / 2.0, third / 6.0);
     let spread = b - a * a;
     if !c.is_finite() || spread <= 1e-9 * b || a * c <= b * b {

@@ -110,6 +110,7 @@ struct Part {
     scale: f64,
     terms: Vec<Term>,
     coefficients: Vec<f64>,
+    /// The coefficients in each bootstrap replicate.
     replicates: Vec<Vec<f64>>,
     calibration: Option<Calibration>,
     /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
@@ -187,7 +188,7 @@ impl Part {
             (design.points.iter()).map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
         Part {
             scale,
-            calibration: Calibration::of(means.zip(design.values.iter().copied()).collect()),
+            calibration: Calibration::of(means, &design.values),
             replicates: fit.perturbed(signs, design),
             levels: Vec::new(),
             terms: fit.terms,

@@ -10,11 +10,17 @@ use crate::scenario::load::Discipline;
 /// of the calls.
 const CLASSES: u32 = 64;
 
+/// The classes end at the service time that a share of `exp(-TAIL_LOG)` of the calls exceeds.
+const TAIL_LOG: f64 = 20.0;
+
+/// The correction for repeated visits fades at this multiple of the share of lost calls, so it ends at 5%.
+const FADE_PER_LOSS: f64 = 20.0;
+
 /// The distribution over the calls that are served.
 #[derive(Clone, Debug)]
 pub(super) struct Call {
     service: Survival,
-    /// A mixture.
+    /// The wait as a mixture: the weight and the distribution of each part.
     waits: Vec<(f64, Survival)>,
     /// The part of the calls that share the processor instead.
     sharing: Vec<Class>,
@@ -55,7 +61,7 @@ impl Call {
             let wait = Wait::of(queue)?;
             let stretch = (1.0 + shared) / (1.0 + scv);
             // The waits of a full queue are those of its limit.
-            let part = (1.0 - 20.0 * wait.lost).max(0.0);
+            let part = (1.0 - FADE_PER_LOSS * wait.lost).max(0.0);
             let wait = wait.stretched(1.0 + part * (stretch - 1.0));
             call.mean_s += wait.mean_s();
             call.waits = wait.mixture();
@@ -70,9 +76,9 @@ impl Call {
     /// the variance (Coffman, Muntz and Trotter 1970). Limits act as in a queue, which takes over to
     /// the extent that they shorten the delay.
     fn share_processor(&mut self, queue: &Queue<'_>, limited_s: f64) {
-        let mut free = *queue;
-        (free.places, free.patience_s) = (None, None);
-        let Some(wait) = Wait::of(&free).filter(|wait| wait.mean_s() > 1e-9 * queue.service_s)
+        let mut unlimited = *queue;
+        (unlimited.places, unlimited.patience_s) = (None, None);
+        let Some(wait) = Wait::of(&unlimited).filter(|wait| wait.mean_s() > 1e-9 * queue.service_s)
         else {
             return;
         };
@@ -83,17 +89,19 @@ impl Call {
         let workers = f64::from(queue.pooled().workers);
         let spare = (busy / (mean * workers)).min(1.0);
         let variance = mean * mean * ((2.0 - spare) / busy - 1.0);
-        let memory = 0.5 * (1.0 + queue.time.scv()) / (spare * (1.0 + (workers - 1.0) * spare));
+        let correlation_time =
+            0.5 * (1.0 + queue.time.scv()) / (spare * (1.0 + (workers - 1.0) * spare));
         let (mut from_s, mut above) = (0f64, 1.0);
         for class in 1..=CLASSES {
             // Equal classes at first, then ever smaller ones.
-            let next = exp(-20.0 * (f64::from(class) / f64::from(CLASSES)).powi(2));
+            let next = exp(-TAIL_LOG * (f64::from(class) / f64::from(CLASSES)).powi(2));
             let to_s = self.service.exceeded_by(next);
             let middle_s = self.service.exceeded_by(0.5 * (above + next));
             // A long call averages over the changes in their number.
-            let span = (middle_s / queue.service_s / memory).max(1e-4);
-            let variance = variance * 2.0 * (span + expm1(-span)) / (span * span);
-            let ratio = variance / (mean * mean);
+            let span = (middle_s / queue.service_s / correlation_time).max(1e-4);
+            let class_variance = variance * 2.0 * (span + expm1(-span)) / (span * span);
+            // Match the mean and this variance with an atom at zero and a gamma distribution.
+            let ratio = class_variance / (mean * mean);
             let delayed = busy.max((2.0 - spare) / (1.0 + ratio)).min(1.0);
             let scv = (delayed * (1.0 + ratio) - 1.0).max(1e-3);
             self.sharing.push(Class {
@@ -123,6 +131,7 @@ impl Class {
         if seconds < from_s {
             return self.share;
         }
+        // Service times are uniform within the class. Those not `longer` already need a delay to be late.
         let (longer, service_s) = match seconds < to_s {
             true => ((to_s - seconds) / (to_s - from_s), 0.5 * (from_s + seconds)),
             false => (0.0, 0.5 * (from_s + to_s)),

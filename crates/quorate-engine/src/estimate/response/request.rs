@@ -9,7 +9,8 @@ use std::hash::{Hash, Hasher};
 
 /// The correlation of successive waits in one full queue; fitted to simulations.
 const PERSISTENCE: f64 = 0.85;
-static NO_TIME: ServiceTime = ServiceTime::EXPONENTIAL;
+/// Lets a [`Pool`] own its queues, which otherwise borrow their service time.
+static PLACEHOLDER_TIME: ServiceTime = ServiceTime::EXPONENTIAL;
 
 /// The servers of a tier, as far as the response time depends on them.
 #[derive(Clone, Debug)]
@@ -27,16 +28,16 @@ impl Pool {
     /// `queues` come with their numbers of served calls, in any unit, and have one service time.
     pub fn new(calls: f64, deadline_s: Option<f64>, queues: &[(f64, Queue<'_>)]) -> Pool {
         let total: f64 = queues.iter().map(|(served, _)| served).sum();
-        let time = &NO_TIME;
+        let time = &PLACEHOLDER_TIME;
         let normalise =
             |(served, queue): &(f64, Queue<'_>)| (served / total, queue.with_time(time));
         Pool {
             calls,
             deadline_s,
-            time: queues.first().map_or(time, |entry| entry.1.time).clone(),
+            time: queues.first().map_or(time, |(_, queue)| queue.time).clone(),
             queues: queues
                 .iter()
-                .filter(|entry| entry.0 > 0.0)
+                .filter(|(served, _)| *served > 0.0)
                 .map(normalise)
                 .collect(),
         }
@@ -56,7 +57,11 @@ impl Pool {
             let visits = 1.0 + (self.calls - 1.0).max(0.0) * self.same_queue(queue);
             let call = Call::at(&queue.with_time(&self.time), visits)?;
             let late = self.deadline_s.map_or(0.0, |seconds| call.above(seconds));
-            (late < 1.0).then_some((*share, call, late))
+            (late < 1.0).then_some(ServerCall {
+                share: *share,
+                call,
+                late,
+            })
         };
         Mixture(self.queues.iter().filter_map(call).collect())
     }
@@ -118,18 +123,25 @@ impl Hash for Pool {
     }
 }
 
-/// Calls at different servers: their share, and the share of them that misses the deadline.
+/// The call at one kind of server.
 #[derive(Clone, Debug)]
-struct Mixture(Vec<(f64, Call, f64)>);
+struct ServerCall {
+    /// Its share of the tier's served calls.
+    share: f64,
+    call: Call,
+    /// The probability that it misses the deadline.
+    late: f64,
+}
+
+/// A call at any server of a tier, given that it meets its deadline.
+#[derive(Clone, Debug)]
+struct Mixture(Vec<ServerCall>);
 
 impl Mixture {
     fn mean(&self, of: impl Fn(&Call, f64) -> f64) -> f64 {
-        let total: f64 = self.0.iter().map(|entry| entry.0).sum();
-        let parts = self
-            .0
-            .iter()
-            .map(|(share, call, late)| share / total * of(call, *late));
-        parts.sum()
+        let total: f64 = self.0.iter().map(|part| part.share).sum();
+        let weighted = |part: &ServerCall| part.share / total * of(&part.call, part.late);
+        self.0.iter().map(weighted).sum()
     }
 
     fn above(&self, seconds: f64) -> f64 {
@@ -156,6 +168,7 @@ pub struct Retried {
 #[derive(Clone, Debug)]
 enum Attempt {
     Call(Mixture),
+    /// The time in all tiers but the last, and in the last.
     Sum(Survival, Survival),
 }
 

@@ -23,6 +23,9 @@ const LIGHT: f64 = 1e-4;
 const IDLING: f64 = 0.15;
 /// The weight of a further worker against that of a place in the queue; likewise fitted.
 const SCATTER: f64 = 0.3;
+/// A limit that a share of less than `exp(-28)`, or 7e-13, of the delayed calls reaches is ignored.
+const LOG_NEGLIGIBLE: f64 = -28.0;
+
 const EXPONENTIAL: [Ladder; 1] = [Ladder::Gamma {
     mean: 1.0,
     shape: 1.0,
@@ -74,10 +77,13 @@ impl Barrier {
             Barrier::Patience(patience) if time >= patience => f64::NEG_INFINITY,
             Barrier::None | Barrier::Patience(_) => 0.0,
             Barrier::Places { shape, scale } => {
-                match (gamma_above(shape, time / scale), time / scale) {
-                    (above, _) if above > 1e-280 => log(above),
-                    (_, x) => shape * log(x) - x - libm::lgamma(shape) - log(x - shape + 1.0),
+                let x = time / scale;
+                let above = gamma_above(shape, x);
+                if above > 1e-280 {
+                    return log(above);
                 }
+                // Near underflow, take the asymptotic form of the tail.
+                shape * log(x) - x - libm::lgamma(shape) - log(x - shape + 1.0)
             }
         }
     }
@@ -138,17 +144,18 @@ impl Wait {
                 _ => wait.barrier = delayed.barrier(queue, places),
             }
         }
-        wait.shift = wait.largest(|rate| wait.barrier.log_transform(rate));
+        wait.shift = wait.overflow_shift(|rate| wait.barrier.log_transform(rate));
         Some(wait)
     }
 
-    fn largest(&self, log: impl Fn(f64) -> f64) -> f64 {
+    /// The largest of the terms' exponents, at least zero. Subtracting it keeps `exp` finite.
+    fn overflow_shift(&self, log: impl Fn(f64) -> f64) -> f64 {
         (self.terms.iter().map(|term| log(term.rate))).fold(0.0, f64::max)
     }
 
     /// The share of lost calls, from the share that would exceed the limit if there were none.
     fn loss(&self, utilisation: f64, log_beyond: impl Fn(f64) -> f64) -> f64 {
-        let shift = self.largest(&log_beyond);
+        let shift = self.overflow_shift(&log_beyond);
         let beyond = |term: &Phase| term.weight * exp(log_beyond(term.rate) - shift);
         let beyond: f64 = self.terms.iter().map(beyond).sum();
         ((1.0 - utilisation) * beyond / (exp(-shift) - utilisation * beyond)).clamp(0.0, 1.0)
@@ -166,6 +173,7 @@ impl Wait {
         (sum / served).max(0.0)
     }
 
+    /// The share of the calls within the barrier that wait longer than `time`.
     fn above_barrier(&self, time: f64) -> f64 {
         let open = self.barrier.log_above(time);
         let above = self.of_served(|rate, cut| {
@@ -202,14 +210,14 @@ impl Wait {
     }
 
     /// Whether the limits lose so few calls that the wait is the sum of its terms.
-    fn is_free(&self) -> bool {
-        let is_far = |term: &Phase| self.barrier.log_transform(term.rate) < -28.0;
+    fn is_unlimited(&self) -> bool {
+        let is_far = |term: &Phase| self.barrier.log_transform(term.rate) < LOG_NEGLIGIBLE;
         self.terms.iter().all(is_far)
     }
 
     /// The wait in seconds as a mixture, whose weights may be negative.
     pub fn mixture(&self) -> Vec<(f64, Survival)> {
-        if !self.is_free() {
+        if !self.is_unlimited() {
             let usual_s = self.mean_s().max(self.unit_s);
             return vec![(1.0, Survival::tabulate(usual_s, &|time| self.above(time)))];
         }
@@ -235,9 +243,10 @@ impl Delayed {
             .shape()
             .map_or(&EXPONENTIAL[..], |shape| &shape.ladders);
         let spare = (1.0 - utilisation).max(0.0);
+        // This is the `k` of the module's header. Ladders exist for powers of two, so the two nearest are mixed.
         let workers = 1.0 + f64::from(queue.workers - 1) * spare * spare;
         let position = libm::log2(workers).min((ladders.len() - 1) as f64);
-        let mut all = Delayed {
+        let mut mixed = Delayed {
             terms: Vec::new(),
             load: 0.0,
             height: 0.0,
@@ -246,15 +255,15 @@ impl Delayed {
         for (ladder, part) in ladders[position as usize..].iter().zip(parts) {
             if part > 0.0 {
                 let (load, terms) = solve(ladder, queue, utilisation);
-                all.load += part * load;
-                all.height += part * ladder.mean();
-                all.terms.extend(terms.iter().map(|term| Phase {
+                mixed.load += part * load;
+                mixed.height += part * ladder.mean();
+                mixed.terms.extend(terms.iter().map(|term| Phase {
                     weight: part * term.weight,
                     rate: term.rate,
                 }));
             }
         }
-        all
+        mixed
     }
 
     /// The barrier of a queue limit: exact for exponential service times.
@@ -359,13 +368,15 @@ fn of_hyperexponential(
     load: f64,
     arrivals: impl Fn(f64) -> f64,
 ) -> (f64, Vec<Phase>) {
+    // The transform of the ladder height is a fraction; multiplying it out removes its poles.
     let polynomial = |rate: f64| {
-        let (mut above, mut below) = (0.0, 1.0);
+        let (mut numerator, mut denominator) = (0.0, 1.0);
         for phase in phases {
             let factor = 1.0 - rate / phase.rate;
-            (above, below) = (above * factor + phase.weight * below, below * factor);
+            numerator = numerator * factor + phase.weight * denominator;
+            denominator *= factor;
         }
-        below - above * arrivals(rate)
+        denominator - numerator * arrivals(rate)
     };
     let fastest = phases[phases.len() - 1].rate;
     let (mut low, mut sign) = (-(load - 1.0).max(0.0) * 2.0 * fastest, 1.0);

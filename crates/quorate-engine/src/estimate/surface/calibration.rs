@@ -13,9 +13,15 @@ const MIN_POSITIVE: usize = 6;
 /// A run of zeros that is less probable than this lies below a threshold.
 const SIGNIFICANCE: f64 = 0.01;
 
-/// Fitted means in ascending order, each with the observed value.
+/// A piecewise linear link, through points in ascending order.
 #[derive(Clone, Debug)]
-pub(super) struct Calibration(Vec<(f64, f64)>);
+pub(super) struct Calibration(Vec<Point>);
+
+#[derive(Clone, Copy, Debug)]
+struct Point {
+    fitted: f64,
+    observed: f64,
+}
 
 /// Neighbouring observations that share their mean.
 #[derive(Clone, Copy)]
@@ -40,32 +46,37 @@ fn pooled(
     blocks: impl Iterator<Item = Block>,
     belong_together: fn(Block, Block) -> bool,
 ) -> Vec<Block> {
-    let mut all: Vec<Block> = Vec::new();
+    let mut merged: Vec<Block> = Vec::new();
     for mut block in blocks {
-        while let Some(lower) = all.pop_if(|lower| belong_together(*lower, block)) {
+        while let Some(lower) = merged.pop_if(|lower| belong_together(*lower, block)) {
             block.count += lower.count;
             block.positive += lower.positive;
             block.sum += lower.sum;
         }
-        all.push(block);
+        merged.push(block);
     }
-    all
+    merged
 }
 
 impl Calibration {
     /// None unless the fitted means are clearly off.
-    pub fn of(mut pairs: Vec<(f64, f64)>) -> Option<Calibration> {
-        pairs.sort_by(|a, b| a.0.total_cmp(&b.0));
-        if !neighbours_predict_better(&pairs)
-            && !pairs.chunks(pairs.len().div_ceil(GROUPS)).any(is_biased)
+    pub fn of(means: impl Iterator<Item = f64>, values: &[f64]) -> Option<Calibration> {
+        let mut points: Vec<Point> = means
+            .zip(values)
+            .map(|(fitted, &observed)| Point { fitted, observed })
+            .collect();
+        points.sort_by(|a, b| a.fitted.total_cmp(&b.fitted));
+        if !neighbours_predict_better(&points)
+            && !points.chunks(points.len().div_ceil(GROUPS)).any(is_biased)
         {
             return None;
         }
-        let single = pairs.iter().map(|&(_, sum)| Block {
+        let single = points.iter().map(|point| Block {
             count: 1,
-            positive: usize::from(sum > 0.0),
-            sum,
+            positive: usize::from(point.observed > 0.0),
+            sum: point.observed,
         });
+        // Pool adjacent violators, then the blocks with too few positive values for a mean of their own.
         let ascending = pooled(single, |lower, upper| lower.mean() >= upper.mean());
         let supported = pooled(ascending.into_iter(), |lower, upper| match lower.positive {
             0 => libm::pow(1.0 - upper.hit_rate(), lower.count as f64) > SIGNIFICANCE,
@@ -74,38 +85,38 @@ impl Calibration {
         let means = supported
             .iter()
             .flat_map(|block| std::iter::repeat_n(block.mean(), block.count));
-        Some(Calibration(
-            pairs.iter().map(|(fitted, _)| *fitted).zip(means).collect(),
-        ))
+        for (point, mean) in points.iter_mut().zip(means) {
+            point.observed = mean;
+        }
+        Some(Calibration(points))
     }
 
     pub fn apply(&self, mean: f64) -> f64 {
-        let above = self.0.partition_point(|(fitted, _)| *fitted < mean);
+        let above = self.0.partition_point(|point| point.fitted < mean);
         match (1..self.0.len()).contains(&above) {
-            true => between(self.0[above - 1], self.0[above], mean),
-            false => self.0[above.saturating_sub(1)].1,
+            true => interpolate(self.0[above - 1], self.0[above], mean),
+            false => self.0[above.saturating_sub(1)].observed,
         }
     }
 }
 
-fn neighbours_predict_better(pairs: &[(f64, f64)]) -> bool {
+fn neighbours_predict_better(points: &[Point]) -> bool {
     let (mut fitted, mut interpolated) = (0.0, 0.0);
-    for window in pairs.windows(3) {
-        let (mean, value) = window[1];
+    for window in points.windows(3) {
+        let (mean, value) = (window[1].fitted, window[1].observed);
         let error = |predicted: f64| (value - predicted) * (value - predicted) / mean;
         fitted += error(mean);
-        interpolated += error(between(window[0], window[2], mean));
+        interpolated += error(interpolate(window[0], window[2], mean));
     }
     interpolated < MAX_ERROR_RATIO * fitted
 }
 
-fn is_biased(group: &[(f64, f64)]) -> bool {
-    let (fitted, observed) = group
-        .iter()
-        .fold((0.0, 0.0), |sums, pair| (sums.0 + pair.0, sums.1 + pair.1));
+fn is_biased(group: &[Point]) -> bool {
+    let fitted = group.iter().fold(0.0, |sum, point| sum + point.fitted);
+    let observed = group.iter().fold(0.0, |sum, point| sum + point.observed);
     let residuals = group
         .iter()
-        .map(|(mean, value)| value / observed - mean / fitted);
+        .map(|point| point.observed / observed - point.fitted / fitted);
     let error = residuals
         .map(|residual| residual * residual)
         .sum::<f64>()
@@ -113,12 +124,12 @@ fn is_biased(group: &[(f64, f64)]) -> bool {
     observed > 0.0 && libm::log(observed / fitted).abs() > MAX_LOG_BIAS + 3.0 * error
 }
 
-fn between(below: (f64, f64), above: (f64, f64), mean: f64) -> f64 {
-    let width = above.0 - below.0;
+fn interpolate(below: Point, above: Point, mean: f64) -> f64 {
+    let width = above.fitted - below.fitted;
     let fraction = if width > 0.0 {
-        (mean - below.0) / width
+        (mean - below.fitted) / width
     } else {
         0.5
     };
-    below.1 + fraction * (above.1 - below.1)
+    below.observed + fraction * (above.observed - below.observed)
 }

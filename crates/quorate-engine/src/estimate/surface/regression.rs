@@ -4,6 +4,7 @@
 //! outages (1) and that of a changing length (2). A weak Cauchy prior keeps a few outliers from
 //! producing a steep slope.
 
+use crate::estimate::control::dot;
 use crate::sort::sort_numbers;
 
 /// Curved terms are constant beyond this score, for lack of observations: 99% of normal scores lie
@@ -201,7 +202,10 @@ impl Fit {
     fn hessian(&self, weight: impl Fn(&Contribution) -> f64, penalties: &[f64]) -> Cholesky {
         let weights: Vec<f64> = self.contributions.iter().map(weight).collect();
         let rows = self.columns.iter().enumerate().map(|(index, column)| {
-            let mut row = products(&self.columns[..=index], &times(column, &weights));
+            let mut row = products(
+                &self.columns[..=index],
+                &elementwise_product(column, &weights),
+            );
             row[index] += penalties[index];
             row
         });
@@ -212,15 +216,20 @@ impl Fit {
         self.contributions.iter().map(|c| c.score).collect()
     }
 
+    /// Newton's method on the penalised loss. A step is halved until it lowers the loss.
     fn minimised(mut self, design: &Design<'_>) -> Fit {
         let penalties = self.penalties(design);
         let loss = |contributions: &[Contribution], coefficients: &[f64]| {
-            let prior = 0.5 * dot(&times(coefficients, coefficients), &penalties);
+            let prior = 0.5 * dot(&elementwise_product(coefficients, coefficients), &penalties);
             prior + contributions.iter().map(|c| c.loss).sum::<f64>()
         };
         for _ in 0..MAX_ITERATIONS {
             let data = products(&self.columns, &self.scores());
-            let gradient = added(&data, -1.0, &times(&penalties, &self.coefficients));
+            let gradient = add_scaled(
+                &data,
+                -1.0,
+                &elementwise_product(&penalties, &self.coefficients),
+            );
             let step = self.hessian(|c| c.curvature, &penalties).solve(gradient);
             if step.iter().all(|change| change.abs() < TOLERANCE) {
                 break;
@@ -228,7 +237,7 @@ impl Fit {
             let before = loss(&self.contributions, &self.coefficients);
             let lengths = std::iter::successors(Some(1.0), |length| Some(0.5 * length));
             let better = lengths.take(20).find_map(|length| {
-                let coefficients = added(&self.coefficients, length, &step);
+                let coefficients = add_scaled(&self.coefficients, length, &step);
                 let contributions = design.contributions(&self.terms, &coefficients);
                 (loss(&contributions, &coefficients) < before)
                     .then_some((coefficients, contributions))
@@ -258,14 +267,15 @@ impl Fit {
     pub fn score_test(&self, term: Term, design: &Design<'_>) -> Option<ScoreTest> {
         let weights: Vec<f64> = self.contributions.iter().map(|c| c.weight).collect();
         let column = design.column(term);
-        let weighted = times(&column, &weights);
+        let weighted = elementwise_product(&column, &weights);
+        // Only the part of the new column that the present terms do not explain is tested.
         let explained = self.information.solve(products(&self.columns, &weighted));
         let mut residual = column.clone();
         for (basis, coefficient) in self.columns.iter().zip(explained) {
-            residual = added(&residual, -coefficient, basis);
+            residual = add_scaled(&residual, -coefficient, basis);
         }
-        let information = dot(&times(&residual, &residual), &weights);
-        let scores = times(&residual, &self.scores());
+        let information = dot(&elementwise_product(&residual, &residual), &weights);
+        let scores = elementwise_product(&residual, &self.scores());
         let score: f64 = scores.iter().sum();
         (information > 1e-6 * dot(&column, &weighted)).then(|| {
             let square = score * score;
@@ -285,29 +295,30 @@ impl Fit {
         // With the expected curvature, the step of an outlier would overshoot without bound.
         let hessian = self.hessian(|c| c.curvature, &self.penalties(design));
         let scores = self.scores();
-        let steps =
-            signs.map(|signs| hessian.solve(products(&self.columns, &times(&scores, &signs))));
+        let steps = signs.map(|signs| {
+            hessian.solve(products(
+                &self.columns,
+                &elementwise_product(&scores, &signs),
+            ))
+        });
         // Residuals are smaller than errors by the degrees of freedom that the fit has used.
         let count = design.values.len();
         let correction = count as f64 / count.saturating_sub(self.terms.len()).max(1) as f64;
         steps
-            .map(|step| added(&self.coefficients, correction.sqrt(), &step))
+            .map(|step| add_scaled(&self.coefficients, correction.sqrt(), &step))
             .collect()
     }
 }
 
-fn dot(a: &[f64], b: &[f64]) -> f64 {
-    a.iter().zip(b).map(|(a, b)| a * b).sum()
-}
-
-fn times(a: &[f64], b: &[f64]) -> Vec<f64> {
+fn elementwise_product(a: &[f64], b: &[f64]) -> Vec<f64> {
     a.iter().zip(b).map(|(a, b)| a * b).collect()
 }
 
-fn added(a: &[f64], factor: f64, b: &[f64]) -> Vec<f64> {
+fn add_scaled(a: &[f64], factor: f64, b: &[f64]) -> Vec<f64> {
     a.iter().zip(b).map(|(a, b)| a + factor * b).collect()
 }
 
+/// The dot product of each column with `vector`.
 fn products(columns: &[Vec<f64>], vector: &[f64]) -> Vec<f64> {
     columns.iter().map(|column| dot(column, vector)).collect()
 }
