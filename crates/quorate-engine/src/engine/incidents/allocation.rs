@@ -224,6 +224,72 @@ fn losses(totals: &StratumTotals) -> f64 {
     totals.losses.iter().map(|system| system.events).sum()
 }
 
+/// The totals of one stratum in the pilot. Its moments are scaled to one incident per replication.
+struct StratumRuns<'a> {
+    all: &'a [&'a StratumTotals],
+    /// Includes the replications in which the stratum did not occur.
+    replications: usize,
+    method: Variance,
+}
+
+impl StratumRuns<'_> {
+    fn sum(&self, value: impl Fn(&StratumTotals) -> f64) -> f64 {
+        self.all.iter().copied().map(value).sum()
+    }
+
+    fn samples(&self) -> f64 {
+        self.sum(|totals| f64::from(totals.samples))
+    }
+
+    fn mean_samples(&self) -> f64 {
+        self.samples() / self.all.len() as f64
+    }
+
+    fn second_moment(&self, squares: impl Fn(&StratumTotals) -> f64) -> f64 {
+        let replications = self.replications as f64;
+        match self.method {
+            Variance::BetweenReplications(_) => {
+                self.mean_samples() * self.sum(squares) / replications
+            }
+            Variance::PerExposure => {
+                let per_exposure = self.sum(|totals| {
+                    totals.count * squares(totals) / totals.exposure.max(f64::MIN_POSITIVE)
+                });
+                per_exposure * self.sum(|totals| totals.exposure) / (replications * replications)
+            }
+        }
+    }
+
+    fn variance(
+        &self,
+        value: impl Fn(&StratumTotals) -> f64,
+        squares: impl Fn(&StratumTotals) -> f64,
+    ) -> f64 {
+        let second_moment = self.second_moment(squares);
+        let Variance::BetweenReplications(floor) = self.method else {
+            return second_moment;
+        };
+        let absent = (self.all.len()..self.replications).map(|_| 0.0);
+        let totals = Moments::from_iter(self.all.iter().copied().map(value).chain(absent));
+        self.mean_samples() * totals.variance() + floor * second_moment
+    }
+
+    /// `long_moment` is the second moment if every incident were a long outage.
+    fn variance_of_measure(&self, index: usize, long_moment: f64) -> f64 {
+        let squares = |totals: &StratumTotals| totals.measure(index).squares;
+        let seen = self.variance(|totals| totals.measure(index).sum, squares);
+        if let Variance::BetweenReplications(_) = self.method {
+            return seen;
+        }
+        // Over wide ranges a few points hold most of the variance, and may have had no outage.
+        // So the severity, as a fraction of a long outage, is averaged over all points.
+        let severity = self.sum(|totals| {
+            (squares(totals) / totals.unseen.squares.max(f64::MIN_POSITIVE)).min(1.0)
+        });
+        seen.max(long_moment * severity / self.all.len() as f64)
+    }
+}
+
 /// The pilot's estimates for one stratum.
 struct Pilot<'a> {
     first: &'a StratumTotals,
@@ -238,59 +304,29 @@ struct Pilot<'a> {
 
 impl<'a> Pilot<'a> {
     fn of(all: &[&'a StratumTotals], scales: &Scales, method: Variance) -> Pilot<'a> {
-        let sum = |value: &dyn Fn(&StratumTotals) -> f64| {
-            all.iter().map(|totals| value(totals)).sum::<f64>()
+        let runs = StratumRuns {
+            all,
+            replications: scales.replications,
+            method,
         };
-        let samples: f64 = sum(&|totals| f64::from(totals.samples));
-        let (each, replications) = (samples / all.len() as f64, scales.replications as f64);
-        let second_moment = |squares: &dyn Fn(&StratumTotals) -> f64| match method {
-            Variance::BetweenReplications(_) => each * sum(squares) / replications,
-            Variance::PerExposure => {
-                let per_exposure = sum(&|totals| {
-                    totals.count * squares(totals) / totals.exposure.max(f64::MIN_POSITIVE)
-                });
-                per_exposure * sum(&|totals| totals.exposure) / (replications * replications)
-            }
-        };
-        let variance = |value: &dyn Fn(&StratumTotals) -> f64, second_moment: f64| {
-            let Variance::BetweenReplications(floor) = method else {
-                return second_moment;
-            };
-            let absent = (all.len()..scales.replications).map(|_| 0.0);
-            let totals = Moments::from_iter(all.iter().map(|totals| value(totals)).chain(absent));
-            each * totals.variance() + floor * second_moment
-        };
-        let unseen = match all[0].stratum.course {
+        let unseen_share = match all[0].stratum.course {
             Course::Usual => UNSEEN_IF_USUAL,
             _ => UNSEEN_IF_DEVIATED,
         };
-        let long_moment = second_moment(&|totals| totals.unseen.squares);
-        let unseen = unseen * long_moment;
+        let long_moment = runs.second_moment(|totals| totals.unseen.squares);
+        let unseen = unseen_share * long_moment;
         let (mut total, mut total_unseen, mut loss_variance) = (0.0, 0.0, 0.0);
         for (index, scale) in
             (scales.failed_s.iter().enumerate()).filter(|(_, scale)| **scale > 0.0)
         {
-            let seen = variance(
-                &|totals| totals.measure(index).sum,
-                second_moment(&|totals| totals.measure(index).squares),
-            );
-            // Over wide ranges a few points hold most of the variance, and may have had no outage.
-            // So the severity, as a fraction of a long outage, is averaged over all points.
-            let severity = sum(&|totals| {
-                (totals.measure(index).squares / totals.unseen.squares.max(f64::MIN_POSITIVE))
-                    .min(1.0)
-            });
-            let seen = match method {
-                Variance::PerExposure => seen.max(long_moment * severity / all.len() as f64),
-                Variance::BetweenReplications(_) => seen,
-            };
+            let seen = runs.variance_of_measure(index, long_moment);
             total += seen / (scale * scale);
             total_unseen += unseen / (scale * scale);
         }
         if scales.failed_s.iter().all(|scale| *scale <= 0.0) {
             total_unseen = unseen;
         } else if scales.losses > 0.0 {
-            let seen = variance(&losses, second_moment(&|totals| totals.lost_events.squares));
+            let seen = runs.variance(losses, |totals| totals.lost_events.squares);
             loss_variance = LOSS_WEIGHT * seen / (scales.losses * scales.losses);
         }
         Pilot {
@@ -298,7 +334,7 @@ impl<'a> Pilot<'a> {
             variance: total,
             unseen: total_unseen,
             losses: loss_variance,
-            cost: sum(&|totals| totals.work as f64) / samples,
+            cost: runs.sum(|totals| totals.work as f64) / runs.samples(),
         }
     }
 
