@@ -1,5 +1,6 @@
 //! Cold caches and autoscaling, which change the work or the capacity of a tier over minutes.
 
+use super::outlook::Stall;
 use crate::automaton::Nanos;
 use crate::world::workload::{COLD_STEPS, Stage, StageRegime};
 
@@ -19,7 +20,7 @@ pub(super) struct Controls<'m> {
     /// The added servers by their time of arrival: how many, and their backlog in seconds.
     cohorts: Vec<(u32, f64)>,
     /// The stalled node whose drift they share, and the backlog at which it stalls.
-    pub stalled: Option<(usize, f64)>,
+    pub stalled: Option<Stall>,
 }
 
 impl<'m> Controls<'m> {
@@ -90,6 +91,7 @@ impl<'m> Controls<'m> {
                 None
             }
             Some((_, count)) if count > before => self.scaling,
+            // Scaling in keeps the most servers that were wanted at any time during the delay.
             Some((at, count)) if wanted < before && at <= now => {
                 regime.added = count.max(wanted);
                 None
@@ -104,20 +106,21 @@ impl<'m> Controls<'m> {
     /// node of the tier is stalled, they all have the same backlog as its nodes.
     pub fn update_fresh(
         &mut self,
-        stalled: &[(usize, f64)],
+        stalled: &[Stall],
         members: &[Vec<usize>],
         regime: &mut StageRegime,
     ) -> bool {
         if self.stage.serving.autoscale.is_none() {
             return false;
         }
-        let is_in_tier = |(node, _): &&(usize, f64)| members[self.stage.on].contains(node);
+        let is_in_tier = |stall: &&Stall| members[self.stage.on].contains(&stall.node);
         let was_stalled = self.stalled.is_some();
         self.stalled = stalled.iter().find(is_in_tier).copied();
-        let stall_s = self.stalled.map_or(0.0, |(_, stall_s)| stall_s);
+        let stall_s = self.stalled.map_or(0.0, |stall| stall.delay_s);
         if !was_stalled || self.stalled.is_none() {
             self.cohorts = vec![(regime.added, stall_s)];
         }
+        // The newest servers leave first, and new ones start without a backlog.
         let mut left = regime.added;
         for (count, _) in &mut self.cohorts {
             *count = left.min(*count);
@@ -136,7 +139,7 @@ impl<'m> Controls<'m> {
 
     /// Lets the backlogs of the added servers follow these drifts of the nodes.
     pub fn fill(&mut self, drifts: &[f64], limits_s: impl Fn(usize) -> f64, seconds: f64) {
-        if let Some((node, _)) = self.stalled {
+        if let Some(Stall { node, .. }) = self.stalled {
             for (_, backlog_s) in &mut self.cohorts {
                 *backlog_s = (*backlog_s + drifts[node] * seconds).clamp(0.0, limits_s(node));
             }
@@ -145,11 +148,11 @@ impl<'m> Controls<'m> {
 
     /// The time until an added server stalls or ceases to, in seconds.
     pub fn next_stall_s(&self, drifts: &[f64]) -> f64 {
-        let Some((node, stall_s)) = self.stalled else {
+        let Some(Stall { node, delay_s }) = self.stalled else {
             return f64::INFINITY;
         };
         let until = |(_, backlog_s): &(u32, f64)| {
-            super::fluid::crossing_s(*backlog_s, drifts[node], stall_s)
+            super::fluid::crossing_s(*backlog_s, drifts[node], delay_s)
         };
         self.cohorts.iter().map(until).fold(f64::INFINITY, f64::min)
     }

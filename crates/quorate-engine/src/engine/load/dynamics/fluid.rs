@@ -10,7 +10,7 @@ pub use samples::Sample;
 use super::Placement;
 use super::cache::SharedCache;
 use super::controls::Controls;
-use super::outlook::{Outlook, Verdict};
+use super::outlook::{Outlook, Stall, Verdict};
 use super::retries::Retries;
 use crate::automaton::Nanos;
 use crate::engine::load::chart::HOUR;
@@ -34,6 +34,7 @@ struct Demand<'m> {
     tiers: Vec<Controls<'m>>,
     /// The attempts for each new request, until `due`.
     attempts: f64,
+    /// The rate of random retry storms per second, until `due`.
     hazard: f64,
     /// The cumulative hazard that remains until a random retry storm.
     hazard_budget: f64,
@@ -146,8 +147,14 @@ impl<'m> Fluid<'m> {
                 regime.cold.clear();
             }
         }
+        self.scale_out_at_once();
+        self.update();
+    }
+
+    /// Adds servers without the autoscalers' delays, until they want no more.
+    fn scale_out_at_once(&mut self) {
         for _ in 0..MAX_ROUNDS {
-            self.look_up();
+            self.refresh_outlook();
             let wanted = self.outlook.at(self.now).verdict.wanted.iter().flatten();
             let tiers = self
                 .regime
@@ -163,7 +170,6 @@ impl<'m> Fluid<'m> {
                 break;
             }
         }
-        self.update();
     }
 
     /// The time until which nothing changes.
@@ -222,7 +228,7 @@ impl<'m> Fluid<'m> {
         self.follows_demand &= !self.is_empty();
         let before = std::mem::replace(&mut self.placement, placement);
         self.empty_departed(&before);
-        self.look_up();
+        self.refresh_outlook();
         let has_reopened = self.release_waiting();
         self.update();
         has_reopened
@@ -326,16 +332,16 @@ impl<'m> Fluid<'m> {
             demand.hazard_budget = hazard_budget(&mut self.random);
             demand.retries.reset(1.0);
             let hour = self.outlook.at(self.now);
-            for (node, stall_s) in stalls.iter().filter(|(node, _)| hour.may_tip(*node)) {
-                let long = (2.0 * stall_s).min(self.outlook.nodes[*node].limit_s);
-                self.backlogs_s[*node] = self.backlogs_s[*node].max(long);
+            for &Stall { node, delay_s } in stalls.iter().filter(|stall| hour.may_tip(stall.node)) {
+                let storm_backlog_s = (2.0 * delay_s).min(self.outlook.nodes[node].limit_s);
+                self.backlogs_s[node] = self.backlogs_s[node].max(storm_backlog_s);
             }
         }
         has_storm
     }
 
     /// Finds the outlook of the placement and the regime.
-    fn look_up(&mut self) {
+    fn refresh_outlook(&mut self) {
         self.fingerprint = digest(&(self.placement.fingerprint, &self.regime));
         let new = || Arc::new(Outlook::new(self.workload, &self.placement, &self.regime));
         self.outlook = self.outlooks.get_or_insert_with(self.fingerprint, new);
@@ -345,7 +351,7 @@ impl<'m> Fluid<'m> {
     /// have changed.
     fn update(&mut self) -> bool {
         while self.update_regime() || self.update_controls() {
-            self.look_up();
+            self.refresh_outlook();
         }
         self.plan();
         let Some(threshold_s) = self.workload.unresponsive_s else {
@@ -370,9 +376,9 @@ impl<'m> Fluid<'m> {
         let mut is_new = std::mem::replace(&mut self.regime.surge, surge) != surge;
         for (index, regime) in self.regime.streams.iter_mut().enumerate() {
             let stalls = self.outlook.stalls[index].iter();
-            let stalled = stalls.filter(|(node, stall_s)| self.backlogs_s[*node] >= *stall_s);
-            let stalled: Vec<(usize, f64)> = stalled.copied().collect();
-            is_new |= replace_if_new(&mut regime.stalled, stalled.iter().map(|(node, _)| *node));
+            let stalled = stalls.filter(|stall| self.backlogs_s[stall.node] >= stall.delay_s);
+            let stalled: Vec<Stall> = stalled.copied().collect();
+            is_new |= replace_if_new(&mut regime.stalled, stalled.iter().map(|stall| stall.node));
             for (tier, regime) in self.demands[index].tiers.iter_mut().zip(&mut regime.stages) {
                 is_new |= tier.update_caches(&self.placement.members, regime);
                 is_new |= tier.update_fresh(&stalled, &self.placement.members, regime);
@@ -397,6 +403,7 @@ impl<'m> Fluid<'m> {
             let is_down = self.placement.readings[index].is_down();
             let is_alarming = verdict.fails[index] || (is_down && !self.unresponsive.is_empty());
             if demand.paged.take_if(|at| *at <= now).is_some() {
+                // The operator arrives, empties the queues and sheds load.
                 let servers = self.outlook.loads[index].iter().enumerate();
                 let servers = servers
                     .filter(|(_, load)| **load > 0.0)
@@ -427,7 +434,8 @@ impl<'m> Fluid<'m> {
         let peaks = self.workload.peaks.iter().map(|peak| peak.phase(now).1);
         let mut due = peaks.fold(Nanos::NEVER, Nanos::min);
         let retries_matter = !(outlook.is_harmless && self.is_empty());
-        let is_decided = retries_matter && self.stays_stalled(hour.factor);
+        let only_mean_matters = retries_matter && self.stays_stalled(hour.factor);
+        // Whether retries, caches and added servers are all constant, so that hours may be skipped.
         let mut is_settled = true;
         for (index, demand) in self.demands.iter_mut().enumerate() {
             let pressure = &hour.demands[index];
@@ -435,7 +443,8 @@ impl<'m> Fluid<'m> {
                 demand.down_since.get_or_insert(now);
             }
             demand.retries.fail(now, pressure.attempt_failure);
-            let step = (demand.retries.next_step(now, is_decided)).filter(|_| retries_matter);
+            let step =
+                (demand.retries.next_step(now, only_mean_matters)).filter(|_| retries_matter);
             is_settled &= step.is_none();
             demand.attempts = demand.retries.mean_attempts(now, step.unwrap_or(now));
             due = (step.into_iter().chain(demand.paged)).fold(due, Nanos::min);
@@ -487,7 +496,7 @@ impl<'m> Fluid<'m> {
             .streams
             .iter()
             .filter_map(|stream| stream.timeout_s);
-        let top_s = timeouts
+        let highest_threshold_s = timeouts
             .chain(self.workload.unresponsive_s)
             .fold(0.0, f64::max);
         let is_any_down = self
@@ -495,11 +504,13 @@ impl<'m> Fluid<'m> {
             .iter()
             .any(|demand| demand.down_since.is_some());
         let mut nodes = self.backlogs_s.iter().zip(&self.outlook.nodes);
+        // Each queue must stay empty, or stay above all thresholds. It drains by at most one second per
+        // second, so a margin of one period outlasts the quiet hours.
         let stays = nodes.all(|(backlog, node)| match *backlog == 0.0 {
             true => node.highest <= 1.0 || node.limit_s == 0.0,
             false if is_any_down => false,
-            false if node.lowest >= 1.0 => *backlog >= top_s.min(node.limit_s),
-            false => node.mean >= 1.0 && *backlog > period_s + top_s,
+            false if node.lowest >= 1.0 => *backlog >= highest_threshold_s.min(node.limit_s),
+            false => node.mean >= 1.0 && *backlog > period_s + highest_threshold_s,
         });
         let demands = self.demands.iter().zip(&self.outlook.hazards);
         let at_risk = demands.filter(|(_, hazard)| **hazard > 0.0);
@@ -544,7 +555,7 @@ impl<'m> Fluid<'m> {
             };
         let stalls = self.outlook.stalls.iter().flatten();
         let mut soonest =
-            (stalls.map(|(node, stall_s)| until(*node, *stall_s))).fold(f64::INFINITY, f64::min);
+            (stalls.map(|stall| until(stall.node, stall.delay_s))).fold(f64::INFINITY, f64::min);
         let tiers = self.demands.iter().flat_map(|demand| &demand.tiers);
         soonest = (tiers.map(|tier| tier.next_stall_s(&self.drifts))).fold(soonest, f64::min);
         let checks = self

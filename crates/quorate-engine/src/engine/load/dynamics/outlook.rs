@@ -15,6 +15,16 @@ pub const OUTAGE_SHARE: f64 = 0.505;
 /// An operator stops shedding load once the first attempts alone stay below this utilisation.
 const RESUME_UTILISATION: f64 = 0.95;
 
+/// A random retry storm takes in the nodes with at least this share of the highest utilisation.
+const STORM_UTILISATION_SHARE: f64 = 0.9;
+
+/// A node with the queueing delay at which it stalls.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Stall {
+    pub node: usize,
+    pub delay_s: f64,
+}
+
 /// The discrete consequences of the load in one hour.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Verdict {
@@ -34,6 +44,7 @@ pub(super) struct Pressure {
     pub attempt_failure: f64,
     /// The share of requests that overload does not fail.
     pub success: f64,
+    /// The most attempts for each request that load shedding admits.
     pub admissible: f64,
     /// Rate of random retry storms, per second.
     pub hazard: f64,
@@ -41,6 +52,7 @@ pub(super) struct Pressure {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Hour {
+    /// The demand as a multiple of its mean.
     pub factor: f64,
     pub demands: Vec<Pressure>,
     pub verdict: Verdict,
@@ -52,13 +64,14 @@ impl Hour {
     /// Whether a node is busy enough to be part of a random retry storm.
     pub fn may_tip(&self, node: usize) -> bool {
         let busiest = self.utilisation.iter().copied().fold(0.0, f64::max);
-        self.utilisation[node] >= 0.9 * busiest.min(1.0)
+        self.utilisation[node] >= STORM_UTILISATION_SHARE * busiest.min(1.0)
     }
 }
 
 /// The processors of one node.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct NodeOutlook {
+    /// The utilisation without any requests.
     pub base: f64,
     /// The longest queueing delay that timeouts and queue limits allow, in seconds.
     pub limit_s: f64,
@@ -77,8 +90,8 @@ pub(super) struct Outlook {
     pub nodes: Vec<NodeOutlook>,
     /// The utilisation by the first attempts at the mean rate, by demand and node.
     pub loads: Vec<Vec<f64>>,
-    /// For each demand, the nodes that can stall, each with the queueing delay at which it does.
-    pub stalls: Vec<Vec<(usize, f64)>>,
+    /// For each demand, the nodes that can stall.
+    pub stalls: Vec<Vec<Stall>>,
     /// The mean hazard of each demand.
     pub hazards: Vec<f64>,
     /// Whether all hours have the same verdict.
@@ -269,15 +282,19 @@ fn is_harmless(network: &Network<'_>, hour: &Hour) -> bool {
     })
 }
 
-fn stalls(network: &Network<'_>, index: usize) -> Vec<(usize, f64)> {
+fn stalls(network: &Network<'_>, index: usize) -> Vec<Stall> {
     let stream = &network.workload.streams[index];
-    let mut stalls: Vec<(usize, f64)> = Vec::new();
+    let mut stalls: Vec<Stall> = Vec::new();
     for (stage, servers) in stream.stages.iter().zip(&network.servers[index]) {
-        let stall = |server: &Server| Some((server.node, server.stall_s(stream, stage)?));
+        let stall = |server: &Server| {
+            let (node, delay_s) = (server.node, server.stall_s(stream, stage)?);
+            Some(Stall { node, delay_s })
+        };
         stalls.extend(servers.iter().filter_map(stall));
     }
-    stalls.sort_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)));
-    stalls.dedup_by_key(|(node, _)| *node);
+    // A node in several tiers stalls at the shortest of their delays.
+    stalls.sort_by(|a, b| a.node.cmp(&b.node).then(a.delay_s.total_cmp(&b.delay_s)));
+    stalls.dedup_by_key(|stall| stall.node);
     stalls
 }
 

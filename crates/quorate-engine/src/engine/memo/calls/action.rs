@@ -12,13 +12,13 @@ use crate::engine::memo::effect::Effect;
 use crate::model::Model;
 use std::sync::Arc;
 
-/// A timer operation, with whether the timer was armed before (`ran`) and after (`runs`). Arming
-/// has no effect if the expiry would be beyond `NEVER`. All armings are [`Effect::Arm`].
+/// A timer operation, with whether the timer was armed before and after it. Arming has no effect
+/// if the expiry would be beyond `NEVER`. All armings are [`Effect::Arm`].
 #[derive(Clone, Copy, Hash)]
 pub struct TimerOperation {
     pub effect: Effect,
-    pub ran: bool,
-    pub runs: bool,
+    pub was_armed: bool,
+    pub is_armed: bool,
 }
 
 impl TimerOperation {
@@ -27,8 +27,8 @@ impl TimerOperation {
     pub fn repeat(&self, clock: &mut impl Scheduler) -> bool {
         // Branches with the commonest case first are predicted better than a jump table.
         match &self.effect {
-            Effect::Arm(timer, delay, stream) if !self.ran => {
-                clock.start_idle(*timer, delay, *stream) == self.runs
+            Effect::Arm(timer, delay, stream) if !self.was_armed => {
+                clock.start_idle(*timer, delay, *stream) == self.is_armed
             }
             _ => self.repeat_running(clock),
         }
@@ -37,7 +37,7 @@ impl TimerOperation {
     #[inline(never)]
     fn repeat_running(&self, clock: &mut impl Scheduler) -> bool {
         if let Effect::Arm(timer, delay, stream) = &self.effect {
-            return clock.start(*timer, delay, *stream) == self.runs;
+            return clock.start(*timer, delay, *stream) == self.is_armed;
         }
         self.effect.apply(clock);
         true
@@ -94,10 +94,11 @@ const INLINE_VIEWS: usize = 8;
 #[repr(C, align(64))]
 pub struct Action<const W: usize> {
     /// XOR change of the fingerprint of the automaton's own view.
-    pub seen: Fingerprint,
+    pub view_change: Fingerprint,
     pub operations: Box<[TimerOperation]>,
     pub spill: Option<Box<Spill<W>>>,
     counter: Flip,
+    /// Number of the groups of `sets` in use.
     groups: u8,
     /// Whether the action affects other automata or any measure.
     pub affects_others: bool,
@@ -105,6 +106,7 @@ pub struct Action<const W: usize> {
     sets: [[Flip; GROUP_SIZE]; INLINE_GROUPS],
     pub pending: u128,
     pub disturbance: Disturbance,
+    /// The other views that change, with the XOR changes of their fingerprints in `changes`.
     viewers: [u8; INLINE_VIEWS],
     changes: [Fingerprint; INLINE_VIEWS],
 }
@@ -112,7 +114,7 @@ pub struct Action<const W: usize> {
 /// The parts of an action that do not fit inline.
 #[derive(Default)]
 pub struct Spill<const W: usize> {
-    seen: Vec<(usize, Fingerprint)>,
+    other_views: Vec<(usize, Fingerprint)>,
     flips: Vec<(Word, u64)>,
     pub orders: Vec<Arc<SharedCommand<W>>>,
     /// A random choice after which the call continues. If set, the other fields are empty.
@@ -121,14 +123,14 @@ pub struct Spill<const W: usize> {
 
 impl<const W: usize> Action<W> {
     fn of(call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> Self {
-        let (mut seen, mut spill) = (call.switched, Spill::default());
+        let (mut view_change, mut spill) = (call.switched, Spill::default());
         for &(word, bits) in call.flips {
             views.report(
                 word,
                 bits,
                 &mut |viewer, change| match Some(viewer) == call.author {
-                    true => seen ^= change,
-                    false => spill.show(viewer, change),
+                    true => view_change ^= change,
+                    false => spill.add_view_change(viewer, change),
                 },
             );
         }
@@ -138,19 +140,19 @@ impl<const W: usize> Action<W> {
                 .push(SharedCommand::new(command.clone(), model));
         }
         let effects = (call.pending, call.disturbance);
-        Action::new(seen, call.operations, call.flips, effects, spill)
+        Action::new(view_change, call.operations, call.flips, effects, spill)
     }
 
     fn new(
-        seen: Fingerprint,
+        view_change: Fingerprint,
         operations: &[TimerOperation],
         flips: &[(Word, u64)],
         (pending, disturbance): (u128, Disturbance),
         mut spill: Spill<W>,
     ) -> Self {
-        let viewer_count = spill.seen.len().min(INLINE_VIEWS);
+        let viewer_count = spill.other_views.len().min(INLINE_VIEWS);
         let mut action = Action {
-            seen,
+            view_change,
             operations: operations.into(),
             spill: None,
             counter: (0, 0),
@@ -166,9 +168,10 @@ impl<const W: usize> Action<W> {
             viewers: [0; INLINE_VIEWS],
             changes: [0; INLINE_VIEWS],
         };
-        for (index, (viewer, change)) in spill.seen.drain(..viewer_count).enumerate() {
+        for (index, (viewer, change)) in spill.other_views.drain(..viewer_count).enumerate() {
             (action.viewers[index], action.changes[index]) = (viewer as u8, change);
         }
+        // A flip goes inline if its index and mask fit in 16 bits each and a slot is free.
         let mut sets = action.sets.as_flattened_mut().iter_mut();
         let mut counter = Some(&mut action.counter);
         for &(word, bits) in flips {
@@ -216,7 +219,7 @@ impl<const W: usize> Action<W> {
 
     fn bytes(&self) -> usize {
         let spill = self.spill.as_deref().map_or(0, |spill| {
-            let lists = size_of_val(&spill.flips[..]) + size_of_val(&spill.seen[..]);
+            let lists = size_of_val(&spill.flips[..]) + size_of_val(&spill.other_views[..]);
             size_of_val(spill) + lists + size_of_val(spill.weights())
         });
         size_of_val(self) + size_of_val(&*self.operations) + spill
@@ -225,7 +228,7 @@ impl<const W: usize> Action<W> {
 
 impl<const W: usize> Spill<W> {
     fn is_empty(&self) -> bool {
-        self.seen.is_empty()
+        self.other_views.is_empty()
             && self.flips.is_empty()
             && self.orders.is_empty()
             && self.choice.is_none()
@@ -233,7 +236,7 @@ impl<const W: usize> Spill<W> {
 
     #[inline]
     pub fn change_views(&self, views: &mut [Fingerprint; MAX_VIEWS]) {
-        for (viewer, change) in &self.seen {
+        for (viewer, change) in &self.other_views {
             views[viewer % MAX_VIEWS] ^= change;
         }
     }
@@ -249,10 +252,14 @@ impl<const W: usize> Spill<W> {
         }
     }
 
-    fn show(&mut self, viewer: usize, change: Fingerprint) {
-        match self.seen.iter_mut().find(|(other, _)| *other == viewer) {
+    fn add_view_change(&mut self, viewer: usize, change: Fingerprint) {
+        match self
+            .other_views
+            .iter_mut()
+            .find(|(other, _)| *other == viewer)
+        {
             Some((_, sum)) => *sum ^= change,
-            None => self.seen.push((viewer, change)),
+            None => self.other_views.push((viewer, change)),
         }
     }
 

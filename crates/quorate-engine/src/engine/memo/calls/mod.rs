@@ -275,7 +275,7 @@ impl<const W: usize> CallCache<W> {
             }
         }
         action.flip(context.state);
-        self.views.fingerprints[automaton % MAX_VIEWS] ^= action.seen;
+        self.views.fingerprints[automaton % MAX_VIEWS] ^= action.view_change;
         if action.affects_others {
             action.change_views(&mut self.views.fingerprints);
             self.pending |= action.pending;
@@ -335,6 +335,7 @@ impl<const W: usize> CallCache<W> {
         let CallRecorder { since, choices, .. } = recorder;
 
         let mut disturbance = outcome.disturbance;
+        // The lag tracker needs no update after a call that leaves the write flows as they were.
         if let Some(before) = &flows
             && flows == LagTracker::sources(model, automaton, context.state)
         {
@@ -359,7 +360,7 @@ impl<const W: usize> CallCache<W> {
 
         // State and timers are up to date; fingerprints and subscribers are not yet.
         let action = self.actions.get(last);
-        self.views.fingerprints[automaton] ^= action.seen;
+        self.views.fingerprints[automaton] ^= action.view_change;
         action.change_views(&mut self.views.fingerprints);
         self.pending |= action.pending;
         self.disturbance.join(action.disturbance);

@@ -39,7 +39,7 @@ impl CallLog {
             .take_while(|operation| !std::ptr::eq(*operation, last));
         self.operations.extend(earlier);
         self.operations.push(TimerOperation {
-            runs: !last.runs,
+            is_armed: !last.is_armed,
             ..*last
         });
     }
@@ -49,7 +49,7 @@ impl CallLog {
         let changed = self
             .operations
             .iter()
-            .filter(|operation| operation.ran != operation.runs);
+            .filter(|operation| operation.was_armed != operation.is_armed);
         changed.fold(0, |sum, operation| {
             sum ^ fingerprint::of_running(operation.effect.timer())
         })
@@ -88,12 +88,14 @@ impl<'a, const W: usize, C: Scheduler> CallRecorder<'a, W, C> {
     #[inline(never)]
     fn apply(&mut self, effect: Effect) {
         if self.done == self.log.operations.len() {
-            let ran = self.clock.is_armed(effect.timer());
+            let was_armed = self.clock.is_armed(effect.timer());
             effect.apply(self.clock);
-            let runs = self.clock.is_armed(effect.timer());
-            self.log
-                .operations
-                .push(TimerOperation { effect, ran, runs });
+            let is_armed = self.clock.is_armed(effect.timer());
+            self.log.operations.push(TimerOperation {
+                effect,
+                was_armed,
+                is_armed,
+            });
         }
         self.done += 1;
     }
@@ -123,7 +125,7 @@ impl<const W: usize, C: Scheduler> Driver for CallRecorder<'_, W, C> {
         // The scheduler is ahead by the operations already replayed.
         for operation in &self.log.operations[self.done..] {
             if operation.effect.timer() == timer {
-                return operation.ran;
+                return operation.was_armed;
             }
         }
         self.clock.is_armed(timer)

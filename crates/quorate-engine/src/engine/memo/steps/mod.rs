@@ -38,9 +38,13 @@ enum SegmentEnd {
     /// The step asks whether a timer is armed. It continues with this segment if not, and with the
     /// next one if so.
     Asks(Timer, u32),
-    /// A random choice: stream, index of the first weight, number of weights, and the segment of
-    /// the first alternative.
-    Chooses(StreamId, u32, u32, u32),
+    /// A random choice. Alternative `i` continues with the segment `next + i`.
+    Chooses {
+        stream: StreamId,
+        first_weight: u32,
+        count: u32,
+        next: u32,
+    },
 }
 
 /// Result of a step.
@@ -113,10 +117,10 @@ pub struct StepCache<const W: usize> {
     /// Number of effects replayed in the current step.
     done: u32,
     /// Misses in the current trial.
-    new: u64,
+    misses: u64,
     /// Misses that end a trial.
-    trial: u64,
-    failed: u32,
+    trial_length: u64,
+    failed_trials: u32,
 }
 
 impl<const W: usize> StepCache<W> {
@@ -134,18 +138,17 @@ impl<const W: usize> StepCache<W> {
             weights: Vec::new(),
             answers: Vec::new(),
             done: 0,
-            new: 0,
-            trial: TRIAL_MISSES,
-            failed: 0,
+            misses: 0,
+            trial_length: TRIAL_MISSES,
+            failed_trials: 0,
         }
     }
 
     /// Empties the cache but keeps the trial counters.
     pub fn clear(&mut self) {
-        let (new, failed) = (self.new, self.failed);
         *self = StepCache {
-            new,
-            failed,
+            misses: self.misses,
+            failed_trials: self.failed_trials,
             ..StepCache::new(self.timers)
         };
     }
@@ -163,7 +166,7 @@ impl<const W: usize> StepCache<W> {
         }
         let number = self.states.len() as u32;
         let fit = TRIAL_BYTES / state.bytes().max(1) as u64;
-        self.trial = fit.clamp(MIN_TRIAL_MISSES, TRIAL_MISSES);
+        self.trial_length = fit.clamp(MIN_TRIAL_MISSES, TRIAL_MISSES);
         let state = Arc::new(state.clone());
         self.states.push(state.clone());
         self.steps.resize(self.states.len() * self.timers, 0);
@@ -222,8 +225,13 @@ impl<const W: usize> StepCache<W> {
             let (answer, next) = match segment.end {
                 SegmentEnd::Done(outcome) => return Ok(self.outcomes[outcome as usize]),
                 SegmentEnd::Asks(timer, next) => (u32::from(driver.is_armed(timer)), next),
-                SegmentEnd::Chooses(stream, weights, count, next) => {
-                    let weights = &self.weights[weights as usize..][..count as usize];
+                SegmentEnd::Chooses {
+                    stream,
+                    first_weight,
+                    count,
+                    next,
+                } => {
+                    let weights = &self.weights[first_weight as usize..][..count as usize];
                     (driver.choose(stream, weights) as u32, next)
                 }
                 SegmentEnd::Unknown => return Err(at),
@@ -243,7 +251,7 @@ impl<const W: usize> StepCache<W> {
     pub fn learnt(&mut self, segment: u32, outcome: Outcome) {
         self.segments[segment as usize].end = SegmentEnd::Done(self.outcomes.len() as u32);
         self.outcomes.push(outcome);
-        self.new += 1;
+        self.misses += 1;
     }
 
     /// Also stores a recorded step as a renewal, if it is one. It may touch the measures in
@@ -281,21 +289,21 @@ impl<const W: usize> StepCache<W> {
 
     /// Whether a trial has ended, so that [`StepCache::is_worth_it`] is due.
     pub fn is_on_trial(&self) -> bool {
-        self.new >= self.trial
+        self.misses >= self.trial_length
     }
 
     /// Whether the cache pays, given the number of `steps` since the last evaluation.
     pub fn is_worth_it(&mut self, steps: u64) -> bool {
-        let hits = steps.saturating_sub(self.new);
+        let hits = steps.saturating_sub(self.misses);
         // With fewer hits than misses, give up at once.
-        let hopeless = hits < self.new;
-        let worth = hits >= MIN_HITS_PER_MISS * self.new;
-        self.new = 0;
-        self.failed = match worth {
-            true => self.failed.saturating_sub(1),
-            false => self.failed + 1,
+        let hopeless = hits < self.misses;
+        let worth = hits >= MIN_HITS_PER_MISS * self.misses;
+        self.misses = 0;
+        self.failed_trials = match worth {
+            true => self.failed_trials.saturating_sub(1),
+            false => self.failed_trials + 1,
         };
-        self.failed < MAX_FAILED_TRIALS && !hopeless
+        self.failed_trials < MAX_FAILED_TRIALS && !hopeless
     }
 
     /// Whether the cache exceeds its size limit.

@@ -127,11 +127,14 @@ impl<const W: usize, R: Driver> Driver for StepRecorder<'_, W, R> {
             return answer as usize;
         }
         let answer = recorder.driver.choose(stream, weights);
-        let first = recorder.cache.weights.len() as u32;
+        let first_weight = recorder.cache.weights.len() as u32;
         recorder.cache.weights.extend_from_slice(weights);
         let count = weights.len();
-        recorder.ask(count, answer as u32, |next| {
-            SegmentEnd::Chooses(stream, first, count as u32, next)
+        recorder.ask(count, answer as u32, |next| SegmentEnd::Chooses {
+            stream,
+            first_weight,
+            count: count as u32,
+            next,
         });
         answer
     }
