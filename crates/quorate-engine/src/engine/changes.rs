@@ -9,7 +9,7 @@ use super::why::{Held, RuleFinder};
 use crate::automaton::{Nanos, NodeSet, Reason, Saying, SetId, State};
 use crate::diagnostic::{Language, Wording};
 use crate::model::Model;
-use crate::model::measure::{Condition, Reading};
+use crate::model::measure::Reading;
 
 /// One line of a timeline.
 #[derive(Clone, Debug, PartialEq)]
@@ -96,6 +96,7 @@ impl<const W: usize> Rule<W> {
 const RULE_QUERY_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
 /// Builds a timeline by comparing public signals and services with their last recorded values.
+#[derive(Default)]
 pub struct Writer<const W: usize> {
     /// Last value of each signal, sorted by name.
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
@@ -122,18 +123,6 @@ struct RuleTracker<const W: usize> {
 
 /// Identity of a rule: its automaton and its statement.
 type RuleId = (Option<usize>, Saying);
-
-impl<const W: usize> Default for Writer<W> {
-    fn default() -> Self {
-        Writer {
-            signals: Vec::new(),
-            services: Vec::new(),
-            more_at_once: false,
-            tracker: None,
-            changes: Vec::new(),
-        }
-    }
-}
 
 impl<const W: usize> Writer<W> {
     /// Records a scripted fault and its effects.
@@ -185,9 +174,7 @@ impl<const W: usize> Writer<W> {
 
     /// Indices of the services that are down.
     fn down(&self) -> Vec<usize> {
-        let is_down = |reading: &Option<Reading>| {
-            reading.is_some_and(|reading| reading.condition > Condition::Degraded)
-        };
+        let is_down = |reading: &Option<Reading>| reading.is_some_and(|reading| reading.is_down());
         let services = 0..self.services.len();
         services
             .filter(|index| is_down(&self.services[*index]))

@@ -50,6 +50,7 @@ pub struct Wait {
 }
 
 /// Causal trace: the events since an outage began.
+#[derive(Default)]
 pub struct CausalTrace<const W: usize> {
     log: Vec<LogEntry>,
     began: Nanos,
@@ -58,18 +59,6 @@ pub struct CausalTrace<const W: usize> {
     why: Option<RuleFinder<W>>,
     /// The traced service; `None` means any service that is down.
     service: Option<usize>,
-}
-
-impl<const W: usize> Default for CausalTrace<W> {
-    fn default() -> Self {
-        CausalTrace {
-            log: Vec::new(),
-            began: Nanos::ZERO,
-            before: None,
-            why: None,
-            service: None,
-        }
-    }
 }
 
 /// The timer on which recovery has stalled, for `service` or else for any service that is down.

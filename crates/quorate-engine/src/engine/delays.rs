@@ -57,12 +57,7 @@ impl Delays {
 
     #[inline]
     pub fn mean_s(&self, delay: Delay) -> f64 {
-        match delay {
-            Delay::Fixed(time) => time.seconds(),
-            Delay::Uniform { low, high } => 0.5 * (low.seconds() + high.seconds()),
-            Delay::Drawn(id) => self.means_s[id.0 as usize],
-            Delay::FixedThenDrawn(time, id) => time.seconds() + self.means_s[id.0 as usize],
-        }
+        mean_of(delay, |id| self.means_s[id.0 as usize])
     }
 
     /// Whether a delay can be resampled conditional on its age.
@@ -82,6 +77,18 @@ impl Delays {
             shift_s: shift.seconds(),
             distribution: &self.distributions[id.0 as usize],
         }
+    }
+}
+
+/// The mean of a delay in seconds, given those of the distributions. Engines identify an event by
+/// this value, so all must compute it alike.
+#[inline]
+pub(super) fn mean_of(delay: Delay, mean_s: impl FnOnce(DistributionId) -> f64) -> f64 {
+    match delay {
+        Delay::Fixed(time) => time.seconds(),
+        Delay::Uniform { low, high } => 0.5 * (low.seconds() + high.seconds()),
+        Delay::Drawn(id) => mean_s(id),
+        Delay::FixedThenDrawn(time, id) => time.seconds() + mean_s(id),
     }
 }
 

@@ -20,15 +20,15 @@ pub enum Loss {
 }
 
 /// Earliest time of the first loss: one hour, by which the initial transient is over.
-const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
+pub(super) const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 /// Time allowed for reactions: one day. A cluster that is still cycling is read as it is then.
-const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
+pub(super) const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// Time allowed for a round of maintenance: a week.
 pub const ROUND: Nanos = Nanos(7 * MAX_REACTION_TIME.0);
 /// A service that has recovered and then worked for this long has completed its failover.
 const SETTLED: Nanos = Nanos(300_000_000_000);
 /// Number of events after which a reaction counts as endless.
-const MAX_EVENTS: u64 = 10_000_000;
+pub(super) const MAX_EVENTS: u64 = 10_000_000;
 
 /// The quiescent state after the nodes `lost` lose power, without any repair.
 pub fn after<const W: usize>(
@@ -182,24 +182,15 @@ impl<'m, const W: usize> Injector<'m, W> {
         );
         let recoveries = self.inject(at, NodeCommand::PowerOff, nodes)?;
         self.count_work();
-        Ok(up
-            .into_iter()
-            .map(|index| {
-                (
-                    index,
-                    recoveries[index].as_ref().map(|recovery| recovery.time),
-                )
-            })
-            .collect())
+        let time = |index: usize| recoveries[index].as_ref().map(|recovery| recovery.time);
+        Ok(up.into_iter().map(|index| (index, time(index))).collect())
     }
 
     /// Returns a time by which the healthy cluster is quiescent.
     fn begin(&mut self, trial: u64) -> Result<Nanos, SimulationError> {
         self.event_loop.begin(self.seed, trial)?;
-        let (mut at, mut turn) = (
-            stabilise(&mut self.event_loop, Nanos::ZERO)?,
-            trial as usize,
-        );
+        let mut at = stabilise(&mut self.event_loop, Nanos::ZERO)?;
+        let mut turn = trial as usize;
         for placements in &self.roles {
             self.event_loop
                 .obey(at, &placements[turn % placements.len()])?;
@@ -244,6 +235,7 @@ impl<'m, const W: usize> Injector<'m, W> {
         let (model, restorations) = (event_loop.model(), event_loop.restorations());
 
         trace.begin(event_loop);
+        // A settled recovery, set aside while its service is down again.
         let mut completed = vec![None; recoveries.len()];
         // The success share, while it has been below 1 ever since the failover.
         let mut partial = vec![1.0; recoveries.len()];
@@ -251,35 +243,27 @@ impl<'m, const W: usize> Injector<'m, W> {
             let time = event_loop.now().since(trace.began());
             let is_settled =
                 |last: &Recovery| last.time > Nanos::ZERO && time.since(last.time) > SETTLED;
-            let each = model.services().iter().zip(&mut *recoveries);
-            for (((service, recovery), completed), partial) in
-                each.zip(&mut completed).zip(&mut partial)
-            {
+            let is_recent = |last: &Recovery| time.since(last.time) <= SETTLED;
+            let is_unaided = event_loop.restorations() == restorations;
+            let recovered_now = || Recovery {
+                time,
+                waits: trace.waits(model),
+            };
+            for (index, service) in model.services().iter().enumerate() {
+                let (recovery, completed) = (&mut recoveries[index], &mut completed[index]);
                 let reading = service.read(event_loop.state());
-                if let Some(recovery) = recovery.as_mut().filter(|_| {
-                    with_partial_failure
-                        && reading.success > *partial
-                        && event_loop.restorations() == restorations
-                }) {
-                    *recovery = Recovery {
-                        time,
-                        waits: trace.waits(model),
-                    };
+                // A failover lasts as long as the share of successful requests keeps rising.
+                let has_improved = with_partial_failure && reading.success > partial[index];
+                if recovery.is_some() && has_improved && is_unaided {
+                    *recovery = Some(recovered_now());
                 }
-                if *partial < 1.0
-                    || recovery
-                        .as_ref()
-                        .is_none_or(|recovery| time.since(recovery.time) <= SETTLED)
-                {
-                    *partial = reading.success;
+                if partial[index] < 1.0 || recovery.as_ref().is_none_or(is_recent) {
+                    partial[index] = reading.success;
                 }
                 if reading.is_down() {
                     *completed = recovery.take().filter(is_settled).or(completed.take());
-                } else if recovery.is_none() && event_loop.restorations() == restorations {
-                    *recovery = completed.take().or_else(|| {
-                        let waits = trace.waits(model);
-                        Some(Recovery { time, waits })
-                    });
+                } else if recovery.is_none() && is_unaided {
+                    *recovery = Some(completed.take().unwrap_or_else(recovered_now));
                 }
             }
             if !trace.advance(event_loop, end) {

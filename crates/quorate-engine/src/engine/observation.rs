@@ -4,7 +4,7 @@
 use crate::automaton::{Nanos, State};
 use crate::engine::causes::CauseTimes;
 use crate::engine::readings::ServiceReading;
-use crate::engine::record::LOST_LEVELS;
+use crate::engine::record::{LOST_LEVELS, nodes_lost};
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading, Service};
 
@@ -341,8 +341,3 @@ const UP: Current = Current {
     cause: 0,
     lost: 0,
 };
-
-fn nodes_lost<const W: usize>(model: &Model<W>, state: &State<W>) -> usize {
-    let up = state.set(model.node_up()).len();
-    (model.registry().nodes() - up).min(LOST_LEVELS - 1)
-}

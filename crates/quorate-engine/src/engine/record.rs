@@ -8,7 +8,8 @@ use super::load::record::LoadRecord;
 use super::readings::ServiceReading;
 use super::replication_lag::LagRecord;
 use super::tallies::Tallies;
-use crate::automaton::Nanos;
+use crate::automaton::{Nanos, State};
+use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 
 /// Number of outage classes by nodes down at the start: 0, 1, 2, and 3 or more.
@@ -238,7 +239,7 @@ impl Recorder {
                     since: Nanos::ZERO,
                     cause,
                     outage_began: Nanos::ZERO,
-                    lost: nodes_lost(event_loop),
+                    lost: nodes_lost(model, event_loop.state()),
                     fault_before: None,
                     restorations_before: 0,
                 }
@@ -326,7 +327,9 @@ impl Recorder {
         if down && !was_down {
             current.outage_began = now;
             current.all_planned = current.planned;
-            current.lost = *context.lost.get_or_insert_with(|| nodes_lost(event_loop));
+            current.lost = *context
+                .lost
+                .get_or_insert_with(|| nodes_lost(event_loop.model(), event_loop.state()));
             current.fault_before = context.fault_behind;
             current.restorations_before = context.restorations;
             record.first_outage_ns.get_or_insert(now.0);
@@ -380,9 +383,8 @@ fn rounds<const W: usize>(event_loop: &EventLoop<'_, W>) -> Vec<[u64; 4]> {
 }
 
 /// Number of nodes down, as an index into `ServiceRecord::lost_ns`.
-fn nodes_lost<const W: usize>(event_loop: &EventLoop<'_, W>) -> usize {
-    let model = event_loop.model();
-    let up = event_loop.state().set(model.node_up()).len();
+pub(super) fn nodes_lost<const W: usize>(model: &Model<W>, state: &State<W>) -> usize {
+    let up = state.set(model.node_up()).len();
     (model.registry().nodes() - up).min(LOST_LEVELS - 1)
 }
 

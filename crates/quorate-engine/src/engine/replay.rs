@@ -13,8 +13,8 @@ use super::dependency_faults::of_dependencies;
 use super::event_loop::{EventLoop, SimulationError};
 use super::replication_lag::{DataLoss, LagTracker};
 use crate::automaton::{
-    Command, KillTarget, Nanos, Node, NodeCommand, NodeSet, ProcessCommand, SetId, Timer,
-    TimerClass,
+    Command, Delay, KillTarget, Nanos, Node, NodeCommand, NodeSet, ProcessCommand, SetId, StreamId,
+    Timer, TimerClass,
 };
 use crate::model::Model;
 use crate::scenario::error::{Origin, Result as ScenarioResult, ScenarioError};
@@ -543,7 +543,6 @@ pub fn play<const W: usize>(
         plan,
         times: Vec::new(),
         witness,
-        pending_from: 0,
     };
     run.draw_times();
     run.witness.event(run.event_loop, None);
@@ -556,19 +555,22 @@ struct Run<'a, 'm, const W: usize, O> {
     /// Time of each fault, once it is known.
     times: Vec<Option<Nanos>>,
     witness: &'a mut O,
-    /// Index after the last fault that has occurred.
-    pending_from: usize,
 }
 
 impl<const W: usize, O: Witness<W>> Run<'_, '_, W, O> {
+    /// Draws the script's random times from the stream of timer 0, which is free because random timers
+    /// are disabled in a replay.
     fn draw_times(&mut self) {
-        let mut draws = ScriptDraws::new(self.event_loop);
+        let (streams, stream) = (self.event_loop.streams(), StreamId::of_timer(Timer(0)));
         self.times = self
             .plan
             .faults
             .iter()
             .map(|fault| match fault.when {
-                PlannedTime::At { low, high } => Some(draws.between(low, high)),
+                PlannedTime::At { low, high } if low == high => Some(low),
+                PlannedTime::At { low, high } => {
+                    Some(streams.delay(Delay::Uniform { low, high }, stream))
+                }
                 PlannedTime::After { .. } => None,
             })
             .collect();
@@ -595,7 +597,6 @@ impl<const W: usize, O: Witness<W>> Run<'_, '_, W, O> {
                 return Ok(());
             };
             done[index] = true;
-            self.pending_from = self.pending_from.max(index + 1);
             match &self.plan.faults[index].fault {
                 Scripted::Commands(commands) => {
                     for command in commands {
@@ -624,27 +625,6 @@ impl<const W: usize, O: Witness<W>> Run<'_, '_, W, O> {
                 self.times[index] = Some(self.event_loop.now() + plus);
             }
         }
-    }
-}
-
-/// Draws the script's random times from the stream of timer 0, which is free because random timers
-/// are disabled in a replay.
-struct ScriptDraws<'a, 'm, const W: usize> {
-    event_loop: &'a mut EventLoop<'m, W>,
-}
-
-impl<'a, 'm, const W: usize> ScriptDraws<'a, 'm, W> {
-    fn new(event_loop: &'a mut EventLoop<'m, W>) -> Self {
-        ScriptDraws { event_loop }
-    }
-
-    fn between(&mut self, low: Nanos, high: Nanos) -> Nanos {
-        if low == high {
-            return low;
-        }
-        let stream = crate::automaton::StreamId::of_timer(crate::automaton::Timer(0));
-        let delay = crate::automaton::Delay::Uniform { low, high };
-        self.event_loop.streams().delay(delay, stream)
     }
 }
 

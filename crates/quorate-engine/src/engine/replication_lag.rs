@@ -416,6 +416,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let mut age = since_copy
             .filter(|_| !all_late.is_empty())
             .map_or(length, |gap| gap.max(length));
+        // Each round takes the writes between two lags, which the same copies lack.
         while age > Nanos::ZERO {
             let behind = all_late.filter(|copy| lag(copy) >= age);
             let lags = (all_late - behind).iter().map(lag);
@@ -432,6 +433,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         }
     }
 
+    /// Adds an entry, or its length to one that is otherwise equal.
     fn enter(&mut self, new: Entry<W>) {
         let same = self.entries.iter_mut().find(|entry| {
             (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
@@ -495,6 +497,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
                 }
             }
         }
+        // Lost writes are kept only while their loss can still be withdrawn.
         self.entries.retain(|entry| {
             entry.loss.is_none() || !entry.holders.is_empty() && entry.concurrent.is_empty()
         });

@@ -145,6 +145,7 @@ impl<const W: usize> RuleFinder<W> {
                 held.retain(|rule| rule.nodes.intersects(needed));
             }
             let held = held.into_iter();
+            // A rule about signals counts only if the slice or the service reads one of them.
             let matters = |id: &SetId| {
                 let is_read =
                     ones(model.readers(id.0 as usize)).any(|by| slice.parts.contains(&by));

@@ -91,8 +91,8 @@ impl<const W: usize> Clone for StatePool<W> {
 /// Tracks whether the order of clocks depends on a discretised timer offset.
 #[derive(Clone, Copy, Default)]
 struct Race {
-    phases: bool,
-    any: bool,
+    has_offsets: bool,
+    has_raced: bool,
 }
 
 /// Treatment of timer offsets, that is, of clocks with a random duration.
@@ -239,10 +239,10 @@ impl<const W: usize> StepDriver<'_, '_, W> {
 
     /// Records whether a discretised offset may decide the order of a new clock and another one.
     fn note_race(&mut self, points: &[Nanos]) {
-        self.race.phases |= points.len() > 1;
-        if self.race.phases && !self.race.any && points[points.len() - 1] > Nanos::ZERO {
+        self.race.has_offsets |= points.len() > 1;
+        if self.race.has_offsets && !self.race.has_raced && points[points.len() - 1] > Nanos::ZERO {
             let mut others = self.pending.iter().filter_map(Pending::time_left);
-            self.race.any = others.any(|left| left > Nanos::ZERO);
+            self.race.has_raced = others.any(|left| left > Nanos::ZERO);
         }
     }
 
@@ -412,7 +412,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
 
     /// Whether a clock with a discretised offset has run concurrently with another clock.
     pub fn phases_race(&self) -> bool {
-        self.race.any
+        self.race.has_raced
     }
 
     /// Enumerates the initial states.

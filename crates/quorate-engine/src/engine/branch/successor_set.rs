@@ -8,21 +8,12 @@ use super::hash::{Numbers, hash_of};
 const LINEAR_SEARCH_MAX: usize = 16;
 
 /// Distinct successors in the order of discovery.
+#[derive(Default)]
 pub(super) struct SuccessorSet<const W: usize> {
     list: Vec<Successor<W>>,
     /// Hash index into `list`, built once it has [`LINEAR_SEARCH_MAX`] entries.
     index_by_hash: Numbers,
     bytes: usize,
-}
-
-impl<const W: usize> Default for SuccessorSet<W> {
-    fn default() -> Self {
-        SuccessorSet {
-            list: Vec::new(),
-            index_by_hash: Numbers::default(),
-            bytes: 0,
-        }
-    }
 }
 
 impl<const W: usize> SuccessorSet<W> {

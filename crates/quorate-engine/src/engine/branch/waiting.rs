@@ -3,7 +3,8 @@
 //!
 //! Reference: Neuts, *Matrix-Geometric Solutions in Stochastic Models* (1981).
 
-use crate::automaton::{Delay, Distribution, Nanos, TimerClass};
+use crate::automaton::{Delay, Distribution, DistributionId, Nanos, TimerClass};
+use crate::engine::delays::mean_of;
 use crate::estimate::phase_type::{self, Aim, Kept, PhaseType};
 use std::collections::BTreeMap;
 
@@ -136,21 +137,16 @@ impl Waiting {
 
     /// Mean of a delay in seconds; infinite if it never expires.
     pub fn mean_s(&self, delay: Delay) -> f64 {
-        let drawn = |id: crate::automaton::DistributionId| self.distributions[id.0 as usize].mean();
         match delay {
             Delay::Fixed(time) if time >= Nanos::NEVER => f64::INFINITY,
-            Delay::Fixed(time) => time.seconds(),
-            Delay::Uniform { low, high } => 0.5 * (low.seconds() + high.seconds()),
-            Delay::Drawn(id) => drawn(id),
-            Delay::FixedThenDrawn(time, id) => time.seconds() + drawn(id),
+            _ => mean_of(delay, |id| self.distributions[id.0 as usize].mean()),
         }
     }
 
     /// Quantile of a delay at probability `u` in [0, 1).
     pub fn quantile(&self, delay: Delay, u: f64) -> Nanos {
-        let drawn = |id: crate::automaton::DistributionId| {
-            Nanos::from_seconds(self.distributions[id.0 as usize].quantile(u))
-        };
+        let drawn =
+            |id: DistributionId| Nanos::from_seconds(self.distributions[id.0 as usize].quantile(u));
         match delay {
             Delay::Fixed(time) => time,
             Delay::Uniform { low, high } => Nanos(low.0 + ((high.0 - low.0) as f64 * u) as u64),
@@ -216,9 +212,7 @@ impl Waiting {
     }
 
     fn points(&self, delay: Delay) -> Vec<Nanos> {
-        let drawn = |id: crate::automaton::DistributionId| {
-            self.points_of(&self.distributions[id.0 as usize])
-        };
+        let drawn = |id: DistributionId| self.points_of(&self.distributions[id.0 as usize]);
         match delay {
             Delay::Fixed(time) => vec![time],
             Delay::Uniform { low, high } => self.points_of(&Distribution::Uniform {

@@ -140,12 +140,12 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         }
     }
 
-    /// Tries sequences of growing length until `enough` holds. Its last argument is the number of
+    /// Tries sequences of growing length until `should_stop` holds. Its last argument is the number of
     /// sequences about to be tried.
     fn run(
         mut self,
         order: usize,
-        enough: impl Fn(&Cuts, &Explorer<'m, W>, usize) -> bool,
+        should_stop: impl Fn(&Cuts, &Explorer<'m, W>, usize) -> bool,
     ) -> Result<Cuts, ExploreError> {
         // Indexed by the number of faults.
         let mut nodes: Vec<Vec<SearchNode<W>>> = vec![vec![SearchNode {
@@ -155,25 +155,13 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         }]];
         for total in 1..=order {
             let mut next = Vec::new();
-            let ways = |(before, shorter): (usize, &Vec<SearchNode<W>>)| -> usize {
-                let parents = shorter.iter();
-                parents
-                    .map(|node| binomial(self.possible(node).len(), total - before))
-                    .sum()
-            };
-            if total > 1
-                && enough(
-                    &self.cuts,
-                    self.explorer,
-                    nodes.iter().enumerate().map(ways).sum(),
-                )
-            {
+            if total > 1 && should_stop(&self.cuts, self.explorer, self.count_extensions(&nodes)) {
                 return Ok(self.cuts);
             }
             for (before, shorter) in nodes.iter().enumerate() {
                 for node in shorter {
                     for stage in self.stages(node, total - before) {
-                        if enough(&self.cuts, self.explorer, 0) {
+                        if should_stop(&self.cuts, self.explorer, 0) {
                             return Ok(self.cuts);
                         }
                         match self.attempt(node, stage) {
@@ -190,8 +178,19 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         Ok(self.cuts)
     }
 
+    /// Upper bound on the sequences of the next length, given the search nodes of each shorter one.
+    fn count_extensions(&self, nodes: &[Vec<SearchNode<W>>]) -> usize {
+        let mut count = 0;
+        for (length, parents) in nodes.iter().enumerate() {
+            for parent in parents {
+                count += binomial(self.possible(parent).len(), nodes.len() - length);
+            }
+        }
+        count
+    }
+
     /// The services for which this sequence contains no known cut sequence.
-    fn open(&self, stages: &[Stage]) -> Vec<usize> {
+    fn uncut_services(&self, stages: &[Stage]) -> Vec<usize> {
         let is_new = |index: &usize| {
             let known = self.known.get(*index).into_iter().flatten();
             let result = self.cuts.sequences[*index].iter().map(|cut| &cut.stages);
@@ -211,8 +210,8 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
     ) -> Result<Option<SearchNode<W>>, ExploreError> {
         let mut stages = node.stages.clone();
         stages.push(stage);
-        let open = self.open(&stages);
-        if open.is_empty() {
+        let uncut_services = self.uncut_services(&stages);
+        if uncut_services.is_empty() {
             return Ok(None);
         }
         self.cuts.tries += 1;
@@ -224,7 +223,7 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         let mut after = node.after.clone();
         after.push(states.after);
         let mut survives = false;
-        for index in open {
+        for index in uncut_services {
             let (worst, probability) = down_probability(&states, index);
             if probability == 0.0 {
                 survives = true;
@@ -263,8 +262,9 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
         // A fault that completes a cut sequence alone cannot be in a larger stage of a minimal one.
         possible.retain(|fault| {
             let stages = [&node.stages[..], &[vec![*fault]]].concat();
-            !self.open(&stages).is_empty()
+            !self.uncut_services(&stages).is_empty()
         });
+        // Each partial combination comes with the first index of `possible` that may extend it.
         let mut all: Vec<(Stage, usize)> = vec![(Vec::new(), 0)];
         for _ in 0..size {
             all = all

@@ -286,11 +286,7 @@ impl<'m, const W: usize> Explorer<'m, W> {
         self.generator.set_phases(Phases::Every, limit);
         self.generator.set_samples(0);
         if let Some(graph) = self.enumerate(&begin)? {
-            collector.flags.join(graph.flags);
-            for end in graph.ends() {
-                collector.add(&self.services, self.model(), &end, 1.0);
-            }
-            graph.recycle(&mut self.generator);
+            self.collect_ends(graph, 1.0, &mut collector);
             return Ok(collector.finish(depth, every, self.limits.rests));
         }
         self.generator.set_samples(SAMPLES);
@@ -313,21 +309,27 @@ impl<'m, const W: usize> Explorer<'m, W> {
                 };
                 let limit = ways * self.limits.restless;
                 let graph = Graph::list(&mut self.generator, after_event, limit, self.watchdog)?;
-                collector.flags.join(graph.flags);
-                let share = 1.0 / draws as f64;
-                let ends = match graph.cut_off {
-                    true => vec![graph.tail()],
-                    false => graph.ends(),
-                };
-                for end in ends {
-                    collector.add(&self.services, self.model(), &end, share);
-                }
-                graph.recycle(&mut self.generator);
+                self.collect_ends(graph, 1.0 / draws as f64, &mut collector);
             }
         }
         Ok(collector.finish(depth, false, self.limits.rests))
     }
 
+    /// Adds the quiescent states of a graph that stands for this `share` of the offset combinations.
+    fn collect_ends(&mut self, graph: Graph<W>, share: f64, collector: &mut Collector<W>) {
+        collector.flags.join(graph.flags);
+        let ends = if graph.cut_off {
+            vec![graph.tail()]
+        } else {
+            graph.ends()
+        };
+        for end in ends {
+            collector.add(&self.services, self.model(), &end, share);
+        }
+        graph.recycle(&mut self.generator);
+    }
+
+    /// The graph of all offset combinations; `None` if it exceeds the limit.
     fn enumerate(
         &mut self,
         begin: impl Fn(
@@ -421,22 +423,12 @@ pub fn waiting_for<const W: usize>(situation: &TimedState<W>, timer: Timer) -> O
 }
 
 /// Accumulates distinct quiescent states.
+#[derive(Default)]
 struct Collector<const W: usize> {
     flags: EventFlags,
     numbers: HashMap<TimedState<W>, usize, BuildWordHasher>,
     list: Vec<QuiescentState<W>>,
     after: Nanos,
-}
-
-impl<const W: usize> Default for Collector<W> {
-    fn default() -> Self {
-        Collector {
-            flags: EventFlags::default(),
-            numbers: HashMap::default(),
-            list: Vec::new(),
-            after: Nanos::ZERO,
-        }
-    }
 }
 
 impl<const W: usize> Collector<W> {

@@ -7,6 +7,7 @@ use super::quiescent::{Act, Explorer, QuiescentStates};
 use super::watchdog::ExploreError;
 use crate::automaton::{Command, NodeSet, ProcessCommand, SetId, Timer, TimerClass};
 use crate::engine::branch::Wait;
+use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::sort::Sort;
 use crate::world::hang::HANGS;
@@ -64,9 +65,8 @@ pub fn after_repairs<const W: usize>(
     mut enough: impl FnMut(&QuiescentStates<W>) -> bool,
 ) -> Result<QuiescentStates<W>, ExploreError> {
     let usual = waits(healthy);
-    let mut useless: Vec<(Timer, Wait)> = Vec::new();
     // Visited states: an operator's unsuccessful retry returns to one of them.
-    let mut before: Vec<QuiescentStates<W>> = Vec::new();
+    let mut visited: Vec<QuiescentStates<W>> = Vec::new();
     let mut now = from.clone();
     let mut last = None;
     for _ in 0..MAX_RECOVERY_STEPS {
@@ -78,27 +78,25 @@ pub fn after_repairs<const W: usize>(
         let mut pending = waits(&now);
         pending.order_by_key(|(timer, _)| Some(*timer) <= last);
         for (timer, wait) in pending {
-            let (usual, is_operator) =
-                (usual.contains(&(timer, wait)), may_respond(explorer, timer));
-            let failure = usual && !is_operator;
-            if failure || useless.contains(&(timer, wait)) || !is_random(explorer, timer) {
+            let is_usual = usual.contains(&(timer, wait));
+            let is_operator = may_respond(explorer, timer);
+            let is_failure = is_usual && !is_operator;
+            if is_failure || !is_random(explorer, timer) {
                 continue;
             }
             let after = explorer.after(&now, &[Act::Happen(timer, wait)])?;
-            let is_visited = after.are_among(&now) || before.iter().any(|old| after.are_among(old));
+            let is_visited =
+                after.are_among(&now) || visited.iter().any(|old| after.are_among(old));
             // An operator who responds to the incident may have to stop a hung process.
-            let breaks = after.breaks && (usual || !is_operator);
+            let breaks = after.breaks && (is_usual || !is_operator);
             if breaks || after.planned || is_visited {
-                useless.push((timer, wait));
                 continue;
             }
             (next, last) = (Some(after), Some(timer));
             break;
         }
         let Some(after) = next else { break };
-        // Actions that had no effect before may help in the new state.
-        useless.clear();
-        before.push(std::mem::replace(&mut now, after));
+        visited.push(std::mem::replace(&mut now, after));
     }
     Ok(now)
 }
@@ -109,7 +107,19 @@ pub fn remedy<const W: usize>(
     from: &QuiescentStates<W>,
     index: usize,
 ) -> Result<Option<Remedy>, ExploreError> {
-    let model = explorer.model();
+    for (remedy, command) in possible_remedies(explorer.model(), from) {
+        if works(&explorer.after(from, &[Act::Order(command)])?, index) {
+            return Ok(Some(remedy));
+        }
+    }
+    Ok(None)
+}
+
+/// Every action of every protocol, then the start of each process that is missing somewhere.
+fn possible_remedies<const W: usize>(
+    model: &Model<W>,
+    from: &QuiescentStates<W>,
+) -> Vec<(Remedy, Command<W>)> {
     let registry = model.registry();
     let all = registry.all_nodes();
     let mut candidates: Vec<(Remedy, Command<W>)> = Vec::new();
@@ -153,12 +163,7 @@ pub fn remedy<const W: usize>(
         };
         candidates.push((remedy, start));
     }
-    for (remedy, command) in candidates {
-        if works(&explorer.after(from, &[Act::Order(command)])?, index) {
-            return Ok(Some(remedy));
-        }
-    }
-    Ok(None)
+    candidates
 }
 
 /// The timers running in any of these quiescent states, sorted.

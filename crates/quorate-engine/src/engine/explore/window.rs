@@ -5,16 +5,11 @@
 
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet};
 use crate::engine::event_loop::{EventLoop, SimulationError};
+use crate::engine::loss::{FIRST_LOSS, MAX_EVENTS, MAX_REACTION_TIME};
 use crate::model::Model;
 use crate::model::measure::Condition;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Time of the first loss: one hour, by which the initial transient is over.
-const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
-/// Time allowed for reactions before the service is read: one day.
-const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
-/// Number of events after which a reaction counts as endless.
-const MAX_EVENTS: u64 = 10_000_000;
 /// Tolerance of the bisection: 10 ms. A bracket of a minute then takes 13 steps.
 const PRECISION: Nanos = Nanos(10_000_000);
 

@@ -17,6 +17,7 @@
 use super::variates::Variates;
 use crate::automaton::{Nanos, Timer};
 use crate::engine::branch::{Overflow, Phases, SuccessorGenerator, TimedState, Wait, Waiting};
+use crate::engine::readings::ServiceReading;
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 use crate::sort::Sort;
@@ -79,6 +80,13 @@ pub enum NotBiased {
     /// The successors of a step cannot be enumerated.
     #[error("{0}")]
     Overflow(#[from] Overflow),
+}
+
+/// A transition of the continuous-time chain.
+struct Rate {
+    to: u32,
+    is_failure: bool,
+    per_s: f64,
 }
 
 /// A transition of the embedded chain.
@@ -175,7 +183,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
         sampler.intern(start.clone())?;
         sampler.expand(0)?;
         let row = sampler.row(0);
-        if row.reading.condition >= Condition::ReadOnly {
+        if row.reading.is_down() {
             return Err(NotBiased::DownAtStart);
         }
         if row.transitions.is_empty() {
@@ -245,7 +253,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
             }
             let u = self.variates.uniform();
             let row = self.row(at);
-            let down = row.reading.condition >= Condition::ReadOnly;
+            let down = row.reading.is_down();
             if row.reading.condition != Condition::Up {
                 let seconds = weight * row.sojourn_s;
                 sums.failed_s += (1.0 - row.reading.success) * seconds;
@@ -293,7 +301,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
             }
             let u = self.variates.uniform();
             let row = self.row(at);
-            up &= row.reading.condition < Condition::ReadOnly;
+            up &= !row.reading.is_down();
             sums.length_s += row.sojourn_s;
             if up {
                 sums.up_to_outage_s += row.sojourn_s;
@@ -342,7 +350,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
         self.check_cancelled()?;
         let situation = self.situations[state as usize].clone();
         let mut total = 0.0;
-        let mut transitions: Vec<(u32, bool, f64)> = Vec::new();
+        let mut transitions: Vec<Rate> = Vec::new();
         let running: Vec<(Timer, u32, f64)> = stages(&situation)
             .map(|(timer, fit, stage)| {
                 let stages = &self.generator.waiting().fit(fit).phases.stages;
@@ -356,33 +364,33 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
                 continue;
             }
             total += rate;
-            let failure = self.failures.contains(&(timer, fit));
+            let is_failure = self.failures.contains(&(timer, fit));
             let mut next = Vec::new();
             for successor in (self.generator).end_stage(&situation, timer, Nanos::ZERO)? {
                 self.skip_vanishing(successor.situation, successor.probability, &mut next)?;
             }
             for (situation, probability) in next {
                 let to = self.intern(situation)?;
-                let entry = (transitions.iter_mut()).find(|(t, f, _)| (*t, *f) == (to, failure));
-                match entry {
-                    Some((_, _, sum)) => *sum += rate * probability,
-                    None => transitions.push((to, failure, rate * probability)),
+                let per_s = rate * probability;
+                let is_same = |other: &&mut Rate| other.to == to && other.is_failure == is_failure;
+                match transitions.iter_mut().find(is_same) {
+                    Some(existing) => existing.per_s += per_s,
+                    None => transitions.push(Rate {
+                        to,
+                        is_failure,
+                        per_s,
+                    }),
                 }
             }
         }
         let model = self.generator.model();
         let service = &model.services()[self.service];
-        let reading = service.read(&situation.state);
-        let down = reading.condition >= Condition::ReadOnly;
+        let ServiceReading { reading, cause } = ServiceReading::of(service, &situation.state);
         self.rows[state as usize] = Some(Row {
             sojourn_s: 1.0 / total,
             transitions: bias(&transitions, total),
             reading,
-            cause: if down {
-                service.blame.cause(&situation.state)
-            } else {
-                0
-            },
+            cause,
         });
         if total == 0.0 {
             return Err(NotBiased::NoReturn);
@@ -447,35 +455,36 @@ fn stages<const W: usize>(situation: &TimedState<W>) -> impl Iterator<Item = (Ti
 /// Computes the true and biased probability of each transition. If repairs are possible, no failure
 /// is made less likely, because likelihood ratios would then grow without bound along a path of
 /// many failures.
-fn bias(transitions: &[(u32, bool, f64)], total: f64) -> Vec<Transition> {
-    let shares = |expected: bool| {
-        let transitions = transitions
-            .iter()
-            .filter(move |(_, failure, _)| *failure == expected);
-        transitions.map(|(_, _, rate)| rate / total)
-    };
-    let repairs: f64 = shares(false).sum();
+fn bias(rates: &[Rate], total: f64) -> Vec<Transition> {
+    let probability = |rate: &Rate| rate.per_s / total;
+    let failures = || rates.iter().filter(|rate| rate.is_failure).map(probability);
+    let repairs: f64 = rates
+        .iter()
+        .filter(|rate| !rate.is_failure)
+        .map(probability)
+        .sum();
     let min = match repairs > 0.0 {
-        true if shares(true).sum::<f64>() < FAILURE_BIAS => {
-            min_failure_probability(shares(true).collect())
+        true if failures().sum::<f64>() < FAILURE_BIAS => {
+            min_failure_probability(failures().collect())
         }
         true => 0.0,
         // Only failures are possible: make them equally likely.
-        false => 1.0 / transitions.len() as f64,
+        false => 1.0 / rates.len() as f64,
     };
     let biased_probability = |natural: f64| match repairs > 0.0 {
         true => natural.max(min),
         false => min,
     };
-    let for_failures: f64 = shares(true).map(biased_probability).sum();
-    (transitions.iter())
-        .map(|&(to, failure, rate)| Transition {
-            to,
-            probability: rate / total,
-            biased: if failure {
-                biased_probability(rate / total)
+    let for_failures: f64 = failures().map(biased_probability).sum();
+    rates
+        .iter()
+        .map(|rate| Transition {
+            to: rate.to,
+            probability: probability(rate),
+            biased: if rate.is_failure {
+                biased_probability(probability(rate))
             } else {
-                (1.0 - for_failures) * (rate / total) / repairs
+                (1.0 - for_failures) * probability(rate) / repairs
             },
         })
         .collect()
@@ -516,7 +525,11 @@ mod tests {
         let total = transitions.iter().map(|(_, rate)| rate).sum();
         let transitions: Vec<_> = transitions
             .iter()
-            .map(|(failure, rate)| (1, *failure, *rate))
+            .map(|&(is_failure, per_s)| Rate {
+                to: 1,
+                is_failure,
+                per_s,
+            })
             .collect();
         let biased = bias(&transitions, total);
         assert!(

@@ -6,6 +6,7 @@
 use super::pilot::Counts;
 use crate::automaton::{Delay, Nanos, Registry, Timer};
 use crate::engine::branch::Distance;
+use crate::engine::delays::mean_of;
 
 /// Marks a timer that is in no cut set.
 pub(super) const NO_EVENT: u8 = u8::MAX;
@@ -68,12 +69,7 @@ impl Levels {
     /// Bit index of the event with this timer and delay, or [`NO_EVENT`].
     #[inline]
     pub(super) fn event(&self, timer: Timer, delay: Delay) -> u8 {
-        let mean_s = match delay {
-            Delay::Fixed(time) => time.seconds(),
-            Delay::Uniform { low, high } => 0.5 * (low.seconds() + high.seconds()),
-            Delay::Drawn(id) => self.means_s[id.0 as usize],
-            Delay::FixedThenDrawn(time, id) => time.seconds() + self.means_s[id.0 as usize],
-        };
+        let mean_s = mean_of(delay, |id| self.means_s[id.0 as usize]);
         let bit = self.distance.bit(timer, mean_s);
         bit.map_or(NO_EVENT, |bit| bit as u8)
     }
@@ -122,8 +118,8 @@ impl Levels {
         self.likely.resize(counts.len(), false);
         for (distance, counts) in counts.iter().enumerate() {
             if counts.arrivals > 0 && counts.probability > 0.0 {
-                let failed = counts.clones as f64 / counts.successes.max(1) as f64;
-                let clones = failed.clamp(1.0, MAX_CLONES_PER_ARRIVAL);
+                let clones_per_success = counts.clones as f64 / counts.successes.max(1) as f64;
+                let clones = clones_per_success.clamp(1.0, MAX_CLONES_PER_ARRIVAL);
                 let mean = counts.probability / counts.arrivals as f64;
                 self.factors[distance] = (mean / clones).min(1.0);
                 self.likely[distance] =

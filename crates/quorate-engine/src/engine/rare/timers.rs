@@ -43,8 +43,8 @@ pub(super) struct Age {
 pub(super) struct Timers {
     pub queue: EventQueue,
     /// Records of the tracked timers only, since every clone copies them.
-    runs: Vec<Arming>,
-    /// Index of each timer in `runs`; `usize::MAX` if it is not tracked.
+    armings: Vec<Arming>,
+    /// Index of each timer in `armings`; `usize::MAX` if it is not tracked.
     indices: Arc<[usize]>,
     /// Cut-set events that can still occur, one bit each.
     pub possible: u128,
@@ -53,6 +53,7 @@ pub(super) struct Timers {
     pub wait_until: Nanos,
     /// Whether the open window reveals which timers expire in it.
     informed: bool,
+    /// Serial number of the latest window; `window_step` is the step in which it opened.
     window: u32,
     window_step: u32,
 }
@@ -75,7 +76,7 @@ impl Timers {
         };
         Timers {
             queue: EventQueue::new(timers),
-            runs: vec![idle; followed.len()],
+            armings: vec![idle; followed.len()],
             indices: indices.into(),
             possible: 0,
             step: 0,
@@ -88,7 +89,7 @@ impl Timers {
 
     pub fn copy_from(&mut self, other: &Timers) {
         self.queue.copy_from(&other.queue);
-        self.runs.clone_from(&other.runs);
+        self.armings.clone_from(&other.armings);
         self.possible = other.possible;
         self.step = other.step;
         self.wait_until = other.wait_until;
@@ -97,26 +98,21 @@ impl Timers {
         self.window_step = other.window_step;
     }
 
-    pub fn clear(&mut self) {
-        self.queue.clear();
-        self.possible = 0;
-        self.step = 0;
-        self.wait_until = Nanos::ZERO;
-        self.informed = false;
-        self.window = 0;
-        self.window_step = 0;
-    }
-
     #[inline]
     pub fn now(&self) -> Nanos {
         self.queue.now()
     }
 
-    /// Opens a window that ends at `until`. `informed` means that it depends on the sampled expiry
-    /// times.
-    pub fn open_window(&mut self, until: Nanos, informed: bool) {
+    /// Opens a window whose end depends on the sampled expiry times.
+    pub fn open_window(&mut self, until: Nanos) {
+        self.open_blind_window(until);
+        self.informed = true;
+    }
+
+    /// Opens a window that reveals nothing about the sampled expiry times.
+    pub fn open_blind_window(&mut self, until: Nanos) {
         self.wait_until = until;
-        self.informed = informed;
+        self.informed = false;
         self.window += 1;
         self.window_step = self.step;
     }
@@ -132,16 +128,18 @@ impl Timers {
 
     #[inline]
     fn tracked_index(&self, timer: Timer) -> Option<usize> {
-        Some(self.indices[timer.0 as usize]).filter(|index| *index < self.runs.len())
+        Some(self.indices[timer.0 as usize]).filter(|index| *index < self.armings.len())
     }
 
     #[inline]
     fn forget_event(&mut self, timer: Timer) {
-        if let Some(run) = self.tracked_index(timer).map(|index| &mut self.runs[index])
-            && run.event != NO_EVENT
+        if let Some(arming) = self
+            .tracked_index(timer)
+            .map(|index| &mut self.armings[index])
+            && arming.event != NO_EVENT
         {
-            self.possible &= !(1 << run.event);
-            run.event = NO_EVENT;
+            self.possible &= !(1 << arming.event);
+            arming.event = NO_EVENT;
         }
     }
 
@@ -150,7 +148,7 @@ impl Timers {
     pub fn event(&self, timer: Timer) -> u128 {
         match self
             .tracked_index(timer)
-            .map(|index| self.runs[index].event)
+            .map(|index| self.armings[index].event)
         {
             None | Some(NO_EVENT) => 0,
             Some(event) => 1 << event,
@@ -161,16 +159,16 @@ impl Timers {
     /// function or its expiry is already revealed.
     #[inline]
     pub fn age(&self, timer: Timer) -> Option<Age> {
-        let run = &self.runs[self.tracked_index(timer)?];
-        if !run.has_hazard || run.floor >= run.drawn {
+        let arming = &self.armings[self.tracked_index(timer)?];
+        if !arming.has_hazard || arming.floor >= arming.drawn {
             return None;
         }
         let (rest, pace) = self.queue.rest(timer)?;
-        let age = run.drawn.since(rest);
+        let age = arming.drawn.since(rest);
         Some(Age {
-            delay: run.delay,
+            delay: arming.delay,
             age_s: age.seconds(),
-            floor_s: age.max(run.floor).seconds(),
+            floor_s: age.max(arming.floor).seconds(),
             pace,
         })
     }
@@ -179,7 +177,7 @@ impl Timers {
     pub fn run_out_at(&mut self, timer: Timer, age: &Age, age_s: f64) {
         let rest = Nanos::from_seconds(age_s - age.age_s);
         let index = self.tracked_index(timer).expect("it has an age");
-        self.runs[index].drawn = Nanos::from_seconds(age.age_s) + rest;
+        self.armings[index].drawn = Nanos::from_seconds(age.age_s) + rest;
         self.queue.arm(timer, rest);
         if age.pace != 1.0 {
             self.queue.pace(timer, age.pace);
@@ -195,15 +193,15 @@ impl Timers {
         else {
             return;
         };
-        let run = &mut self.runs[index];
+        let arming = &mut self.armings[index];
         let open = self.informed && now < self.wait_until;
-        if !open || run.armed > window_step || run.floor_window == window {
+        if !open || arming.armed > window_step || arming.floor_window == window {
             return;
         }
         let left_s = self.wait_until.since(now).seconds() * pace;
-        let floor = run.drawn.since(rest) + Nanos::from_seconds(left_s);
-        run.floor = run.floor.max(floor);
-        run.floor_window = window;
+        let floor = arming.drawn.since(rest) + Nanos::from_seconds(left_s);
+        arming.floor = arming.floor.max(floor);
+        arming.floor_window = window;
     }
 }
 
@@ -219,9 +217,9 @@ impl Scheduler for TrajectoryDriver<'_> {
     fn start(&mut self, timer: Timer, &delay: &Delay, _stream: StreamId) -> bool {
         let drawn = self.variates.delay(delay);
         let timers = &mut *self.timers;
-        let runs = timers.queue.start(timer, drawn);
+        let is_pending = timers.queue.start(timer, drawn);
         let Some(index) = timers.tracked_index(timer) else {
-            return runs;
+            return is_pending;
         };
         timers.forget_event(timer);
         let event = if self.levels.has_event(timer) && drawn < Nanos::NEVER {
@@ -232,7 +230,7 @@ impl Scheduler for TrajectoryDriver<'_> {
         if event != NO_EVENT {
             timers.possible |= 1 << event;
         }
-        timers.runs[index] = Arming {
+        timers.armings[index] = Arming {
             delay,
             drawn,
             floor: Nanos::ZERO,
@@ -241,7 +239,7 @@ impl Scheduler for TrajectoryDriver<'_> {
             event,
             has_hazard: self.variates.delays.has_hazard(delay),
         };
-        runs
+        is_pending
     }
 
     // An event scheduled beyond `NEVER` still counts as possible.

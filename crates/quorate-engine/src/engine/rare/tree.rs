@@ -56,6 +56,7 @@ enum OnReturn {
     RegainsWeight(f64),
 }
 
+/// A split from which a trajectory has not yet returned. Nested splits form a stack.
 #[derive(Clone, Copy)]
 struct Frame {
     distance: u32,
@@ -79,6 +80,7 @@ struct Trajectory<const W: usize> {
     /// The possible events from which `distance` was computed.
     possible: u128,
     distance: u32,
+    /// The events that would reduce `distance`, one bit each.
     nearer: u128,
     /// Whether the trajectory was split and has not yet reached the awaited event.
     leaving: bool,
@@ -91,6 +93,7 @@ struct Trajectory<const W: usize> {
 }
 
 impl<const W: usize> Trajectory<W> {
+    /// Makes this a new clone of `other`, reusing the allocations.
     fn copy_from(&mut self, other: &Trajectory<W>) {
         self.state.copy_from(&other.state);
         self.timers.copy_from(&other.timers);
@@ -279,7 +282,6 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let registry = self.model.registry();
         let mut state = registry.blank_state();
         let mut timers = Timers::new(registry.timer_count(), &self.random_timers);
-        timers.clear();
         let mut driver = TrajectoryDriver {
             timers: &mut timers,
             variates: &mut self.variates,
@@ -324,7 +326,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// Simulates a trajectory to its end.
     fn simulate(&mut self, trajectory: &mut Trajectory<W>) {
         if trajectory.timers.now() == Nanos::ZERO && trajectory.frames.is_empty() {
-            self.consider(trajectory);
+            self.return_or_split(trajectory);
         }
         // Windows that are far too short for their level pass without any event.
         let mut empty_windows = 0;
@@ -350,7 +352,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 }
                 return;
             }
-            if self.consider(trajectory) == Continuation::Ends {
+            if self.return_or_split(trajectory) == Continuation::Ends {
                 return;
             }
         }
@@ -392,7 +394,17 @@ impl<'m, const W: usize> Splitter<'m, W> {
         if in_cut || timers.possible != possible || transient.is_active() {
             transient.follow(&timers.queue, &self.reactions, timers.possible & !possible);
         }
-        let mut touched = disturbance.measures | disturbance.blames & trajectory.observation.down;
+        let touched = disturbance.measures | disturbance.blames & trajectory.observation.down;
+        self.update_measures(trajectory, time, touched);
+        if let Some(automaton) = disturbance.runaway() {
+            self.run_away(time, automaton);
+        }
+    }
+
+    /// Accumulates the `touched` measures, except services whose cached reading is unchanged.
+    #[inline(always)]
+    fn update_measures(&mut self, trajectory: &mut Trajectory<W>, time: Nanos, mut touched: u64) {
+        let model = self.model;
         if let Some(calls) = &self.calls
             && touched & model.service_bits() != 0
         {
@@ -419,9 +431,6 @@ impl<'m, const W: usize> Splitter<'m, W> {
                     trajectory.weight,
                 );
             }
-        }
-        if let Some(automaton) = disturbance.runaway() {
-            self.run_away(time, automaton);
         }
     }
 
@@ -458,7 +467,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// A clone opens windows of its own and the original does not, but both must detect the return
     /// at the same events.
     #[inline]
-    fn consider(&mut self, trajectory: &mut Trajectory<W>) -> Continuation {
+    fn return_or_split(&mut self, trajectory: &mut Trajectory<W>) -> Continuation {
         let open = trajectory.timers.wait_until > trajectory.timers.now();
         if open && (trajectory.leaving || trajectory.frames.is_empty()) {
             return Continuation::Continues;
@@ -547,10 +556,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
         let longest = now + self.levels.window(distance);
         if longest <= self.from {
             // The window lies within the warm-up.
-            trajectory.timers.open_window(longest, false);
+            trajectory.timers.open_blind_window(longest);
             return;
         }
-        let end = self.open(trajectory);
+        let end = self.collect_window(trajectory);
         let probability = self.window.probability();
         if self.pilot.is_some() {
             self.note_window(trajectory, probability);
@@ -559,7 +568,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             self.make_clones(trajectory, probability);
         }
         match self.window.first(&trajectory.timers, end) {
-            None => trajectory.timers.open_window(end, true),
+            None => trajectory.timers.open_window(end),
             Some(first) => {
                 // The clones represent this case.
                 (self.accumulator).close(&trajectory.observation, now, trajectory.weight);
@@ -570,7 +579,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                 trajectory.weight = 0.0;
                 trajectory.leaving = true;
                 trajectory.arrived = None;
-                trajectory.timers.open_window(first, true);
+                trajectory.timers.open_window(first);
             }
         }
     }
@@ -590,13 +599,13 @@ impl<'m, const W: usize> Splitter<'m, W> {
     fn count_likely(&mut self, trajectory: &mut Trajectory<W>) {
         trajectory.idle = Some(trajectory.possible);
         if trajectory.weight > 0.0 && trajectory.nearer != 0 {
-            self.open(trajectory);
+            self.collect_window(trajectory);
             self.note_window(trajectory, self.window.probability());
         }
     }
 
     /// Collects the awaited timers of a new window and returns its end.
-    fn open(&mut self, trajectory: &Trajectory<W>) -> Nanos {
+    fn collect_window(&mut self, trajectory: &Trajectory<W>) -> Nanos {
         let timers = &trajectory.timers;
         let now = timers.now();
         let mut end = self.end.min(now + self.levels.window(trajectory.distance));
@@ -626,6 +635,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
     fn make_clones(&mut self, trajectory: &Trajectory<W>, probability: f64) {
         let is_recovering = trajectory.transient.recovering != 0;
         let factor = (self.levels).factor(trajectory.distance, probability, is_recovering);
+        // Random rounding keeps the expected total weight of the clones exact.
         let clones = (probability / factor + self.variates.uniform()) as u64;
         if let Some(pilot) = &mut self.pilot {
             pilot.at(trajectory.distance).clones += clones;
@@ -652,7 +662,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
                     forced::resample(&mut self.variates, &mut clone.timers, *timer, first);
                 }
             }
-            clone.timers.open_window(first, true);
+            clone.timers.open_window(first);
             if let Some(calls) = &self.calls {
                 let (old, new) = (&trajectory.timers.queue, &clone.timers.queue);
                 let redrawn = self.random_timers.iter().copied();
