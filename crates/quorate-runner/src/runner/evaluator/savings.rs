@@ -141,60 +141,62 @@ impl<'a> Savings<'a> {
             .map(|(name, _)| &**name)
             .collect();
         let sampled = self.by_incidents(scenario, &affected, progress)?;
-        let mut replications = if sampled.is_empty() {
-            0
-        } else {
-            self.record.replications
-        };
         affected.retain(|name| sampled.iter().all(|saving| saving.service != *name));
-        let mut results = Vec::new();
-        if !affected.is_empty() {
-            let (screened, decided) = self.screen(scenario, &affected, progress)?;
-            let is_open = |name: &&str| !decided.iter().any(|saving| saving.service == *name);
-            let open: Vec<&str> = affected.iter().copied().filter(is_open).collect();
-            let partial = match screened {
-                Some(screened) if open.is_empty() => screened,
-                partial => {
-                    self.simulate(scenario, &open, partial, self.pilot.replications, progress)?
-                }
-            };
-            let run = partial.so_far();
-            replications = run.replications;
-            results = savings(self.pilot_run(), &run);
-            results.extend(decided);
-            if let Some(ranked) = results
-                .iter_mut()
-                .find(|saving| saving.service == self.name)
-            {
-                let evaluator = ChangeEvaluator {
-                    service: &self.name,
-                    before: self.record,
-                    files: self.files,
-                    config: self.config,
-                };
-                let part = Read::downtime_of(&self.name).of(scenario, self.files);
-                let evaluation = evaluator.evaluate(
-                    &part,
-                    Some(partial),
-                    Some(run.replications),
-                    &|_| true,
-                    progress,
-                )?;
-                replications = evaluation.run.replications;
-                let service = evaluation.run.service(&self.name);
-                if let (Some(service), Some(saved)) = (service, evaluation.saved) {
-                    *ranked = Saving::of(&self.name, service, saved);
-                }
-            }
-        }
+        let (simulated, replications) = if !affected.is_empty() {
+            self.by_simulation(scenario, &affected, progress)?
+        } else if !sampled.is_empty() {
+            (Vec::new(), self.record.replications)
+        } else {
+            (Vec::new(), 0)
+        };
         let of_service = |(name, _): &(String, String)| {
-            let simulated = sampled
-                .iter()
-                .chain(&results)
-                .find(|saving| saving.service == *name);
-            simulated.map_or_else(|| self.unaffected(name), Saving::clone)
+            let mut estimated = sampled.iter().chain(&simulated);
+            let saving = estimated.find(|saving| saving.service == *name);
+            saving.map_or_else(|| self.unaffected(name), Saving::clone)
         };
         Ok((parts().map(of_service).collect(), replications))
+    }
+
+    /// The savings of the `affected` services from a pilot run, which continues for the ranked one until
+    /// its saving is clear. Also returns the replications.
+    fn by_simulation(
+        &self,
+        scenario: &Scenario,
+        affected: &[&str],
+        progress: &dyn ProgressObserver,
+    ) -> Result<(Vec<Saving>, u64), RunError> {
+        let (screened, decided) = self.screen(scenario, affected, progress)?;
+        let is_open = |name: &&str| !decided.iter().any(|saving| saving.service == *name);
+        let open: Vec<&str> = affected.iter().copied().filter(is_open).collect();
+        let partial = match screened {
+            Some(screened) if open.is_empty() => screened,
+            partial => {
+                self.simulate(scenario, &open, partial, self.pilot.replications, progress)?
+            }
+        };
+        let run = partial.so_far();
+        let mut results = savings(self.pilot_run(), &run);
+        results.extend(decided);
+        let Some(ranked) = results
+            .iter()
+            .position(|saving| saving.service == self.name)
+        else {
+            return Ok((results, run.replications));
+        };
+        let evaluator = ChangeEvaluator {
+            service: &self.name,
+            before: self.record,
+            files: self.files,
+            config: self.config,
+        };
+        let part = Read::downtime_of(&self.name).of(scenario, self.files);
+        let first = Some(run.replications);
+        let evaluation = evaluator.evaluate(&part, Some(partial), first, &|_| true, progress)?;
+        let service = evaluation.run.service(&self.name);
+        if let (Some(service), Some(saved)) = (service, evaluation.saved) {
+            results[ranked] = Saving::of(&self.name, service, saved);
+        }
+        Ok((results, evaluation.run.replications))
     }
 
     /// Simulates `services` of a variant up to `replications`, continuing a partial run if given.

@@ -47,23 +47,23 @@ impl ChangeEvaluator<'_> {
         let is_complete = |run: &RunOutcome| run.replications >= self.config.replications;
         let interim = |run: &RunOutcome| paired::first_look(self.before, run, self.service);
         let is_clear = |seen: &paired::Seen| seen.is_clear && decides(&seen.down);
-        let is_enough =
+        let can_stop =
             &|run: &RunOutcome| !is_complete(run) && interim(run).as_ref().is_none_or(is_clear);
         let partial = simulate(first.map(|first| InterimAnalysis {
             partial,
             first,
-            is_enough,
+            is_enough: can_stop,
         }))?;
         let mut run = partial.in_full();
-        let is_complete = is_complete(&run);
-        if !is_complete && let Some(seen) = interim(&run).filter(is_clear) {
+        let stopped_early = !is_complete(&run);
+        if stopped_early && let Some(seen) = interim(&run).filter(is_clear) {
             return Ok(self.with_interim(run, &seen));
         }
         // With this few replications, skip the slower engines if simulation already decides.
         let was_extended = first.is_some_and(|first| first < run.replications);
         if was_extended && run.replications < paired::FEWEST {
             let evaluation = self.with_saving(run);
-            if self.is_enough(&evaluation, decides) {
+            if self.is_decisive(&evaluation, decides) {
                 return Ok(evaluation);
             }
             run = evaluation.run;
@@ -71,17 +71,15 @@ impl ChangeEvaluator<'_> {
         // Other engines estimate outages that are too rare for plain simulation.
         let evaluation = self.refined(run, changed, progress)?;
         // More replications would only lead to the same incidents again.
-        let is_sampled = evaluation
-            .run
-            .service(self.service)
-            .is_some_and(|service| service.unavailability_method == Some(MeanMethod::Incidents));
-        if is_complete || is_sampled || self.is_enough(&evaluation, decides) {
+        let is_sampled = self.is_by_incidents(&evaluation.run);
+        if !stopped_early || is_sampled || self.is_decisive(&evaluation, decides) {
             return Ok(evaluation);
         }
+        // Still undecided: spend all remaining replications.
         let remainder = InterimAnalysis {
             partial: Some(partial),
             first: self.config.replications,
-            is_enough,
+            is_enough: can_stop,
         };
         self.refined(simulate(Some(remainder))?.finish(), changed, progress)
     }
@@ -94,7 +92,12 @@ impl ChangeEvaluator<'_> {
         Evaluation { run, saved }
     }
 
-    fn is_enough(&self, evaluation: &Evaluation, decides: &dyn Fn(&Estimate) -> bool) -> bool {
+    fn is_by_incidents(&self, run: &RunOutcome) -> bool {
+        run.service(self.service)
+            .is_some_and(|service| service.unavailability_method == Some(MeanMethod::Incidents))
+    }
+
+    fn is_decisive(&self, evaluation: &Evaluation, decides: &dyn Fn(&Estimate) -> bool) -> bool {
         let down = |run: &RunOutcome| Some(run.service(self.service)?.unavailability);
         let estimates = down(self.before)
             .zip(down(&evaluation.run))

@@ -74,12 +74,7 @@ struct Sums {
     down_s: f64,
 }
 
-/// The rows of one service, the largest first.
-pub(super) fn table(
-    runs: Replications<'_>,
-    service: usize,
-    design: (&Scenario, &Names),
-) -> Vec<Risk> {
+fn sums_by_stratum<'a>(runs: &'a Replications<'_>, service: usize) -> BTreeMap<&'a Stratum, Sums> {
     let mut strata: BTreeMap<&Stratum, Sums> = BTreeMap::new();
     for totals in runs.strata() {
         let sums = strata.entry(&totals.stratum).or_default();
@@ -89,8 +84,17 @@ pub(super) fn table(
         };
         sums.down_s += totals.services[service].down_s;
     }
+    strata
+}
+
+/// The incidents of each row, and the row of each stratum. The usual course of an initiator counts all
+/// its incidents, so those that deviate are taken from it.
+fn assign_rows<'a>(
+    strata: &BTreeMap<&'a Stratum, Sums>,
+    design: (&Scenario, &Names),
+) -> (BTreeMap<Row, f64>, BTreeMap<&'a Stratum, Row>) {
     let (mut rows, mut row_of) = (BTreeMap::<Row, f64>::new(), BTreeMap::new());
-    for (stratum, sums) in &strata {
+    for (stratum, sums) in strata {
         let usual = Stratum {
             initiator: stratum.initiator,
             course: Course::Usual,
@@ -100,31 +104,39 @@ pub(super) fn table(
         let deviated: f64 = deviated.map(|(_, sums)| sums.incidents).sum();
         let (parent, of_parent) = (row(&usual, design), strata[&usual]);
         let usual_incidents = (of_parent.incidents - deviated).max(f64::MIN_POSITIVE);
-        let target =
-            match sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents {
-                true => row(stratum, design),
-                false => parent.clone(),
-            };
+        let is_costly = sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents;
+        let target = if is_costly {
+            row(stratum, design)
+        } else {
+            parent.clone()
+        };
         *rows.entry(target.clone()).or_default() += sums.incidents;
         if stratum.course != Course::Usual {
             *rows.entry(parent).or_default() -= sums.incidents;
         }
         row_of.insert(*stratum, target);
     }
+    (rows, row_of)
+}
+
+/// The rows of one service, the largest first.
+pub(super) fn table(
+    runs: Replications<'_>,
+    service: usize,
+    (scenario, names): (&Scenario, &Names),
+) -> Vec<Risk> {
+    let (rows, row_of) = assign_rows(&sums_by_stratum(&runs, service), (scenario, names));
     let years = runs.all.len() as f64 * runs.config.horizon.years();
     let risk = |(row, incidents): (Row, f64)| {
-        let of_row = |totals: &StratumTotals, value: f64| match row_of[&totals.stratum] == row {
-            true => value,
-            false => 0.0,
-        };
+        let is_in_row = |totals: &StratumTotals| row_of[&totals.stratum] == row;
+        let of_row =
+            |totals: &StratumTotals, value: f64| if is_in_row(totals) { value } else { 0.0 };
         let largest = runs
             .strata()
             .map(|totals| of_row(totals, totals.failed[service].largest));
         let down_s = |totals: &StratumTotals| of_row(totals, totals.services[service].down_s);
         let downtime = runs.per_year(&down_s, largest.fold(0.0, f64::max));
-        let strata = runs
-            .strata()
-            .filter(|totals| row_of[&totals.stratum] == row);
+        let strata = runs.strata().filter(|totals| is_in_row(totals));
         let strata = strata.map(|totals| totals.name.clone()).collect();
         let ((kind, subject), with_second_fault) = row;
         let is_schedule = matches!(kind, "unknown" | "load") && downtime.estimate <= 0.0;
@@ -133,8 +145,8 @@ pub(super) fn table(
             per_year: incidents / years,
             downtime_s_each: downtime.estimate * years / incidents,
             downtime_s_per_year: downtime,
-            rate_basis: design.0.rate_basis(kind, &subject),
-            is_common_to_all_nodes: is_common(design.0, kind, &subject),
+            rate_basis: scenario.rate_basis(kind, &subject),
+            is_common_to_all_nodes: is_common(scenario, kind, &subject),
             kind,
             subject,
             with_second_fault,
