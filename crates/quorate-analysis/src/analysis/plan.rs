@@ -169,6 +169,12 @@ pub fn search(
     search.finish(Vec::new())
 }
 
+#[derive(Clone, Copy, PartialEq)]
+enum RunLength {
+    Usual,
+    UntilDecided,
+}
+
 /// The simulation of a design.
 struct Simulated {
     /// The model slice that the service depends on, as comparable text.
@@ -203,6 +209,27 @@ impl Simulated {
         let saved = self.saved.filter(|saved| saved.low > 0.0)?.estimate;
         (saved >= NEGLIGIBLE * base.judged.estimate).then_some(saved)
     }
+}
+
+/// The sets of changes to try together, given the index and the gain of each helpful one: ever more of
+/// those with the most gain for their price, and then those with the most gain.
+fn combinations(changes: &[Change], mut helpful: Vec<(usize, f64)>) -> Vec<Vec<usize>> {
+    let first = |helpful: &[(usize, f64)], count: usize| {
+        let mut chosen = Vec::from_iter(helpful.iter().take(count).map(|(index, _)| *index));
+        chosen.order();
+        chosen
+    };
+    helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
+    let strongest = first(&helpful, MAX_CHANGES);
+    let for_price = |(index, gain): &(usize, f64)| gain / changes[*index].cost_per_year.max(1.0);
+    helpful.order_by(|a, b| for_price(b).total_cmp(&for_price(a)));
+    let counts = 2..=helpful.len().min(MAX_CHANGES);
+    let mut combinations: Vec<Vec<usize>> = counts.map(|n| first(&helpful, n)).collect();
+    // Many cheap changes must not crowd out an expensive one that is needed.
+    if strongest.len() > 1 && !combinations.contains(&strongest) {
+        combinations.push(strongest);
+    }
+    combinations
 }
 
 struct Search<'a> {
@@ -309,29 +336,11 @@ impl<'a> Search<'a> {
         let mut helpful: Vec<(usize, f64)> = Vec::new();
         for index in 0..size.changes.len() {
             let simulated = self.assess(size, &[index], Some(base));
-            helpful.extend(
-                simulated
-                    .and_then(|design| design.gain(base))
-                    .map(|gain| (index, gain)),
-            );
+            if let Some(gain) = simulated.and_then(|design| design.gain(base)) {
+                helpful.push((index, gain));
+            }
         }
-        let first = |helpful: &[(usize, f64)], count: usize| {
-            let mut chosen: Vec<usize> = helpful.iter().take(count).map(|pair| pair.0).collect();
-            chosen.order();
-            chosen
-        };
-        helpful.order_by(|(_, a), (_, b)| b.total_cmp(a));
-        let strongest = first(&helpful, MAX_CHANGES);
-        let for_price =
-            |(index, gain): &(usize, f64)| gain / size.changes[*index].cost_per_year.max(1.0);
-        helpful.order_by(|a, b| for_price(b).total_cmp(&for_price(a)));
-        let counts = 2..=helpful.len().min(MAX_CHANGES);
-        let mut combinations: Vec<Vec<usize>> = counts.map(|n| first(&helpful, n)).collect();
-        // Many cheap changes must not crowd out an expensive one that is needed.
-        if strongest.len() > 1 && !combinations.contains(&strongest) {
-            combinations.push(strongest);
-        }
-        for chosen in combinations {
+        for chosen in combinations(&size.changes, helpful) {
             let simulated = self.assess(size, &chosen, Some(base));
             let is_priced = self.further.downtime_cost.is_some();
             if !is_priced && simulated.is_some_and(|simulated| simulated.misses == 0) {
@@ -365,32 +374,7 @@ impl<'a> Search<'a> {
             return None;
         }
         let evaluated = (size.scenario)(chosen).and_then(|scenario| {
-            let (measured, mut simulated) = self.evaluate(&scenario, base, false, &progress)?;
-            let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
-            let may_extend =
-                self.adaptive && self.extensions > 0 && self.further.required.is_none();
-            if !(may_extend && could_win && measured.needs_more_runs(self.allowed())) {
-                return Ok((measured, simulated));
-            }
-            self.extensions -= 1;
-            let confirmed = records::confirm(
-                &measured,
-                &scenario,
-                (self.targets, &self.further),
-                None,
-                &progress,
-            );
-            // More work is worth it only for a design that seems to meet its target.
-            if let Some(measured) = confirmed.map_err(|error| error.to_string())?
-                && !(measured.needs_more_runs(self.allowed())
-                    && measured.shortfall(self.allowed(), None) <= self.allowed())
-            {
-                simulated.misses = measured.misses.len();
-                return Ok((measured, simulated));
-            }
-            let (measured, extended) = self.evaluate(&scenario, base, true, &progress)?;
-            let saved = simulated.saved;
-            Ok((measured, Simulated { saved, ..extended }))
+            self.evaluate_and_extend(&scenario, base, cost_per_year, &progress)
         });
         // A run that was stopped half-way says nothing about its design.
         if self.is_stopped() {
@@ -427,14 +411,48 @@ impl<'a> Search<'a> {
         simulated
     }
 
-    /// Simulates and judges a design; with `extended` until its availability is decided.
+    /// Evaluates a design. If it could win and only sampling error leaves its verdict open, goes on to
+    /// its record, and then to a longer run.
+    fn evaluate_and_extend(
+        &mut self,
+        scenario: &Scenario,
+        base: Option<&Simulated>,
+        cost_per_year: f64,
+        progress: &dyn ProgressObserver,
+    ) -> Result<(Measured, Simulated), String> {
+        let (measured, mut simulated) =
+            self.evaluate(scenario, base, RunLength::Usual, progress)?;
+        let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
+        let may_extend = self.adaptive && self.extensions > 0 && self.further.required.is_none();
+        if !(may_extend && could_win && measured.needs_more_runs(self.allowed())) {
+            return Ok((measured, simulated));
+        }
+        self.extensions -= 1;
+        let goals = (self.targets, &self.further);
+        let confirmed = records::confirm(&measured, scenario, goals, None, progress);
+        // More work is worth it only for a design that seems to meet its target.
+        if let Some(measured) = confirmed.map_err(|error| error.to_string())?
+            && !(measured.needs_more_runs(self.allowed())
+                && measured.shortfall(self.allowed(), None) <= self.allowed())
+        {
+            simulated.misses = measured.misses.len();
+            return Ok((measured, simulated));
+        }
+        let (measured, extended) =
+            self.evaluate(scenario, base, RunLength::UntilDecided, progress)?;
+        let saved = simulated.saved;
+        Ok((measured, Simulated { saved, ..extended }))
+    }
+
+    /// Simulates and judges a design.
     fn evaluate(
         &self,
         scenario: &Scenario,
         base: Option<&Simulated>,
-        extended: bool,
+        length: RunLength,
         progress: &dyn ProgressObserver,
     ) -> Result<(Measured, Simulated), String> {
+        let extended = length == RunLength::UntilDecided;
         let service = &self.targets.service;
         let by_requests = objective::has_demand(scenario, service);
         let part = match by_requests {

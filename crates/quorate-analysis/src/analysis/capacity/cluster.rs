@@ -45,7 +45,7 @@ pub(super) struct Cluster {
     /// The workload of `losses`, with other server sizes or other values of the uncertain inputs.
     pub workload: Workload,
     /// The load on the nodes after each loss.
-    burdens: Vec<NodeUsage>,
+    usages: Vec<NodeUsage>,
     limit: f64,
 }
 
@@ -56,9 +56,9 @@ impl Cluster {
         workload: Workload,
         limit: f64,
     ) -> Cluster {
-        let burden = |case: &Case| NodeUsage::at_rest(&workload, &case.members);
+        let usage = |case: &Case| NodeUsage::at_rest(&workload, &case.members);
         Cluster {
-            burdens: losses.cases.iter().map(burden).collect(),
+            usages: losses.cases.iter().map(usage).collect(),
             scenario,
             losses,
             workload,
@@ -122,10 +122,10 @@ impl Cluster {
     }
 
     fn at(&self, case: usize, node: usize, resource: Resource, level: f64) -> Option<Ceiling> {
-        let burden = &self.burdens[case];
-        let work = burden.demand[node].of(resource) * self.workload.settings.peak_factor();
+        let usage = &self.usages[case];
+        let work = usage.demand[node].of(resource) * self.workload.settings.peak_factor();
         (work > 0.0).then(|| Ceiling {
-            capacity: (level - burden.base[node].of(resource)).max(0.0) / work,
+            capacity: (level - usage.base[node].of(resource)).max(0.0) / work,
             case,
             node,
             resource,
@@ -134,7 +134,7 @@ impl Cluster {
 
     pub fn utilisation(&self, ceiling: &Ceiling, demand: f64) -> f64 {
         let factor = demand * self.workload.settings.peak_factor();
-        self.burdens[ceiling.case].utilisation(ceiling.node, ceiling.resource, factor)
+        self.usages[ceiling.case].utilisation(ceiling.node, ceiling.resource, factor)
     }
 
     /// What the latency of a demand depends on after one loss.
@@ -213,7 +213,8 @@ impl Cluster {
     /// The demand and tier that make most of the work at a bottleneck.
     pub fn main_tier(&self, limit: Limit, ceiling: &Ceiling) -> (usize, usize) {
         let members = &self.losses.cases[ceiling.case].members;
-        let (mut alone, mut main) = (self.workload.clone(), (-1.0, (0, 0)));
+        let mut alone = self.workload.clone();
+        let (mut max_work, mut main) = (-1.0, (0, 0));
         for (index, stream) in self.workload.streams.iter().enumerate() {
             if matches!(limit, Limit::Latency(limited) if limited != index) {
                 continue;
@@ -223,12 +224,12 @@ impl Cluster {
                 alone.streams[0].stages = vec![stage.clone()];
                 let work =
                     NodeUsage::at_rest(&alone, members).demand[ceiling.node].of(ceiling.resource);
-                if work > main.0 {
-                    main = (work, (index, tier));
+                if work > max_work {
+                    (max_work, main) = (work, (index, tier));
                 }
             }
         }
-        main.1
+        main
     }
 
     pub fn bottleneck(&self, limit: Limit, ceiling: &Ceiling) -> Bottleneck {

@@ -22,7 +22,7 @@ use crate::runner::inventory::Inventory;
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
-use cluster::{Cluster, Limit, limited, peak_per_s};
+use cluster::{Ceiling, Cluster, Limit, limited, peak_per_s};
 use designs::{Designs, Knob, Layout};
 use ranges::{Spread, day_range, if_finite};
 use result::{
@@ -147,8 +147,6 @@ impl Planning<'_> {
     fn plan(&self, healthy: &Cluster) -> Result<CapacityPlan, RunError> {
         let (designs, lost) = (self.designs, self.query.lost);
         let (today, scenario) = (designs.layout_today(), &designs.today);
-        let mut kinds = vec![Lost::Nodes(0), Lost::Nodes(1), Lost::Nodes(2)];
-        kinds.retain(|kind| *kind != lost);
         let planned = self.headroom(lost)?;
         let first = planned.shortfall_days;
         let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
@@ -183,13 +181,7 @@ impl Planning<'_> {
             days.iter().filter(|day| **day <= horizon_days).count() as f64 / days.len() as f64
         };
 
-        let losses = kinds.into_iter().map(|kind| self.headroom(kind));
-        let mut losses = losses.collect::<Result<Vec<_>, _>>()?;
-        let position = match lost {
-            Lost::Nodes(count) => count.min(losses.len()),
-            _ => losses.len(),
-        };
-        losses.insert(position, planned.clone());
+        let losses = self.headroom_by_loss(&planned)?;
         let purchases = self.purchases(&schedule.steps, horizon_days, spread)?;
         let mut plan = CapacityPlan {
             schema: crate::runner::outcome::SCHEMA,
@@ -221,6 +213,7 @@ impl Planning<'_> {
             settings: serde_json::Map::new(),
             assumed: assumed(scenario, spread).for_any_date(),
         };
+        // The reason why the schedule ends stays first. The other diagnostics follow those of the plan.
         let ended = diagnostics.drain(..usize::from(plan.unmet_from_days.is_some()));
         plan.diagnostics = ended.chain(cautions::of_plan(&plan)).collect();
         for diagnostic in diagnostics {
@@ -229,6 +222,22 @@ impl Planning<'_> {
             }
         }
         Ok(plan)
+    }
+
+    /// The headroom with 0, 1 and 2 nodes lost, with the `planned` loss in its place among them.
+    fn headroom_by_loss(&self, planned: &Headroom) -> Result<Vec<Headroom>, RunError> {
+        let others = (0..=2)
+            .map(Lost::Nodes)
+            .filter(|kind| *kind != planned.lost);
+        let mut rows = others
+            .map(|kind| self.headroom(kind))
+            .collect::<Result<Vec<_>, _>>()?;
+        let position = match planned.lost {
+            Lost::Nodes(count) => count.min(rows.len()),
+            _ => rows.len(),
+        };
+        rows.insert(position, planned.clone());
+        Ok(rows)
     }
 
     /// A planner for today alone, until the caller extends its horizon.
@@ -297,6 +306,18 @@ impl Planning<'_> {
             row.bottleneck = Some(cluster.bottleneck(*limit, ceiling));
             row.shortfall_days = if_finite(self.trend.exceeds(ceiling.capacity));
         }
+        self.add_tiers_and_latency(&mut row, &cluster, &ceilings);
+        Ok(row)
+    }
+
+    /// Adds the headroom of each tier and of each latency objective.
+    fn add_tiers_and_latency(
+        &self,
+        row: &mut Headroom,
+        cluster: &Cluster,
+        ceilings: &[(Limit, Ceiling)],
+    ) {
+        let today = self.trend.at(0.0);
         for (index, stream) in cluster.workload.streams.iter().enumerate() {
             row.tiers.extend(stream.stages.iter().filter_map(|stage| {
                 let ceiling = cluster.tier_ceiling(stage)?;
@@ -312,7 +333,7 @@ impl Planning<'_> {
             }));
             let ceiling = ceilings
                 .iter()
-                .find(|entry| entry.0 == Limit::Latency(index));
+                .find(|(limit, _)| *limit == Limit::Latency(index));
             if let Some(((_, ceiling), objective)) = ceiling.zip(stream.clients.latency) {
                 let latency = cluster.route(ceiling.case, index, today).latency();
                 row.latency.push(LatencyHeadroom {
@@ -325,7 +346,6 @@ impl Planning<'_> {
                 });
             }
         }
-        Ok(row)
     }
 
     fn purchases(

@@ -62,33 +62,8 @@ impl Spread {
             return Ok(None);
         }
         let limits = designs.cluster(layouts[0], lost)?.limits();
-        let respond = |scenario: &Scenario, cached: Option<&[f64]>| {
-            let workload = capacity_losses::workload(scenario, designs.trial.files)?;
-            let mut all = vec![
-                scenario.traffic.growth.unwrap_or(1.0),
-                peak_per_s(&workload),
-            ];
-            for surge in surges(&scenario.traffic) {
-                all.extend([surge.factor, surge.at, surge.lasts, surge.every]);
-            }
-            let logarithm = |value: f64| libm::log(value.clamp(1.0 / EXTREME, EXTREME));
-            all.iter_mut().for_each(|value| *value = logarithm(*value));
-            match cached.filter(|_| work(scenario) == work(&designs.today)) {
-                Some(central) => all.extend(&central[all.len()..]),
-                None => {
-                    let cluster = |layout: &&Layout| designs.cluster_with(layout, lost, &workload);
-                    let clusters: Result<Vec<_>, RunError> = layouts.iter().map(cluster).collect();
-                    let capacities = parallel::map(&clusters?, |cluster| {
-                        Vec::from_iter(
-                            limits
-                                .iter()
-                                .map(|limit| logarithm(cluster.capacity(*limit))),
-                        )
-                    });
-                    all.extend(capacities.concat());
-                }
-            }
-            Ok::<_, RunError>(all)
+        let respond = |scenario: &Scenario, central: Option<&[f64]>| {
+            log_response(designs, layouts, lost, &limits, scenario, central)
         };
         let central = respond(&designs.today, None)?;
         let mut responses = Vec::new();
@@ -156,7 +131,48 @@ impl Spread {
     }
 }
 
+/// The logarithms of the growth, the request rate, each peak, and each layout's capacity under each limit.
+/// The capacities of the `central` response are reused if the scenario has the same work.
+fn log_response(
+    designs: &Designs<'_>,
+    layouts: &[&Layout],
+    lost: Lost,
+    limits: &[Limit],
+    scenario: &Scenario,
+    central: Option<&[f64]>,
+) -> Result<Vec<f64>, RunError> {
+    let workload = capacity_losses::workload(scenario, designs.trial.files)?;
+    let mut response = vec![
+        scenario.traffic.growth.unwrap_or(1.0),
+        peak_per_s(&workload),
+    ];
+    for surge in surges(&scenario.traffic) {
+        response.extend([surge.factor, surge.at, surge.lasts, surge.every]);
+    }
+    let logarithm = |value: f64| libm::log(value.clamp(1.0 / EXTREME, EXTREME));
+    response
+        .iter_mut()
+        .for_each(|value| *value = logarithm(*value));
+    match central.filter(|_| work(scenario) == work(&designs.today)) {
+        Some(central) => response.extend(&central[response.len()..]),
+        None => {
+            let cluster = |layout: &&Layout| designs.cluster_with(layout, lost, &workload);
+            let clusters: Result<Vec<_>, RunError> = layouts.iter().map(cluster).collect();
+            let capacities = parallel::map(&clusters?, |cluster| {
+                Vec::from_iter(
+                    limits
+                        .iter()
+                        .map(|limit| logarithm(cluster.capacity(*limit))),
+                )
+            });
+            response.extend(capacities.concat());
+        }
+    }
+    Ok(response)
+}
+
 impl PlausibleCase {
+    /// Decodes a [`log_response`].
     fn of(logarithms: &[f64], peaks: usize) -> PlausibleCase {
         let value = |logarithm: &f64| Some(libm::exp(*logarithm)).filter(|v| *v > 2.0 / EXTREME);
         let values = Vec::from_iter(logarithms.iter().map(|log| value(log).unwrap_or(0.0)));

@@ -196,11 +196,13 @@ impl Planner<'_> {
         if let Some(cheapest) = self.cheapest(from, &knobs, limit, to)? {
             return Ok(Some(cheapest));
         }
+        // Give up if even the largest servers miss the objective when idle.
         let largest = |all: Layout, group: &usize| all.with(Knob::Size(*group), MAX_ENLARGEMENT);
         let largest = groups.iter().fold(from.clone(), largest);
         if self.cluster(&largest)?.capacity(limit) == 0.0 {
             return Ok(None);
         }
+        // Each round relieves the group in which servers of twice the size would help most.
         for _ in 0..MAX_NOTCHES {
             let mut best: Option<(f64, usize)> = None;
             for &group in &groups {

@@ -102,20 +102,16 @@ impl Candidate {
         let services = self.shares.iter().zip(&self.terms.targets);
         let statuses =
             services.filter_map(|(share, target)| Some(TargetStatus::of(share, (*target)?)));
-        statuses
-            .chain(
-                self.meets_limits
-                    .into_iter()
-                    .chain(self.terms.meets_rpo(self.proven_rpo_s))
-                    .map(|is_met| {
-                        if is_met {
-                            TargetStatus::Met
-                        } else {
-                            TargetStatus::Missed
-                        }
-                    }),
-            )
-            .max()
+        let meets_rpo = self.terms.meets_rpo(self.proven_rpo_s);
+        let limits = self.meets_limits.into_iter().chain(meets_rpo);
+        let status = |is_met: bool| {
+            if is_met {
+                TargetStatus::Met
+            } else {
+                TargetStatus::Missed
+            }
+        };
+        statuses.chain(limits.map(status)).max()
     }
 
     /// Interpolates. That is exact for prices and targets, and for figures that follow a power law.

@@ -69,23 +69,16 @@ impl Offer {
 
     /// Like `yields_to`, but a wide interval is ignored if an offer that loses less is ruled out.
     pub fn yields_among(&self, all: &[Offer], other: &Offer) -> bool {
-        let amounts = |offer: &Offer| {
-            offer
-                .lost
-                .map(|lost| [lost.data_loss_events.estimate, lost.lost_seconds.estimate])
-        };
         let loses_less = |third: &Offer| {
-            amounts(third)
-                .zip(amounts(self))
-                .is_some_and(|(third, lost)| third[0] <= lost[0] && third[1] <= lost[1])
+            third.lost.zip(self.lost).is_some_and(|(third, lost)| {
+                third.data_loss_events.estimate <= lost.data_loss_events.estimate
+                    && third.lost_seconds.estimate <= lost.lost_seconds.estimate
+            })
         };
+        let is_precedent = |third: &Offer| loses_less(third) && third.yields_to(other);
+        let certain = self.with_certain_losses();
         self.yields_to(other)
-            || self
-                .with_certain_losses()
-                .yields_to(&other.with_certain_losses())
-                && all
-                    .iter()
-                    .any(|third| loses_less(third) && third.yields_to(other))
+            || certain.yields_to(&other.with_certain_losses()) && all.iter().any(is_precedent)
     }
 
     /// Whether its lost writes rule it out beside another offer, whatever the prices.
@@ -129,8 +122,18 @@ impl Rule {
         excess: impl Fn(usize) -> Estimate,
     ) -> Option<usize> {
         let chosen = self.choose(offers)?;
+        self.rival_by_downtime(offers, chosen, excess)
+            .or_else(|| self.rival_by_lost_writes(offers, chosen))
+    }
+
+    fn rival_by_downtime(
+        self,
+        offers: &[Offer],
+        chosen: usize,
+        excess: impl Fn(usize) -> Estimate,
+    ) -> Option<usize> {
         let mut others = (0..offers.len()).filter(|index| offers[*index].design != chosen);
-        let by_downtime = others.find_map(|index| {
+        others.find_map(|index| {
             let excess = excess(offers[index].design);
             // Equal downtime on the same random numbers is a tie, which no longer run would break.
             if excess.estimate == 0.0 && offers[index].share > 0.0 {
@@ -141,29 +144,26 @@ impl Rule {
                 shifted[index].share += end - excess.estimate;
                 self.choose(&shifted).filter(|other| *other != chosen)
             })
-        });
-        by_downtime
-            .or_else(|| {
-                let certain = Vec::from_iter(offers.iter().map(Offer::with_certain_losses));
-                self.choose(&certain).filter(|other| *other != chosen)
-            })
-            .or_else(|| {
-                offers.iter().map(|offer| offer.design).find(|rival| {
-                    let favouring = |offer: &Offer| {
-                        offer.with_losses(|loss| Estimate {
-                            estimate: if offer.design == *rival {
-                                loss.low
-                            } else {
-                                loss.high
-                            },
-                            ..loss
-                        })
-                    };
-                    *rival != chosen
-                        && self.choose(&Vec::from_iter(offers.iter().map(favouring)))
-                            == Some(*rival)
+        })
+    }
+
+    /// The design that wins if the losses are taken as exact, or else at the ends that favour it.
+    fn rival_by_lost_writes(self, offers: &[Offer], chosen: usize) -> Option<usize> {
+        let wins_if_favoured = |rival: usize| {
+            let favouring = |offer: &Offer| {
+                let is_rival = offer.design == rival;
+                offer.with_losses(|loss| Estimate {
+                    estimate: if is_rival { loss.low } else { loss.high },
+                    ..loss
                 })
-            })
+            };
+            self.choose(&Vec::from_iter(offers.iter().map(favouring))) == Some(rival)
+        };
+        let certain = Vec::from_iter(offers.iter().map(Offer::with_certain_losses));
+        let mut designs = offers.iter().map(|offer| offer.design);
+        self.choose(&certain)
+            .filter(|other| *other != chosen)
+            .or_else(|| designs.find(|rival| *rival != chosen && wins_if_favoured(*rival)))
     }
 }
 

@@ -42,10 +42,12 @@ impl<'a> Required<'a> {
 
     fn status(&self, design: Option<&Description>, outcome: &RunOutcome) -> Option<TargetStatus> {
         let stated = own_target(design, outcome, self.service);
-        let [availability, latency] = match outcome.service(self.service) {
-            Some(service) => statuses(service, stated.or(self.target)),
-            None => [self.target.map(|_| TargetStatus::Undecided), None],
+        let service = outcome.service(self.service);
+        let availability = match service {
+            Some(service) => availability_status(service, stated.or(self.target)),
+            None => self.target.map(|_| TargetStatus::Undecided),
         };
+        let latency = service.and_then(latency_status);
         let unmeasured = self
             .has_latency_objective
             .then_some(TargetStatus::Undecided);
@@ -107,36 +109,23 @@ pub fn limits_status(
     let latency = outcome
         .services
         .iter()
-        .filter_map(|(_, service)| statuses(service, None)[1])
+        .filter_map(|(_, service)| latency_status(service))
         .max();
     // A design that its demand outgrows cannot be shown to meet any other target either.
     let growth = ((!scenario.targets.is_empty() || scenario.has_recovery_targets())
         && year.is_some())
     .then_some(TargetStatus::Met);
-    in_planning_year(
-        latency
-            .max(
-                of_data_sets(outcome, std::slice::from_ref(outcome))
-                    .filter(|_| disaster::common_rpo_s(scenario).is_none()),
-            )
-            .max(growth),
-        scenario,
-        year,
-    )
+    let recovery = of_data_sets(outcome, std::slice::from_ref(outcome))
+        .filter(|_| disaster::common_rpo_s(scenario).is_none());
+    in_planning_year(latency.max(recovery).max(growth), scenario, year)
 }
 
 /// Whether a service meets an availability target.
 pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Option<TargetStatus> {
-    statuses(service, target)[0]
+    let expected = service.expected_share(service.load.is_some());
+    target.map(|target| service.status(expected, target))
 }
 
-/// The status of the availability target and of the latency objective.
-fn statuses(service: &ServiceOutcome, target: Option<f64>) -> [Option<TargetStatus>; 2] {
-    let expected = service.expected_share(service.load.is_some());
-    let latency =
-        Missed::of(service).map(|Missed { share, target }| service.status(share, target.share));
-    [
-        target.map(|target| service.status(expected, target)),
-        latency,
-    ]
+fn latency_status(service: &ServiceOutcome) -> Option<TargetStatus> {
+    Missed::of(service).map(|Missed { share, target }| service.status(share, target.share))
 }

@@ -56,6 +56,15 @@ pub(super) fn list(
     Ok((checks, notes))
 }
 
+/// The design's cautions about latency, for the services whose latency is checked.
+pub(super) fn latency_cautions(design: &Scenario, checks: &[GateCheck]) -> Vec<Diagnostic> {
+    let is_latency = |check: &&GateCheck| check.measure == GateMeasure::Latency;
+    let checked = || checks.iter().filter(is_latency);
+    let mut cautions = design.latency_cautions();
+    cautions.retain(|note| checked().any(|check| note.concerns(&check.service)));
+    cautions
+}
+
 /// The service under which the utilisation limit is listed, if the scenario states one.
 fn limited_service<'a>(design: &'a Scenario, query: &Query<'_>) -> Option<&'a String> {
     planning_year::stated_limit(design)?;

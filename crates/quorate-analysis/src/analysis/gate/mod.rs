@@ -29,9 +29,7 @@ use crate::runner::{ProgressObserver, RunConfig, RunError, target};
 use designs::Designs;
 use incidents::IncidentSample;
 use records::Records;
-use result::{
-    GateCheck, GateCheckKind, GateMeasure, GateMethod, GateReport, GateTolerance, GateVerdict,
-};
+use result::{GateCheck, GateCheckKind, GateMethod, GateReport, GateTolerance, GateVerdict};
 use rule::{Rule, Series, Unseen};
 use sample::{EVENTS_PER_CASE, RUNS_PER_CASE, Sample};
 
@@ -85,11 +83,7 @@ pub fn run(
         evaluator.clone(),
     )?;
     let over_ranges = designs.evaluator.has_ranges();
-    let mut cautions = scenario.latency_cautions();
-    let times = |check: &&GateCheck| check.measure == GateMeasure::Latency;
-    cautions
-        .retain(|note| (checks.iter().filter(times)).any(|check| note.concerns(&check.service)));
-    diagnostics.extend(cautions);
+    diagnostics.extend(checks::latency_cautions(scenario, &checks));
     let has_target = (checks.iter()).any(|check| check.kind == GateCheckKind::Target);
     let probability = query.probability.filter(|_| over_ranges && has_target);
     if query.probability != probability {
@@ -129,20 +123,7 @@ pub fn run(
         let outgrown = checks::add_planning_year(all, scenario, year, query, confidence);
         search.diagnostics.splice(0..0, outgrown);
     }
-    let recover = |side: Design<'_>| disaster::of((side.0, side.1), config.seed, progress.stop());
-    let is_judged = baseline.is_some() || scenario.has_recovery_targets();
-    let [now, earlier] =
-        [is_judged.then_some(design), baseline].map(|side| side.map(recover).unwrap_or_default());
-    for recovery in &now {
-        (search.checks).extend(checks::of_recovery(recovery, config.confidence));
-    }
-    search
-        .diagnostics
-        .extend(checks::less_protected(&now, &earlier));
-    search.diagnostics.extend(disaster::scope_warning(scenario));
-    search
-        .diagnostics
-        .extend(disaster::cautions(scenario, &now));
+    search.add_recovery(design, baseline, config);
     let verdicts = search.checks.iter().map(|check| check.verdict);
     let labels = before.into_iter().chain([scenario]);
     let mut report = GateReport {
@@ -262,6 +243,29 @@ impl<'a> Search<'a> {
             }
         }
         Ok(())
+    }
+
+    /// Adds the checks of RPO and RTO, and warns of data that the baseline protects better.
+    fn add_recovery(
+        &mut self,
+        design: Design<'_>,
+        baseline: Option<Design<'_>>,
+        config: &RunConfig,
+    ) {
+        let (scenario, stop) = (design.0, self.records.observer.stop());
+        let recover =
+            |(scenario, files): Design<'_>| disaster::of((scenario, files), config.seed, stop);
+        let is_judged = baseline.is_some() || scenario.has_recovery_targets();
+        let now = is_judged.then_some(design).map(recover).unwrap_or_default();
+        let earlier = baseline.map(recover).unwrap_or_default();
+        for recovery in &now {
+            self.checks
+                .extend(checks::of_recovery(recovery, config.confidence));
+        }
+        self.diagnostics
+            .extend(checks::less_protected(&now, &earlier));
+        self.diagnostics.extend(disaster::scope_warning(scenario));
+        self.diagnostics.extend(disaster::cautions(scenario, &now));
     }
 
     fn has_failed(&self) -> bool {
@@ -428,6 +432,14 @@ impl<'a> Search<'a> {
                     .or(open.estimates[side]);
             }
         }
+        self.judge_unpaired(open, &sides);
+        Ok(())
+    }
+
+    /// Judges a check by the narrowest estimate of each design, from whichever engine. That replaces the
+    /// paired result if it decides the check or has a narrower interval.
+    fn judge_unpaired(&mut self, open: &PendingCheck, sides: &[Series]) {
+        let check = &self.checks[open.index];
         let best = |(side, other): (&Series, &Option<(Estimate, GateMethod)>)| {
             let simulated = side.mean(self.rule.confidence);
             let other = other.filter(|(share, _)| share.half_width() < simulated.half_width());
@@ -439,16 +451,15 @@ impl<'a> Search<'a> {
         // An exact side is not what limits the answer.
         let methods = methods.into_iter().flatten();
         let Some(method) = methods.min_by_key(|method| *method == GateMethod::Solve) else {
-            return Ok(());
+            return;
         };
         let mut unpaired = check.clone();
         self.rule.by_estimates(&mut unpaired, &means, method);
         let width =
             |check: &GateCheck| check.change.or(check.value).map(|share| share.half_width());
-        if unpaired.verdict != GateVerdict::Undecided || width(&unpaired) < width(&check) {
+        if unpaired.verdict != GateVerdict::Undecided || width(&unpaired) < width(check) {
             self.checks[open.index] = unpaired;
         }
-        Ok(())
     }
 
     /// Whether incident sampling could decide a check that is still open.

@@ -104,14 +104,7 @@ pub fn search(
     }
     // With nothing to limit the downtime, the cheapest way to lose no writes would be to have no failover.
     if targets.availability == 0.0 && further.downtime_cost.is_none() {
-        for ((sizes, is_named), now) in space
-            .allowed
-            .iter_mut()
-            .zip(&space.is_named)
-            .zip(&space.centre)
-        {
-            sizes.retain(|size| *is_named || size >= now);
-        }
+        space.forbid_shrinking();
     }
     let ambiguous = space.drop_ambiguous_sizes()?;
     let (mut starts, is_exhaustive) = space.starts();
@@ -149,33 +142,7 @@ pub fn search(
                 .value("over_budget", result.is_over_budget),
         );
     }
-    let is_affordable = |size: &EvaluatedSize, search: &Search<'_>| size.cost <= search.best_cost();
-    sized.retain(|size| is_affordable(size, &search));
-    if sized.len() > MAX_REFINED {
-        notes.push(
-            Diagnostic::note("plan-sizes-not-refined")
-                .value("refined", MAX_REFINED)
-                .value("sizes", sized.len()),
-        );
-        space.keep_promising(&mut sized);
-    }
-    sized.order_by(|a, b| a.cost.total_cmp(&b.cost));
-    // Limited work goes first to the sizes that are nearest to the target.
-    if further.allowance.is_some() && search.best_cost().is_infinite() {
-        let min = sized
-            .iter()
-            .map(|size| size.score.unavailability)
-            .fold(f64::INFINITY, f64::min);
-        sized.order_by_key(|size| is_materially_worse(size.score.unavailability, min));
-    }
-    for size in &sized {
-        if is_affordable(size, &search) && !search.is_stopped() {
-            match space.refine(&mut search, size) {
-                Err(RunError::Interrupted) => break,
-                other => other?,
-            }
-        }
-    }
+    refine_sizes(&space, &mut search, sized, &mut notes)?;
     // Without these sizes "no design meets the target" could be wrong.
     if let Some(reason) = ambiguous.first()
         && search.best_cost().is_infinite()
@@ -186,6 +153,42 @@ pub fn search(
     let left_out = |reason| Diagnostic::note("plan-size-skipped").value("reason", reason);
     notes.extend(ambiguous.iter().map(left_out));
     Ok(search.finish(notes)?)
+}
+
+/// The second stage: tries changes on the sizes that could still win, the cheapest first.
+fn refine_sizes(
+    space: &Space<'_>,
+    search: &mut Search<'_>,
+    mut sized: Vec<EvaluatedSize>,
+    notes: &mut Vec<Diagnostic>,
+) -> Result<(), RunError> {
+    sized.retain(|size| size.cost <= search.best_cost());
+    if sized.len() > MAX_REFINED {
+        notes.push(
+            Diagnostic::note("plan-sizes-not-refined")
+                .value("refined", MAX_REFINED)
+                .value("sizes", sized.len()),
+        );
+        space.keep_promising(&mut sized);
+    }
+    sized.order_by(|a, b| a.cost.total_cmp(&b.cost));
+    // Limited work goes first to the sizes that are nearest to the target.
+    if search.further.allowance.is_some() && search.best_cost().is_infinite() {
+        let min = sized
+            .iter()
+            .map(|size| size.score.unavailability)
+            .fold(f64::INFINITY, f64::min);
+        sized.order_by_key(|size| is_materially_worse(size.score.unavailability, min));
+    }
+    for size in &sized {
+        if size.cost <= search.best_cost() && !search.is_stopped() {
+            match space.refine(search, size) {
+                Err(RunError::Interrupted) => break,
+                other => other?,
+            }
+        }
+    }
+    Ok(())
 }
 
 /// The factor by which the loss of one of several equal zones or regions raises the load.
@@ -341,6 +344,13 @@ impl<'a> Space<'a> {
         match reasons.iter().find(|(is_named, _)| *is_named) {
             Some((_, reason)) => Err(AnalysisError::Refused(reason.clone())),
             None => Ok(reasons.into_iter().map(|(_, reason)| reason).collect()),
+        }
+    }
+
+    /// Removes the default sizes below the centre.
+    fn forbid_shrinking(&mut self) {
+        for (group, sizes) in self.allowed.iter_mut().enumerate() {
+            sizes.retain(|size| self.is_named[group] || *size >= self.centre[group]);
         }
     }
 

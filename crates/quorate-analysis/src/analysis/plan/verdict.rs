@@ -113,42 +113,7 @@ impl Examiner<'_> {
             Some(forecast) => Some(forecast.design.of(by_requests).expected(run.confidence)),
             None => scenario.ranges().is_empty().then(|| measured.judged()),
         };
-        let kind = match measured.failed_share {
-            Some(_) => TargetKind::RequestAvailability,
-            None => TargetKind::Availability,
-        };
-        let allowed = 1.0 - targets.availability;
-        let verdicts = match judgement {
-            Some(judgement) => {
-                let is_latency =
-                    further.is_latency_only || measured.binding_latency(allowed).is_some();
-                let kind = if is_latency {
-                    TargetKind::Latency
-                } else {
-                    kind
-                };
-                [Some((kind, judgement.verdict.clone())), None]
-            }
-            None => [
-                (!further.is_latency_only)
-                    .then(|| (kind, Verdict::of(&measured.judged(), targets.availability))),
-                (measured.latency).map(|missed| {
-                    (
-                        TargetKind::Latency,
-                        Verdict::of(&missed.share, missed.target.share),
-                    )
-                }),
-            ],
-        };
-        let outgrown = (measured.failed_share)
-            .and_then(|_| YearLoad::outgrown(self.design(), self.seed, self.stop));
-        for (kind, verdict) in verdicts.into_iter().flatten() {
-            let verdict = match (verdict, &outgrown) {
-                (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
-                (verdict, _) => verdict,
-            };
-            measured.record(kind, kind.to_string(), verdict);
-        }
+        self.add_availability_and_latency(&mut measured, judgement);
         if let Some(limit_s) = targets.failover_s {
             self.add_failover(&mut measured, limit_s, run.confidence);
         }
@@ -167,6 +132,42 @@ impl Examiner<'_> {
             self.add_recovery(&mut measured);
         }
         Ok(measured)
+    }
+
+    fn add_availability_and_latency(&self, measured: &mut Measured, judgement: Option<&Judgement>) {
+        let (target, is_latency_only) = (self.targets.availability, self.further.is_latency_only);
+        let kind = match measured.failed_share {
+            Some(_) => TargetKind::RequestAvailability,
+            None => TargetKind::Availability,
+        };
+        let mut verdicts = Vec::new();
+        if let Some(judgement) = judgement {
+            // One verdict covers both targets, and is listed under the one that binds.
+            let is_latency = is_latency_only || measured.binding_latency(1.0 - target).is_some();
+            let kind = if is_latency {
+                TargetKind::Latency
+            } else {
+                kind
+            };
+            verdicts.push((kind, judgement.verdict.clone()));
+        } else {
+            if !is_latency_only {
+                verdicts.push((kind, Verdict::of(&measured.judged(), target)));
+            }
+            if let Some(missed) = measured.latency {
+                let verdict = Verdict::of(&missed.share, missed.target.share);
+                verdicts.push((TargetKind::Latency, verdict));
+            }
+        }
+        let outgrown = (measured.failed_share)
+            .and_then(|_| YearLoad::outgrown(self.design(), self.seed, self.stop));
+        for (kind, verdict) in verdicts {
+            let verdict = match (verdict, &outgrown) {
+                (Verdict::Met, Some(reason)) => Verdict::Unknown(reason.clone()),
+                (verdict, _) => verdict,
+            };
+            measured.record(kind, kind.to_string(), verdict);
+        }
     }
 
     fn add_failover(&self, measured: &mut Measured, limit_s: f64, confidence: f64) {

@@ -16,7 +16,8 @@ use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome, par
 use serde::{Deserialize, Serialize};
 
 /// The minimum and maximum number of plausible designs that are simulated.
-const POINTS: (u64, u64) = (32, 128);
+const MIN_POINTS: u64 = 32;
+const MAX_POINTS: u64 = 128;
 /// Together, the points get the replications of the plain run divided by this.
 const DIVISOR: u64 = 2;
 /// A month, a quarter and a year, in months.
@@ -59,7 +60,7 @@ pub(super) fn add(
 ) -> Result<(), RunError> {
     let (config, replications) = (evaluator.config(), record.replications / DIVISOR);
     // A power of two of Sobol points covers the inputs evenly.
-    let points = 1 << replications.clamp(POINTS.0, POINTS.1).ilog2();
+    let points = 1 << replications.clamp(MIN_POINTS, MAX_POINTS).ilog2();
     let shares = SplitProgress::new(progress, 0, points);
     let simulate = |point: usize| {
         let mut scenario = evaluator.plausible(design, point)?;
@@ -75,27 +76,7 @@ pub(super) fn add(
         if run.interrupted {
             return Err(RunError::Interrupted);
         }
-        let of_availability = report.services.iter().map(|(name, objective)| {
-            let service = run.service(name);
-            let months = service.map(|service| {
-                service
-                    .load
-                    .as_ref()
-                    .map_or(&service.months, |load| &load.months)
-            });
-            breaches(&run, months, objective.target)
-        });
-        let of_latency = report.latency.iter().map(|(name, budget)| {
-            let objective = run
-                .service(name)
-                .and_then(|service| service.load.as_ref()?.latency_objective.as_ref());
-            breaches(
-                &run,
-                objective.map(|goal| &goal.months),
-                budget.target.share,
-            )
-        });
-        Ok(Vec::from_iter(of_availability.chain(of_latency)))
+        Ok(breaches_by_objective(report, &run))
     };
     let results = parallel::try_count(points, &|point| match simulate(point) {
         Err(RunError::Interrupted) => Err(RunError::Interrupted),
@@ -135,6 +116,27 @@ pub(super) fn add(
     }
 
     Ok(())
+}
+
+/// The breaches in one run: of each availability target of the report, then of each latency objective.
+fn breaches_by_objective(report: &SloReport, run: &RunOutcome) -> Vec<Breaches> {
+    let of_availability = report.services.iter().map(|(name, objective)| {
+        let service = run.service(name);
+        let months = service.map(|service| {
+            service
+                .load
+                .as_ref()
+                .map_or(&service.months, |load| &load.months)
+        });
+        breaches(run, months, objective.target)
+    });
+    let of_latency = report.latency.iter().map(|(name, budget)| {
+        let objective = run
+            .service(name)
+            .and_then(|service| service.load.as_ref()?.latency_objective.as_ref());
+        breaches(run, objective.map(|goal| &goal.months), budget.target.share)
+    });
+    of_availability.chain(of_latency).collect()
 }
 
 fn breaches(run: &RunOutcome, months: Option<&Months>, target: f64) -> Breaches {

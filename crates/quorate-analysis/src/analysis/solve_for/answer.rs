@@ -276,16 +276,7 @@ impl Query<'_> {
         let mut values =
             Vec::from(RETREATS.map(|step| written(bracket.met * libm::exp(to_safety * step))));
         values.dedup();
-        for (at, set) in values {
-            match self.run(at, set, Precision::Full)? {
-                Ok(trial) if meets(&trial.judged(self.allowed), self.allowed) => {
-                    answer.chosen = Some(trial);
-                    break;
-                }
-                Ok(_) => {}
-                Err(_) => break,
-            }
-        }
+        answer.chosen = self.first_confirmed(values)?;
         let Some(at) = answer.chosen.as_ref().map(|chosen| chosen.at) else {
             return Ok(());
         };
@@ -306,6 +297,19 @@ impl Query<'_> {
             ..Estimate::exact(at, self.config.confidence)
         });
         Ok(())
+    }
+
+    /// The first of these values whose full run meets the target, up to one that the scenario rejects.
+    fn first_confirmed(&self, values: Vec<(f64, Overrides)>) -> Result<Option<Trial>, RunError> {
+        for (at, set) in values {
+            let Ok(trial) = self.run(at, set, Precision::Full)? else {
+                break;
+            };
+            if meets(&trial.judged(self.allowed), self.allowed) {
+                return Ok(Some(trial));
+            }
+        }
+        Ok(None)
     }
 
     /// Moves from the break-even factor to the safe side until the value, as it is written, meets
