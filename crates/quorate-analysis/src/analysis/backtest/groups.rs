@@ -217,21 +217,34 @@ fn all_down_s(times: &[f64], among: usize, chosen: usize) -> f64 {
 }
 
 /// The times at which some nodes go down or come back, in order.
-struct Sweep(Vec<(Nanos, bool, u32)>);
+struct Sweep(Vec<Edge>);
+
+/// The order of the fields sorts a return before a failure at the same time.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Edge {
+    at: Nanos,
+    goes_down: bool,
+    node: u32,
+}
 
 impl Sweep {
     fn new(fleet: &Fleet<'_>, nodes: &[u32], extension: Nanos) -> Sweep {
-        let mut edges: Vec<(Nanos, bool, u32)> = Vec::new();
-        for node in nodes {
+        let mut edges: Vec<Edge> = Vec::new();
+        for &node in nodes {
+            let edge = |at, goes_down| Edge {
+                at,
+                goes_down,
+                node,
+            };
             for span in fleet
-                .spans(*node)
+                .spans(node)
                 .iter()
                 .filter(|span| span.start < fleet.until)
             {
                 let end = (span.end + extension).min(fleet.until);
                 match edges.last_mut() {
-                    Some(last) if last.2 == *node && last.0 >= span.start => last.0 = end,
-                    _ => edges.extend([(span.start, true, *node), (end, false, *node)]),
+                    Some(last) if last.node == node && last.at >= span.start => last.at = end,
+                    _ => edges.extend([edge(span.start, true), edge(end, false)]),
                 }
             }
         }
@@ -242,8 +255,12 @@ impl Sweep {
     /// After each edge, the number of nodes that are down and the seconds until the next edge.
     fn segments(&self) -> impl Iterator<Item = (usize, f64)> {
         self.0.windows(2).scan(0, |down: &mut usize, pair| {
-            *down = if pair[0].1 { *down + 1 } else { *down - 1 };
-            Some((*down, pair[1].0.since(pair[0].0).seconds()))
+            *down = if pair[0].goes_down {
+                *down + 1
+            } else {
+                *down - 1
+            };
+            Some((*down, pair[1].at.since(pair[0].at).seconds()))
         })
     }
 
@@ -263,13 +280,15 @@ impl Sweep {
         let shares: Vec<f64> = shares.collect();
         let weights = || self.segments().map(|(down, time)| time * shares[down]);
         let total = weights().fold(0.0, |sum, weight| sum + weight);
+        // Inversion sampling in one pass: a set is drawn whenever the cumulative weight passes a mark.
         let mut marks: Vec<f64> = (0..count).map(|_| random.uniform() * total).collect();
         marks.order_by(|a, b| b.total_cmp(a));
-        let highest = self.0.iter().map(|edge| edge.2 as usize).max();
+        let highest = self.0.iter().map(|edge| edge.node as usize).max();
         let mut positions = vec![0; highest.map_or(0, |node| node + 1)];
         let (mut down, mut drawn, mut sum) = (Vec::new(), Vec::new(), 0.0);
-        for (&(_, goes_down, node), weight) in self.0.iter().zip(weights()) {
-            if goes_down {
+        for (edge, weight) in self.0.iter().zip(weights()) {
+            let node = edge.node;
+            if edge.goes_down {
                 positions[node as usize] = down.len();
                 down.push(node);
             } else {

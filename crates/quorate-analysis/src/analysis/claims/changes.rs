@@ -87,16 +87,7 @@ impl Change {
         match self {
             Change::None => return None,
             Change::Crash => changed.faults = script.faults.iter().flat_map(crashed).collect(),
-            Change::PowerOff => each(&mut changed, |action| {
-                if let Action::Do {
-                    verb: verb @ (Verb::Crash | Verb::Stop),
-                    process: None,
-                    ..
-                } = action
-                {
-                    *verb = Verb::PowerOff;
-                }
-            }),
+            Change::PowerOff => each(&mut changed, power_off),
             Change::Freeze => each(&mut changed, |action| {
                 if let Action::Do { verb, .. } = action {
                     *verb = frozen(*verb);
@@ -137,26 +128,14 @@ impl Change {
                     nodes: vec![(node.clone(), origin.clone())],
                     process: None,
                 };
-                add(&mut changed, *moment, action)?;
+                add_second_fault(&mut changed, *moment, action)?;
             }
             Change::Happens(event, moment) => {
                 let action = |origin: &Origin| Action::Happen((event.clone(), origin.clone()));
-                add(&mut changed, *moment, action)?;
+                add_second_fault(&mut changed, *moment, action)?;
             }
             Change::Maintenance(name) | Change::BadRelease(name) => {
-                let first = changed.faults.first()?;
-                let When::At { low, .. } = first.when else {
-                    return None;
-                };
-                let fault = Fault {
-                    when: exactly(low),
-                    action: Action::Maintain {
-                        name: (name.clone(), first.origin.clone()),
-                        bad: matches!(self, Change::BadRelease(_)),
-                    },
-                    origin: first.origin.clone(),
-                };
-                changed.faults.insert(0, fault);
+                prepend_round(&mut changed, name, matches!(self, Change::BadRelease(_)))?;
             }
         }
         changed.name = format!("{}; {}", script.name, self.clause()?);
@@ -210,6 +189,35 @@ fn crashed(fault: &Fault) -> Vec<Fault> {
             with(&exactly(*low + AT_ONCE), Verb::Stop),
         ],
         _ => vec![fault.clone()],
+    }
+}
+
+/// Starts a round of maintenance with the first fault, which needs a stated time.
+fn prepend_round(script: &mut FaultScript, name: &str, bad: bool) -> Option<()> {
+    let first = script.faults.first()?;
+    let When::At { low, .. } = first.when else {
+        return None;
+    };
+    let fault = Fault {
+        when: exactly(low),
+        action: Action::Maintain {
+            name: (name.to_owned(), first.origin.clone()),
+            bad,
+        },
+        origin: first.origin.clone(),
+    };
+    script.faults.insert(0, fault);
+    Some(())
+}
+
+fn power_off(action: &mut Action) {
+    if let Action::Do {
+        verb: verb @ (Verb::Crash | Verb::Stop),
+        process: None,
+        ..
+    } = action
+    {
+        *verb = Verb::PowerOff;
     }
 }
 
@@ -271,7 +279,11 @@ pub fn lost(script: &FaultScript) -> Vec<(String, bool)> {
 }
 
 /// Inserts a second fault after the losses and before the first restoration.
-fn add(script: &mut FaultScript, moment: Moment, action: impl Fn(&Origin) -> Action) -> Option<()> {
+fn add_second_fault(
+    script: &mut FaultScript,
+    moment: Moment,
+    action: impl Fn(&Origin) -> Action,
+) -> Option<()> {
     let times = script.faults.iter().map(|fault| match fault.when {
         When::At { low, high } => Some((low, high)),
         When::After { .. } => None,

@@ -153,6 +153,8 @@ impl Judge<'_> {
         bounds.into_iter().map(widened).collect()
     }
 
+    /// Compares two estimates, and if that is undecided their paired difference. Availabilities are
+    /// compared by their complements, which keep more digits.
     fn values(&mut self, case: &Case, compared: &Compared) -> Result<Fact, RunError> {
         let mut measured = Vec::new();
         let has_complement = has_complement(&compared.left)
@@ -352,27 +354,17 @@ fn mirrored(relation: Relation) -> Relation {
 fn decide(left: &Estimate, relation: Relation, right: &Estimate) -> Truth {
     let slack = SLACK * left.estimate.abs().max(right.estimate.abs());
     let slack = if slack.is_finite() { slack } else { 0.0 };
+    let is_at_least = left.low >= right.high - slack;
+    let is_more = left.low > right.high + slack;
+    let is_at_most = left.high <= right.low + slack;
+    let is_less = left.high < right.low - slack;
+    let is_within = left.low >= right.low - slack && left.high <= right.high + slack;
     let (yes, no) = match relation {
-        Relation::AtLeast => (
-            left.low >= right.high - slack,
-            left.high < right.low - slack,
-        ),
-        Relation::MoreThan => (
-            left.low > right.high + slack,
-            left.high <= right.low + slack,
-        ),
-        Relation::AtMost => (
-            left.high <= right.low + slack,
-            left.low > right.high + slack,
-        ),
-        Relation::LessThan => (
-            left.high < right.low - slack,
-            left.low >= right.high - slack,
-        ),
-        Relation::Equal => (
-            left.low >= right.low - slack && left.high <= right.high + slack,
-            left.low > right.high + slack || left.high < right.low - slack,
-        ),
+        Relation::AtLeast => (is_at_least, is_less),
+        Relation::MoreThan => (is_more, is_at_most),
+        Relation::AtMost => (is_at_most, is_more),
+        Relation::LessThan => (is_less, is_at_least),
+        Relation::Equal => (is_within, is_more || is_less),
     };
     match (yes, no) {
         (true, _) => Truth::Yes,

@@ -113,14 +113,7 @@ impl Judge<'_> {
             Quantity::Load(quantity, lost) => {
                 let lost = lost + self.more_lost();
                 let survey = self.evidence.survey(index, &self.designs[index])?;
-                let row = survey.rows.iter().find(|row| row.lost == lost);
-                let row = row.ok_or_else(|| {
-                    let max = survey.rows.len().saturating_sub(1);
-                    RunError::Effort(format!(
-                        "{what}: no node is left after the loss of {lost}; at most {max} can be \
-                         lost"
-                    ))
-                })?;
+                let row = row_after_loss(survey, lost, what)?;
                 note = why_unknown(survey, row, *quantity);
                 let value = note.as_ref().map_or(of_load(row, *quantity), |_| f64::NAN);
                 ("load", Estimate::exact(value, confidence))
@@ -286,6 +279,21 @@ fn why_unknown(survey: &CapacityAnalysis, row: &Row, quantity: LoadQuantity) -> 
         .then(|| Diagnostic::warning("claims-no-such-load").value("keys", keys))
 }
 
+fn row_after_loss<'s>(
+    survey: &'s CapacityAnalysis,
+    lost: usize,
+    what: &str,
+) -> Result<&'s Row, RunError> {
+    let row = survey.rows.iter().find(|row| row.lost == lost);
+    row.ok_or_else(|| {
+        let max = survey.rows.len().saturating_sub(1);
+        RunError::Effort(format!(
+            "{what}: no node is left after the loss of {lost}; at most {max} can be \
+             lost"
+        ))
+    })
+}
+
 fn of_load(row: &Row, quantity: LoadQuantity) -> f64 {
     match quantity {
         LoadQuantity::Cpu => row.cpu.peak_worst,
@@ -315,11 +323,7 @@ fn of_times(times: &[f64], part: Part, confidence: f64) -> Estimate {
         Part::Mean if times.last().is_some_and(|time| time.is_infinite()) => {
             Estimate::exact(f64::INFINITY, confidence)
         }
-        Part::Mean => {
-            let mut moments = Moments::default();
-            times.iter().for_each(|time| moments.push(*time));
-            mean(&moments, confidence)
-        }
+        Part::Mean => mean(&Moments::from_iter(times.iter().copied()), confidence),
     }
 }
 

@@ -104,7 +104,9 @@ pub(super) struct Sample {
     pub open_s: f64,
     pub events: usize,
     /// The start and the size of the latest event.
-    event: (f64, usize),
+    event_start_s: f64,
+    event_size: usize,
+    /// The sum of the squared sizes of all events.
     squared_sizes: f64,
     /// The known lengths, and their logarithms.
     lengths: Sums,
@@ -139,12 +141,12 @@ impl Sample {
             return;
         }
         self.failures += 1;
-        if self.events == 0 || outage.start_s - self.event.0 > EVENT_WINDOW_S {
+        if self.events == 0 || outage.start_s - self.event_start_s > EVENT_WINDOW_S {
             self.events += 1;
-            self.event = (outage.start_s, 0);
+            (self.event_start_s, self.event_size) = (outage.start_s, 0);
         }
-        self.squared_sizes += (2 * self.event.1 + 1) as f64;
-        self.event.1 += 1;
+        self.squared_sizes += (2 * self.event_size + 1) as f64;
+        self.event_size += 1;
     }
 
     /// The variance of the count over its mean: failures that come together count as fewer.

@@ -40,16 +40,21 @@ pub(super) fn causes(
         samples[index].add(outage, history.from_s);
     }
     samples.retain(|sample| sample.repairs + sample.open > 0);
-    // The downtime of each cause, and its variance.
     let downtime = |sample: &Sample| {
         let count = (sample.repairs + sample.open) as f64;
         let relative = (sample.clustering() + sample.variation()) / count;
-        (sample.down_s, sample.down_s * sample.down_s * relative)
+        Downtime {
+            seconds: sample.down_s,
+            variance: sample.down_s * sample.down_s * relative,
+        }
     };
     let described = |(index, sample): (usize, &Sample)| {
-        let others = samples.iter().enumerate().filter(|(at, _)| *at != index);
-        let others = others.map(|(_, other)| downtime(other));
-        let others = others.fold((0.0, 0.0), |sum, term| (sum.0 + term.0, sum.1 + term.1));
+        let mut others = Downtime::default();
+        for (_, other) in samples.iter().enumerate().filter(|(at, _)| *at != index) {
+            let term = downtime(other);
+            others.seconds += term.seconds;
+            others.variance += term.variance;
+        }
         let rate = sample.rate(uptime_s, rate / samples.len() as f64);
         CauseFit {
             name: (main.get(index)).map(|(cause, _)| history.causes[*cause].clone()),
@@ -62,19 +67,25 @@ pub(super) fn causes(
     samples.iter().enumerate().map(described).collect()
 }
 
-/// The share of one sum in the total of two, from their values and variances.
-fn share(part: (f64, f64), others: (f64, f64)) -> Ranged {
-    if part.0 <= 0.0 || others.0 <= 0.0 {
-        let estimate = if part.0 > 0.0 { 1.0 } else { 0.0 };
+#[derive(Clone, Copy, Default)]
+struct Downtime {
+    seconds: f64,
+    variance: f64,
+}
+
+/// The share of `part` in the total of the two.
+fn share(part: Downtime, others: Downtime) -> Ranged {
+    if part.seconds <= 0.0 || others.seconds <= 0.0 {
+        let estimate = if part.seconds > 0.0 { 1.0 } else { 0.0 };
         return Ranged {
             estimate,
             low: estimate,
             high: estimate,
         };
     }
-    let log_variance = |(sum, variance): (f64, f64)| log1p(variance / (sum * sum));
+    let log_variance = |down: Downtime| log1p(down.variance / (down.seconds * down.seconds));
     let odds = Belief {
-        centre: part.0 / others.0,
+        centre: part.seconds / others.seconds,
         sigma: (log_variance(part) + log_variance(others)).sqrt(),
     };
     odds.mapped(share_of)

@@ -180,6 +180,7 @@ fn together(nodes: usize, unavailability: f64, levels: &Levels, model: &Model) -
     let row = |(down, group): (usize, usize)| {
         let minutes = |all_down: [f64; 4]| match down == group {
             true => all_down[group - 1] * YEAR_MINUTES,
+            // At least two of three, by inclusion and exclusion.
             false => (3.0 * all_down[1] - 2.0 * all_down[2]) * YEAR_MINUTES,
         };
         Together {

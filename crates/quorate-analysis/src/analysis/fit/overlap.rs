@@ -236,6 +236,7 @@ pub(super) fn fleet_wide(
     if frame.nodes < 2 || seen <= 3.0 * by_chance {
         return (Vec::new(), vec![false; outages.len()]);
     }
+    // The periods in which at least `min_down` nodes are down.
     let mut windows: Vec<(f64, f64)> = Vec::new();
     let spans = outages.iter().map(|outage| span(outage));
     frame.sweep(spans, |start_s, end_s, down| match windows.last_mut() {
@@ -244,6 +245,7 @@ pub(super) fn fleet_wide(
         _ => windows.push((start_s, end_s)),
     });
     let length_s = |outage: &Outage| outage.end_s - outage.start_s.max(frame.from_s);
+    // An outage belongs to a window that holds at least half of it.
     let window_of = |outage: &&Outage| {
         let index = windows.partition_point(|window| window.1 <= outage.start_s);
         let (start_s, end_s) = windows.get(index)?;
@@ -255,8 +257,9 @@ pub(super) fn fleet_wide(
     let mut members = vec![(0, 0.0); windows.len()];
     for (outage, window) in outages.iter().zip(&indices) {
         if let Some(index) = *window {
-            members[index].0 += 1;
-            members[index].1 += length_s(outage);
+            let (count, down_s) = &mut members[index];
+            *count += 1;
+            *down_s += length_s(outage);
         }
     }
     let event = |((start_s, end_s), (count, down_s)): (&(f64, f64), &(usize, f64))| {

@@ -194,6 +194,7 @@ impl Repair {
             let mut best = f64::MIN;
             for count in 1..=max_parts {
                 let (fitted, likelihood) = lengths.mixture(count);
+                // Half the logarithm of the sample size for each of a part's three parameters.
                 let score = likelihood - 1.5 * count as f64 * log(lengths.completed);
                 if score <= best {
                     break;

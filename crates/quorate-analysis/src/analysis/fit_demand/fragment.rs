@@ -45,6 +45,7 @@ pub(super) fn text(fit: &DemandFit) -> String {
     let end = fit.to.get(..DATE_LENGTH).unwrap_or(&fit.to);
     let _ = writeln!(text, "series_end = \"{end}\"\n\n[load]");
     if let Some(growth) = fit.growth {
+        // Adding zero turns -0 into 0.
         let percent = |share: f64| (1e4 * share).round() / 100.0 + 0.0;
         let (low, high) = (percent(growth.future.low), percent(growth.future.high));
         let _ = writeln!(
@@ -52,27 +53,30 @@ pub(super) fn text(fit: &DemandFit) -> String {
             "growth = {{ between = [\"{low}%/y\", \"{high}%/y\"] }}"
         );
     }
-    if weights.len() == 1 {
-        return text;
+    if weights.len() != 1 {
+        write_shape(&mut text, &weights, &fit.time_zone);
     }
-    let zone = &fit.time_zone;
+    text
+}
+
+/// Writes the key `day` or `week`.
+fn write_shape(text: &mut String, weights: &[f64], zone: &str) {
     comment(
-        &mut text,
+        text,
         &format!(
             "Percent of the peak, in the zone {zone}. The highest value is raised to the peak."
         ),
     );
     let listed = |weights: &[f64]| Vec::from_iter(weights.iter().map(f64::to_string)).join(", ");
     let _ = match weights.len() {
-        7 => writeln!(text, "week = [{}]", listed(&weights)),
-        24 => writeln!(text, "day = [{}]", listed(&weights)),
+        7 => writeln!(text, "week = [{}]", listed(weights)),
+        24 => writeln!(text, "day = [{}]", listed(weights)),
         _ => {
             let days = weights.chunks(24).zip(DAYS);
             let days = days.map(|(hours, day)| format!("    {}, # {day}", listed(hours)));
             writeln!(text, "week = [\n{}\n]", Vec::from_iter(days).join("\n"))
         }
     };
-    text
 }
 
 fn comment(text: &mut String, line: &str) {

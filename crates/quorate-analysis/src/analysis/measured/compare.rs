@@ -5,6 +5,7 @@ use super::steps::{ScriptStep, Steps};
 use crate::diagnostic::Diagnostic;
 use crate::sort::Sort;
 use serde::Serialize;
+use std::ops::Range;
 
 /// Downtime agrees within this share of the predicted median, or within `TOLERANCE_S` seconds.
 pub(crate) const TOLERANCE: f64 = 0.25;
@@ -200,7 +201,12 @@ impl OutageComparison {
     }
 
     /// `None` if neither side has downtime.
-    fn row(&self, step: &ScriptStep, measured: Share, runs: &[Share]) -> Option<ComparedOutage> {
+    fn row(
+        &self,
+        step: &ScriptStep,
+        measured: StepDowntime,
+        runs: &[StepDowntime],
+    ) -> Option<ComparedOutage> {
         let predicted = PredictedDowntime::of(runs.iter().map(|run| run.down_s));
         let measured_s = to_milliseconds(measured.down_s);
         if measured_s == 0.0 && predicted.high_s == 0.0 {
@@ -228,7 +234,8 @@ impl OutageComparison {
         // A gap between successes exceeds its outage by up to two intervals.
         let longest_s = predicted.high_s + 2.0 * self.probe_interval_s;
         // Outages often take one of a few lengths, and none of those between.
-        let is_like = |run: &Share| (measured_s - run.down_s).abs() <= tolerance_s(run.down_s);
+        let is_like =
+            |run: &StepDowntime| (measured_s - run.down_s).abs() <= tolerance_s(run.down_s);
         let is_in_range =
             (predicted.low_s..=longest_s).contains(&measured_s) && runs.iter().any(is_like);
         if is_near && row.measured_recovered == row.predicted_recovered() {
@@ -242,7 +249,7 @@ impl OutageComparison {
 
 /// One side's downtime after one step.
 #[derive(Clone, Copy, Default)]
-struct Share {
+struct StepDowntime {
     down_s: f64,
     is_open: bool,
 }
@@ -257,19 +264,12 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
     let until_s = runs.first().map_or(0.0, |run| run.until_s);
     let from_s = log.from_s.max(0.0).min(until_s);
     let to_s = log.to_s.min(until_s).max(from_s);
-    let counted = |outages: &[OutageSpan], threshold_s: f64| {
-        let clipped = outages.iter().map(|span| OutageSpan {
-            start_s: span.start_s.max(from_s),
-            end_s: span.end_s.min(to_s),
-            recovered: span.recovered && span.end_s <= to_s,
-        });
-        Vec::from_iter(clipped.filter(|span| span.length_s() > threshold_s))
-    };
-    let measured = counted(&log.outages, log.threshold_s);
+    let counted = |outages: &[OutageSpan]| clipped(outages, from_s..to_s, log.threshold_s);
+    let measured = counted(&log.outages);
     let predicted = runs
         .iter()
         .map(|run| as_probed(&run.outages, log.probe_interval_s));
-    let predicted = Vec::from_iter(predicted.map(|outages| counted(&outages, log.threshold_s)));
+    let predicted = Vec::from_iter(predicted.map(|outages| counted(&outages)));
 
     // A gap between successes begins up to one interval before its fault.
     let slack_s = log.probe_interval_s + CLOCK_ERROR_S;
@@ -278,7 +278,7 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
         slack_s,
     );
     let shares = |outages: &[OutageSpan], run: Option<usize>| {
-        let mut shares = vec![Share::default(); steps.all.len()];
+        let mut shares = vec![StepDowntime::default(); steps.all.len()];
         for span in outages {
             let share = &mut shares[steps.latest(run, span.start_s + slack_s)];
             share.down_s += span.length_s();
@@ -315,24 +315,50 @@ pub fn compare_outages(log: &MeasuredOutages, runs: &[PredictedRun]) -> OutageCo
             result.rows.push(row);
         }
     }
+    if let Some(why) = why_undecided(&result, log, runs, until_s, slack_s) {
+        result.leave_undecided(why);
+    }
+    result
+}
 
+/// The parts of outages within a period that are longer than the threshold.
+fn clipped(outages: &[OutageSpan], period_s: Range<f64>, threshold_s: f64) -> Vec<OutageSpan> {
+    let parts = outages.iter().map(|span| OutageSpan {
+        start_s: span.start_s.max(period_s.start),
+        end_s: span.end_s.min(period_s.end),
+        recovered: span.recovered && span.end_s <= period_s.end,
+    });
+    parts.filter(|span| span.length_s() > threshold_s).collect()
+}
+
+/// A warning if the log is too short or too coarse to support the verdict.
+fn why_undecided(
+    result: &OutageComparison,
+    log: &MeasuredOutages,
+    runs: &[PredictedRun],
+    until_s: f64,
+    slack_s: f64,
+) -> Option<Diagnostic> {
+    let (from_s, to_s) = (result.from_s, result.to_s);
     let (needed_from_s, needed_to_s) = needed(&result.steps, runs, until_s, slack_s);
-    let hides = |run: &&PredictedRun| !counted(&run.outages, TOLERANCE_S).is_empty();
+    let has_outage =
+        |run: &&PredictedRun| !clipped(&run.outages, from_s..to_s, TOLERANCE_S).is_empty();
     let is_blind = result.measured_s == 0.0 && result.predicted.median_s == 0.0;
     if from_s >= to_s || from_s > needed_from_s || to_s < needed_to_s {
         let why = Diagnostic::warning("measured-log-too-short").value("from", log.from_s);
         let why = why
             .value("to", log.to_s)
             .value("needed_from", needed_from_s);
-        result.leave_undecided(why.value("needed_to", needed_to_s));
-    } else if is_blind && 2 * runs.iter().filter(hides).count() > runs.len() {
+        Some(why.value("needed_to", needed_to_s))
+    } else if is_blind && 2 * runs.iter().filter(has_outage).count() > runs.len() {
         let why = Diagnostic::warning("measured-log-too-coarse");
-        result.leave_undecided(why.value("threshold", log.threshold_s));
+        Some(why.value("threshold", log.threshold_s))
     } else if result.verdict != Agreement::Disagrees && result.rests_on_threshold() {
         let why = Diagnostic::warning("measured-near-threshold");
-        result.leave_undecided(why.value("threshold", log.threshold_s));
+        Some(why.value("threshold", log.threshold_s))
+    } else {
+        None
     }
-    result
 }
 
 /// Joins outages between which a probe would most likely not see the service up.

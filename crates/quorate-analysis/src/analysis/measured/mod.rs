@@ -289,16 +289,11 @@ fn is_slow_success(
     let overlaps = |outage: &OutageSpan| {
         outage.start_s < gap.end_s + CLOCK_ERROR_S && gap.start_s < outage.end_s
     };
+    let mut during = later.iter().take_while(|(at_s, _)| *at_s <= gap.end_s);
+    let with_outage = runs.iter().filter(|run| run.outages.iter().any(overlaps));
     gap.length_s() < timeout_s
-        && later
-            .iter()
-            .take_while(|(at_s, _)| *at_s <= gap.end_s)
-            .all(|(_, is_success)| *is_success)
-        && 2 * runs
-            .iter()
-            .filter(|run| run.outages.iter().any(overlaps))
-            .count()
-            < runs.len()
+        && during.all(|(_, is_success)| *is_success)
+        && 2 * with_outage.count() < runs.len()
 }
 
 fn cautions(

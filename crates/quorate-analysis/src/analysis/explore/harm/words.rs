@@ -66,11 +66,9 @@ pub(super) fn faults(trial: &Trial) -> Text {
             false => text,
         });
     }
-    parts.extend(
-        trial
-            .is_repaired
-            .then(|| localised(&message("harm-then-repair"))),
-    );
+    if trial.is_repaired {
+        parts.push(localised(&message("harm-then-repair")));
+    }
     translated(|language| Vec::from_iter(parts.iter().map(|part| part.get(language))).join(", "))
 }
 
