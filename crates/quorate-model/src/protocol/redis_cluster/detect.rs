@@ -168,6 +168,7 @@ impl<const W: usize> RedisCluster<W> {
             step.cancel(timers.at(i));
         }
         step.remove(vars.requesting, i);
+        step.remove(vars.late, i);
     }
 
     /// Restarts the hold time of each FAIL flag, kept in memory or in nodes.conf.

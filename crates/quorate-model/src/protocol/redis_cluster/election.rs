@@ -144,7 +144,13 @@ impl<const W: usize> RedisCluster<W> {
     pub(super) fn update_replica(&self, i: Instance, step: &mut Step<'_, W>) {
         let (vars, timers) = (&self.vars, &self.timers);
         if self.is_owner(i, step) {
-            for id in [vars.synced, vars.expired, vars.resting, vars.requesting] {
+            for id in [
+                vars.synced,
+                vars.expired,
+                vars.resting,
+                vars.requesting,
+                vars.late,
+            ] {
                 step.remove(id, i);
             }
             return;
@@ -181,6 +187,7 @@ impl<const W: usize> RedisCluster<W> {
                 step.cancel(row.at(i));
             }
             step.remove(vars.requesting, i);
+            step.remove(vars.late, i);
             step.remove(vars.resting, i);
             return;
         }

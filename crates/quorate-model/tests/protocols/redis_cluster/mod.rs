@@ -597,6 +597,22 @@ fn two_masters_at_once_need_one_back() {
     );
 }
 
+/// n5 first stands in the same epoch as n4, and gives up when its master returns.
+#[test]
+fn an_abandoned_election_does_not_spoil_the_next() {
+    let slow_votes = [("redis.vote.round", "30s"), ("redis.vote.heard", "150s")];
+    let faults = [
+        fault("60s", "power_off", "n1"),
+        fault("120s", "power_off", "n2"),
+        fault("135s", "start", "n2"),
+        fault("400s", "power_off", "n2"),
+    ];
+    for timeline in play(&lab_with(T2, "", &slow_votes), 460, &faults, 10) {
+        assert_eq!(timeline.members("redis.owners", 399.0), ["n2", "n3", "n4"]);
+        assert_eq!(timeline.members("redis.owners", 450.0), ["n3", "n4", "n5"]);
+    }
+}
+
 /// [M T2 master_and_its_replica]: the trap: a replica that restarts while its master is
 /// dead is never promoted; the master alone is enough; factor 0 helps.
 #[test]
