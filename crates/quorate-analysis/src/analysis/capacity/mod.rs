@@ -5,7 +5,7 @@ mod cautions;
 mod cluster;
 mod designs;
 pub mod latency_limits;
-mod ranges;
+pub(super) mod ranges;
 pub mod result;
 mod schedule;
 pub mod trend;

@@ -153,7 +153,7 @@ fn log_response(
     response
         .iter_mut()
         .for_each(|value| *value = logarithm(*value));
-    match central.filter(|_| work(scenario) == work(&designs.today)) {
+    match central.filter(|_| workload_key(scenario) == workload_key(&designs.today)) {
         Some(central) => response.extend(&central[response.len()..]),
         None => {
             let cluster = |layout: &&Layout| designs.cluster_with(layout, lost, &workload);
@@ -226,7 +226,7 @@ fn add_effect(sum: &mut [f64], knots: &[Vec<f64>], score: f64) {
 }
 
 /// All that the capacity of a design depends on, apart from its structure.
-fn work(scenario: &Scenario) -> String {
+pub(in crate::analysis) fn workload_key(scenario: &Scenario) -> String {
     let demands = Vec::from_iter(scenario.services.iter().map(|service| &service.demand));
     let (load, traffic) = (&scenario.load, &scenario.traffic);
     format!("{:?}", (demands, load, &traffic.sizes, &traffic.demands))
@@ -238,7 +238,13 @@ fn relevant<'d>(
     warnings: &mut Vec<Diagnostic>,
 ) -> Vec<(&'d Range, Vec<Scenario>)> {
     let today: &Scenario = &designs.today;
-    let load = |design: &Scenario| (work(design), design.traffic.growth, surges(&design.traffic));
+    let load = |design: &Scenario| {
+        (
+            workload_key(design),
+            design.traffic.growth,
+            surges(&design.traffic),
+        )
+    };
     let (central, mut ranges) = (load(today), Vec::new());
     for range in today.ranges() {
         let at = |score: f64| {

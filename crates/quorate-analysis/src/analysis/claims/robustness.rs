@@ -452,6 +452,7 @@ impl<'a> Robustness<'a> {
                 {
                     continue;
                 }
+                // Only designs with a latent fault rely on a BMC, which a power loss disables.
                 let power = often && covers(Circumstance::Power);
                 add(Change::PowerOff, Setting::Original, power);
                 let helper = covers(Circumstance::Helper);

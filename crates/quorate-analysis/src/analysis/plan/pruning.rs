@@ -1,6 +1,7 @@
 //! What a search leaves out if its designs are slow to simulate.
 
 use super::{Measured, Search};
+use crate::analysis::capacity::ranges::workload_key;
 use crate::runner::RunOutcome;
 use crate::scenario::Scenario;
 
@@ -15,11 +16,7 @@ pub(super) fn is_slow(run: &RunOutcome) -> bool {
 
 /// Whether two designs differ in their requests, or in how those are served.
 pub(super) fn changes_load(before: &Scenario, after: &Scenario) -> bool {
-    let load = |scenario: &Scenario| {
-        let demands = Vec::from_iter(scenario.services.iter().map(|service| &service.demand));
-        format!("{demands:?} {:?}", scenario.load)
-    };
-    load(before) != load(after)
+    workload_key(before) != workload_key(after)
 }
 
 impl Measured {
@@ -43,5 +40,28 @@ impl Search<'_> {
     /// Whether to leave out a design of this cost, because it cannot win.
     pub(super) fn prunes(&mut self, cost_per_year: f64) -> bool {
         self.prunes_if(cost_per_year >= self.best_cost())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::NoFiles;
+    use crate::scenario::read::{self, ReadContext};
+
+    #[test]
+    fn larger_servers_change_the_load_and_faster_repairs_do_not() {
+        let with = |setting: &str| {
+            let text = format!("schema = 1\nname = 'a'\n[[node]]\nname = 'web'\n{setting}");
+            let context = ReadContext {
+                files: &NoFiles,
+                catalogue: &[],
+                profile: None,
+                overrides: &[],
+            };
+            read::scenario("a.toml", &text, &context).unwrap()
+        };
+        assert!(changes_load(&with(""), &with("size = 2")));
+        assert!(!changes_load(&with(""), &with("mttr = '1h'")));
     }
 }
