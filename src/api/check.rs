@@ -5,6 +5,7 @@ use super::{
     Check, CheckedParameter, CheckedProtocol, Design, Diagnostic, Error, Progress, settings,
 };
 use crate::render::check::CheckedRange;
+use quorate_analysis::report::grouping::group_entry;
 use quorate_core::automaton::Distribution;
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::document::Value;
@@ -187,10 +188,7 @@ fn constant_lifetimes(scenario: &Scenario) -> Vec<Diagnostic> {
         let note = Diagnostic::note("check-constant-lifetime")
             .value("time", units::written(as_written(lifetime)))
             .value("start", start);
-        match notes.iter_mut().find(|(other, _)| *other == note) {
-            Some((_, names)) => names.push(name),
-            None => notes.push((note, vec![name])),
-        }
+        group_entry(&mut notes, note).push(name);
     }
     let named = |(note, names): (Diagnostic, _)| note.value("parts", names);
     notes.into_iter().map(named).collect()

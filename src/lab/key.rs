@@ -6,6 +6,7 @@ use super::answer::{
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
 use crate::api::{Estimate, Progress};
+use quorate_analysis::report::grouping::distinct;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::{Files, Scenario};
@@ -272,13 +273,7 @@ impl Key {
     }
 
     fn all_in_words(&self) -> Vec<String> {
-        let mut all = Vec::new();
-        for words in self.answers().map(|answer| self.in_words(answer)) {
-            if !all.contains(&words) {
-                all.push(words);
-            }
-        }
-        all
+        distinct(self.answers().map(|answer| self.in_words(answer)))
     }
 
     /// The right answers in words.

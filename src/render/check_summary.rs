@@ -49,7 +49,7 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         vec![input.input.clone(), range, input.central.clone()]
     });
     summary.table(SummaryTable {
-        header: header.iter().map(|title| summary.text(title)).collect(),
+        header: summary.texts(&header),
         rows: rows.collect(),
         ..SummaryTable::default()
     });

@@ -9,6 +9,7 @@ pub mod document;
 pub mod escape;
 pub mod failovers;
 pub mod files;
+pub mod grouping;
 pub mod page;
 #[cfg(feature = "pictures")]
 pub mod pictures;

@@ -25,6 +25,11 @@ pub(super) fn forecast_values(service: &ServiceOutcome) -> Vec<f64> {
         .concat()
 }
 
+/// The cell of a number; empty if there is none.
+pub(crate) fn number_cell(value: Option<f64>) -> String {
+    value.map_or(String::new(), |value| value.to_string())
+}
+
 /// A table in memory.
 pub struct Rows(::csv::Writer<Vec<u8>>);
 

@@ -4,6 +4,7 @@ use super::sheet::{Cell, List, Sheet, Table, Words};
 use super::uncertain::{input_name, input_value};
 use crate::analysis::assumptions::{Assumed, DESIGNS, readable};
 use crate::diagnostic::{Diagnostic, message};
+use crate::report::grouping::group_entry;
 use crate::report::text::assumptions::{effects, grouped};
 use serde_json::{Value, json};
 
@@ -80,10 +81,7 @@ pub fn omitted(assumed: &Assumed, words: Words) -> Option<(String, String)> {
     for entry in &assumed.not_modelled {
         let (designs, mut cause) = (entry.values.get(DESIGNS), entry.clone());
         cause.values.remove(DESIGNS);
-        match groups.iter_mut().find(|(key, _)| *key == designs) {
-            Some((_, causes)) => causes.push(cause),
-            None => groups.push((designs, vec![cause])),
-        }
+        group_entry(&mut groups, designs).push(cause);
     }
     groups.retain(|(_, causes)| !causes.is_empty());
     let part = |(designs, causes): (Option<&Value>, Vec<Diagnostic>)| {

@@ -13,7 +13,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic, diagnosed};
 use crate::estimate::Estimate;
 use crate::report::escape::csv_cell;
-use crate::report::files::csv::Rows;
+use crate::report::files::csv::{Rows, number_cell};
 use crate::report::files::json::Settings;
 use crate::report::text::target::{self, Meaning};
 use crate::runner::causes::Causes;
@@ -423,11 +423,7 @@ pub fn csv(report: &AdviceReport) -> String {
             let mut row = Vec::from([&change.id, service].map(|text| csv_cell(text).into_owned()));
             row.push(effect.downtime_minutes_per_year.estimate.to_string());
             row.extend(target::cells(Some(effect.saved_minutes_per_year)));
-            row.push(
-                change
-                    .cost_per_year
-                    .map_or(String::new(), |cost| cost.to_string()),
-            );
+            row.push(number_cell(change.cost_per_year));
             row.extend(target::cells(
                 change.failed_share.filter(|_| *service == change.service),
             ));

@@ -4,6 +4,7 @@ use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::document::{Details, Document};
 use crate::report::escape;
+use crate::report::grouping::{distinct, group_entry};
 use serde_json::Value;
 use std::fmt;
 
@@ -36,17 +37,12 @@ impl Details for Assumed {
 
 /// What each omission that can change the answer does to it.
 pub(crate) fn effects(assumed: &Assumed) -> Vec<Diagnostic> {
-    let mut effects: Vec<Diagnostic> = Vec::new();
-    for omission in assumed.decisive_omissions() {
+    distinct(assumed.decisive_omissions().map(|omission| {
         let mut effect = message("assumptions-effect").value("effect", &omission.values["effect"]);
         let designs = omission.values.get_key_value(DESIGNS);
         (effect.values).extend(designs.map(|(key, names)| (key.clone(), names.clone())));
-        let effect = readable(&effect);
-        if !effects.contains(&effect) {
-            effects.push(effect);
-        }
-    }
-    effects
+        readable(&effect)
+    }))
 }
 
 /// The entries, with those that differ only in their name as one.
@@ -55,10 +51,7 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     for entry in entries {
         let mut entry = entry.clone();
         let name = entry.values.remove("name");
-        match groups.iter_mut().find(|(key, _)| *key == entry) {
-            Some((_, names)) => names.extend(name),
-            None => groups.push((entry, Vec::from_iter(name))),
-        }
+        group_entry(&mut groups, entry).extend(name);
     }
     let named = |(entry, names): (Diagnostic, Vec<Value>)| match names.is_empty() {
         true => entry,
@@ -145,20 +138,20 @@ pub(crate) fn clients(assumed: &Assumed) -> Option<Diagnostic> {
     }
 }
 
+fn with_code<'a>(assumed: &'a Assumed, code: &'static str) -> impl Iterator<Item = &'a Diagnostic> {
+    assumed
+        .assumptions
+        .iter()
+        .filter(move |entry| entry.is(code))
+}
+
 /// Where the failure rates come from, if anything fails at random.
 fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
-    let with = |code: &'static str| {
-        assumed
-            .assumptions
-            .iter()
-            .filter(move |entry| entry.is(code))
-    };
-    let has = |code| with(code).next().is_some();
-    let profiles = with("assumed-profile-rates").filter_map(|entry| entry.values.get("profile"));
-    let (profiles, mixed) = (
-        Vec::from_iter(profiles),
-        Vec::from_iter(with("assumed-mixed-rates")),
-    );
+    let has = |code| with_code(assumed, code).next().is_some();
+    let profiles =
+        with_code(assumed, "assumed-profile-rates").filter_map(|entry| entry.values.get("profile"));
+    let profiles = Vec::from_iter(profiles);
+    let mixed = Vec::from_iter(with_code(assumed, "assumed-mixed-rates"));
     Some(
         match (&profiles[..], &mixed[..], has("assumed-scenario-rates")) {
             ([], [], true) => message("assumptions-of-scenario"),
@@ -174,18 +167,14 @@ fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
 
 /// The source of the failure rates, and what the intervals cover.
 fn rates(assumed: &Assumed) -> Option<Diagnostic> {
-    let with = |code: &'static str| {
-        assumed
-            .assumptions
-            .iter()
-            .filter(move |entry| entry.is(code))
-    };
-    let has = |code| with(code).next().is_some();
+    let has = |code| with_code(assumed, code).next().is_some();
     let Some(source) = source_of_rates(assumed) else {
         return has("assumed-central-values").then(|| message("assumptions-central-values-only"));
     };
     let text = if has("assumed-other-inputs-exact") {
-        let mut names = Vec::from_iter(with("assumed-range").map(|entry| entry.values.get("name")));
+        let mut names = Vec::from_iter(
+            with_code(assumed, "assumed-range").map(|entry| entry.values.get("name")),
+        );
         names.dedup();
         message("assumptions-with-ranges").value("count", names.len())
     } else if has("assumed-central-values") {

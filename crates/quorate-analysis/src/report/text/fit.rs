@@ -7,6 +7,7 @@ use crate::diagnostic::Wording;
 use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::document::Document;
+use crate::report::files::csv::number_cell;
 use crate::report::text::numbers::range;
 use std::fmt::{self, Write};
 
@@ -132,9 +133,7 @@ pub fn csv(fit: &Fit) -> String {
         ("mttr_hours", fit.mttr_hours),
         ("downtime_minutes_per_year", fit.downtime_minutes_per_year),
     ] {
-        let observed = fitted
-            .observed
-            .map_or(String::new(), |value| value.to_string());
+        let observed = number_cell(fitted.observed);
         let _ = write!(text, "{name},{observed},{}", fitted.estimate);
         for Bounds { low, high } in [fitted.recorded, fitted.future] {
             let _ = write!(text, ",{low},{high}");

@@ -11,6 +11,7 @@ use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::document::{Details, Document};
 use crate::report::files::junit::{self, Case, Outcome};
+use crate::report::grouping::distinct;
 use crate::report::text::numbers::{self, trimmed_percent};
 use crate::sort::Sort;
 
@@ -308,12 +309,7 @@ impl<'a> Words<'a> {
     /// How the figures were obtained.
     pub fn legend(&self) -> Vec<Diagnostic> {
         let report = self.report;
-        let mut methods = Vec::new();
-        for method in report.checks.iter().filter_map(|check| check.method) {
-            if !methods.contains(&method) {
-                methods.push(method);
-            }
-        }
+        let methods = distinct(report.checks.iter().filter_map(|check| check.method));
         let is_sampled = |method: &GateMethod| match method {
             GateMethod::Identical | GateMethod::Capacity | GateMethod::Recovery => false,
             GateMethod::Solve => report.over_ranges,

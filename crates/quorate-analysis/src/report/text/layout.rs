@@ -2,6 +2,7 @@
 
 pub use crate::diagnostic::wrap::{WIDTH, display_width, wrapped};
 use crate::diagnostic::{Diagnostic, message};
+use crate::report::grouping::distinct;
 use crate::runner::RunOutcome;
 
 /// Names listed in a sentence before the rest are counted.
@@ -24,11 +25,6 @@ pub fn folded(text: &str) -> String {
 
 /// All service names in the order in which they first appear.
 pub(in crate::report) fn all_services(designs: &[RunOutcome]) -> Vec<&str> {
-    let mut names: Vec<&str> = Vec::new();
-    for (name, _) in designs.iter().flat_map(|design| &design.services) {
-        if !names.contains(&name.as_str()) {
-            names.push(name);
-        }
-    }
-    names
+    let services = designs.iter().flat_map(|design| &design.services);
+    distinct(services.map(|(name, _)| name.as_str()))
 }

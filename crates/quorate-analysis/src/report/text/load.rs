@@ -5,15 +5,15 @@ pub(crate) mod latency;
 use crate::analysis::load::CapacityAnalysis;
 use crate::experiment::load::Busy;
 use crate::report::escape::csv_cell;
-use crate::report::files::csv::Rows;
+use crate::report::files::csv::{Rows, number_cell};
 
 /// One row for each number of lost nodes and service.
-pub fn csv(survey: &CapacityAnalysis) -> String {
-    csv_of_all(std::slice::from_ref(survey))
+pub fn csv(analysis: &CapacityAnalysis) -> String {
+    csv_of_all(std::slice::from_ref(analysis))
 }
 
 /// Like [`csv`], for several designs.
-pub fn csv_of_all(surveys: &[CapacityAnalysis]) -> String {
+pub fn csv_of_all(analyses: &[CapacityAnalysis]) -> String {
     let mut rows = Rows::new([
         "scenario",
         "lost",
@@ -47,39 +47,37 @@ pub fn csv_of_all(surveys: &[CapacityAnalysis]) -> String {
         "latency_missed_share",
         "peak_latency_missed_share",
     ]);
-    let all = surveys
+    let all = analyses
         .iter()
-        .flat_map(|survey| survey.rows.iter().map(move |row| (survey, row)));
-    for (survey, row) in all {
+        .flat_map(|analysis| analysis.rows.iter().map(move |row| (analysis, row)));
+    for (analysis, row) in all {
         for service in &row.services {
-            let number =
-                |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
             let busy = |busy: &Busy| {
                 [
                     busy.mean.to_string(),
                     busy.worst.to_string(),
                     busy.peak_mean.to_string(),
                     busy.peak_worst.to_string(),
-                    number(busy.documented),
+                    number_cell(busy.documented),
                 ]
             };
             let mut cells = vec![
-                csv_cell(&survey.scenario).into_owned(),
+                csv_cell(&analysis.scenario).into_owned(),
                 row.lost.to_string(),
-                survey.how.to_owned(),
+                analysis.how.to_owned(),
                 row.choices.to_string(),
             ];
             cells.extend(busy(&row.cpu));
             cells.extend(busy(&row.memory));
             cells.extend([
-                survey.limit.to_string(),
+                analysis.limit.to_string(),
                 row.capacity.factor.to_string(),
                 row.capacity.node.clone().unwrap_or_default(),
                 row.capacity.resource.unwrap_or_default().to_owned(),
                 service.service.clone(),
                 service.up.to_string(),
-                number(service.wait_s),
-                number(service.peak_wait_s),
+                number_cell(service.wait_s),
+                number_cell(service.peak_wait_s),
                 service.failed_share.to_string(),
             ]);
             cells.extend(latency::cells(service));

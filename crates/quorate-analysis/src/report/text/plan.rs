@@ -19,7 +19,7 @@ use crate::estimate::Estimate;
 use crate::experiment::loss_scope::LossScope;
 use crate::experiment::lost::Lost;
 use crate::report::escape::csv_cell;
-use crate::report::files::csv::Rows;
+use crate::report::files::csv::{Rows, number_cell};
 use crate::report::files::json::Settings;
 #[cfg(feature = "pictures")]
 use crate::report::pictures::plot::Chart;
@@ -275,7 +275,7 @@ pub struct Provenance<'a> {
 
 impl PlanReport {
     /// A report of what was tried.
-    pub fn new(planned: &Planned, targets: &Targets, making: &Provenance<'_>) -> PlanReport {
+    pub fn new(planned: &Planned, targets: &Targets, provenance: &Provenance<'_>) -> PlanReport {
         let mut designs: Vec<DesignReport> = planned.tried.iter().map(DesignReport::of).collect();
         designs.order_by(|a, b| {
             let by_cost = a.cost_per_year.total_cmp(&b.cost_per_year);
@@ -292,12 +292,12 @@ impl PlanReport {
         let mut report = PlanReport {
             schema: SCHEMA,
             version: env!("CARGO_PKG_VERSION"),
-            scenario: making.scenario.to_owned(),
+            scenario: provenance.scenario.to_owned(),
             engine: "simulate",
-            seed: making.seed,
-            replications: making.replications,
+            seed: provenance.seed,
+            replications: provenance.replications,
             interrupted: planned.interrupted,
-            currency: making.currency.to_owned(),
+            currency: provenance.currency.to_owned(),
             target: TargetReport {
                 service: targets.service.clone(),
                 availability: targets.availability,
@@ -316,7 +316,7 @@ impl PlanReport {
             required_probability: None,
             forecast: None,
             has_ranges: designs.iter().any(|design| design.central.is_some()),
-            why_service: making.why_service.clone(),
+            why_service: provenance.why_service.clone(),
             best: designs.iter().position(|design| design.meets),
             designs,
             notes: Vec::new(),
@@ -540,9 +540,10 @@ pub fn csv(report: &PlanReport) -> String {
         header.extend(["latency_p99_s", "peak_latency_p99_s", "spares"]);
     }
     header.push("expected_share");
-    header.extend(report.downtime_cost_per_hour.map(|_| "total_cost_per_year"));
+    if report.downtime_cost_per_hour.is_some() {
+        header.push("total_cost_per_year");
+    }
     let mut rows = Rows::with_header(&header);
-    let number = |value: Option<f64>| value.map_or(String::new(), |value| value.to_string());
     for design in &report.designs {
         let mut row = vec![
             design.nodes.to_string(),
@@ -550,7 +551,7 @@ pub fn csv(report: &PlanReport) -> String {
             design.cost_per_year.to_string(),
         ];
         row.extend(target::cells(design.unavailability));
-        row.extend([design.failover_p99_s, design.utilisation].map(number));
+        row.extend([design.failover_p99_s, design.utilisation].map(number_cell));
         row.extend([design.meets, design.pareto].map(|flag| flag.to_string()));
         row.extend(target::cells(design.failed_share));
         let why_not = design.why_not.as_deref().unwrap_or_default();
@@ -566,21 +567,15 @@ pub fn csv(report: &PlanReport) -> String {
                 .hour(report.lost_shown())
                 .and_then(|hour| hour.latency_p99_s);
             row.extend(target::cells(design.missed_share));
-            row.extend(
-                [
-                    design.latency_p99_s,
-                    at_peak,
-                    design.spares.map(|k| k as f64),
-                ]
-                .map(number),
-            );
+            let spares = design.spares.map(|count| count as f64);
+            row.extend([design.latency_p99_s, at_peak, spares].map(number_cell));
         }
-        row.push(number(design.expected_share.map(|share| share.estimate)));
-        row.extend(
-            report
-                .downtime_cost_per_hour
-                .map(|_| number(design.total_cost_per_year)),
-        );
+        row.push(number_cell(
+            design.expected_share.map(|share| share.estimate),
+        ));
+        if report.downtime_cost_per_hour.is_some() {
+            row.push(number_cell(design.total_cost_per_year));
+        }
         rows.add(row);
     }
     rows.text()

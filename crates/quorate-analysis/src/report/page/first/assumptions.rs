@@ -4,6 +4,7 @@ use super::Composer;
 use super::designs::Designs;
 use crate::analysis::assumptions::{Assumed, readable};
 use crate::diagnostic::{Diagnostic, message};
+use crate::report::grouping::group_entry;
 use crate::report::page::assumed;
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
@@ -52,10 +53,7 @@ pub fn add(
             let Some(text) = design.as_ref().and_then(text) else {
                 continue;
             };
-            match groups.iter_mut().find(|(key, _)| *key == text) {
-                Some((_, names)) => names.push(name),
-                None => groups.push((text, vec![name])),
-            }
+            group_entry(&mut groups, text).push(name);
         }
         let sentences = groups.into_iter().map(|(text, mut names)| {
             if names.len() == described.len() {

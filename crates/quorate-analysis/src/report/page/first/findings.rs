@@ -4,6 +4,7 @@ use super::Composer;
 use super::designs::Designs;
 use crate::diagnostic::message;
 use crate::report::causes;
+use crate::report::grouping::group_entry;
 use crate::report::page::commands::advise_command;
 use crate::report::page::saved::Body;
 use crate::report::page::sheet::{Cell, List, Sheet, Tone, quoted};
@@ -166,10 +167,7 @@ fn main_causes<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Cell> {
             continue;
         }
         let design = (!is_one_design).then_some(design);
-        match groups.iter_mut().find(|(key, _)| *key == cause) {
-            Some((_, designs)) => designs.extend(design),
-            None => groups.push((cause, Vec::from_iter(design))),
-        }
+        group_entry(&mut groups, cause).extend(design);
     }
     let items = groups.into_iter().take(MAX_CAUSES).map(|(cause, designs)| {
         let text = message("report-about").value("designs", designs);

@@ -5,7 +5,6 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::designs::in_order;
 use super::duration;
 use super::font::{BOLD, REGULAR};
 use super::frame::Page;
@@ -15,6 +14,7 @@ use super::rows::Rows;
 use super::scene::{Label, Scene};
 use crate::diagnostic::Language;
 use crate::estimate::FEWEST;
+use crate::report::grouping::distinct;
 use crate::sort::Sort;
 
 /// One cause and the downtime it is charged with.
@@ -81,7 +81,7 @@ struct Ranking<'a> {
 impl<'a> Ranking<'a> {
     /// Ranks by mean share, so that a design with little downtime counts as much as any.
     fn of(rows: &'a [AttributionRow]) -> Self {
-        let names = in_order(
+        let names = distinct(
             rows.iter()
                 .flat_map(|row| &row.causes)
                 .map(|item| item.name.as_str()),

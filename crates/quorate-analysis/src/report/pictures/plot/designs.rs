@@ -1,17 +1,7 @@
 //! The designs of a run, each with a colour and a marker that it keeps in every chart.
 
 use super::style::Style;
-
-/// The distinct texts in order of first appearance.
-pub(super) fn in_order<'a>(texts: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut order = Vec::new();
-    for text in texts {
-        if !order.contains(&text) {
-            order.push(text);
-        }
-    }
-    order
-}
+use crate::report::grouping::distinct;
 
 /// All designs of a run, whether a chart shows them or not.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -26,7 +16,7 @@ impl Designs {
     /// Designs in the order in which they first appear.
     pub fn new<'a>(names: impl Iterator<Item = &'a str>) -> Self {
         Designs {
-            names: in_order(names).into_iter().map(str::to_owned).collect(),
+            names: distinct(names).into_iter().map(str::to_owned).collect(),
             claims: Vec::new(),
         }
     }

@@ -3,7 +3,7 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::designs::{Designs, in_order};
+use super::designs::Designs;
 use super::distribution::Distribution;
 use super::key::{Key, Picture};
 use super::step_panels::{Curve, Panel, QUANTILES, StepPanels, time_cell};
@@ -11,6 +11,7 @@ use super::style::Style;
 use crate::diagnostic::Language;
 use crate::estimate::{FEWEST, supports};
 use crate::report::failovers::Failovers;
+use crate::report::grouping::distinct;
 use crate::report::text::numbers::grouped;
 use crate::sort::Sort;
 
@@ -95,8 +96,8 @@ impl Failover {
     }
 
     fn panels(&self, all: &Designs) -> Vec<Panel> {
-        let designs = in_order(self.latencies.iter().map(|row| row.design.as_str()));
-        let services = in_order(self.latencies.iter().map(|row| row.service.as_str()));
+        let designs = distinct(self.latencies.iter().map(|row| row.design.as_str()));
+        let services = distinct(self.latencies.iter().map(|row| row.service.as_str()));
         let panel = |service: &str| {
             let mut rows: Vec<_> = self.latencies.iter().collect();
             rows.retain(|row| row.service == service);

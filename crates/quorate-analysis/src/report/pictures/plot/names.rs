@@ -1,9 +1,9 @@
 //! Shortens names so that different ones still look different.
 
-use super::designs::in_order;
 use super::font::{BOLD, Face, words};
 use super::key::{Key, Picture};
 use super::scene::{Mark, Scene};
+use crate::report::grouping::distinct;
 
 /// Each name in at most `room` pixels. Names lose their ends, or else the words that they share.
 /// If that does not keep them apart, they are numbered and spelled out under the key.
@@ -14,23 +14,23 @@ pub(super) fn clip(
     room: f64,
 ) -> Vec<String> {
     let names = names.iter().map(AsRef::as_ref);
-    let distinct = in_order(names.clone());
+    let unique = distinct(names.clone());
     let fits = |text: &str| face.width(text) <= room;
     let mut shown = Vec::new();
     for attempt in 0..3 {
         shown.clear();
-        for name in &distinct {
+        for name in &unique {
             shown.push(match attempt {
                 0 => face.clip(name, room),
-                1 => face.clip(&abridged(name, &distinct, &fits), room),
+                1 => face.clip(&abridged(name, &unique, &fits), room),
                 _ => numbered(scene, name),
             });
         }
-        if in_order(shown.iter().map(String::as_str)).len() == distinct.len() {
+        if distinct(shown.iter().map(String::as_str)).len() == unique.len() {
             break;
         }
     }
-    let index_of = |name| distinct.iter().position(|other| *other == name);
+    let index_of = |name| unique.iter().position(|other| *other == name);
     names
         .filter_map(index_of)
         .map(|index| shown[index].clone())

@@ -1,12 +1,13 @@
 //! One row to each (design, service), grouped by service, names to the left.
 
-use super::designs::{Designs, in_order};
+use super::designs::Designs;
 use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::names;
 use super::palette::{FAINT_GRID, PAPER};
 use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
+use crate::report::grouping::distinct;
 use crate::sort::Sort;
 
 /// Widest name in pixels before it is shortened: about 28 ordinary characters.
@@ -58,8 +59,8 @@ impl<'a, T> Rows<'a, T> {
         designs: Option<&Designs>,
     ) -> Self {
         let (design_of, service_of): (Vec<_>, Vec<_>) = rows.iter().map(names).unzip();
-        let order = in_order(design_of.iter().copied());
-        let services = in_order(service_of.iter().copied());
+        let order = distinct(design_of.iter().copied());
+        let services = distinct(service_of.iter().copied());
         let overhead = services.len() as f64 * (GROUP_NAME + GROUP_GAP);
         let usual = ((ROOM - overhead) / rows.len() as f64).clamp(MIN_PITCH, MAX_PITCH);
         let pitch = page.flexible(usual, MIN_PITCH - 3.0);

@@ -7,6 +7,7 @@ use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{DeadEnd, Survival};
 use crate::model::measure::Condition;
 use crate::report::document::{Cell, Details, Document, cells, headings};
+use crate::report::grouping::group_entry;
 use crate::report::text::explore::{late_losses, select, sets};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -194,10 +195,7 @@ impl Service<'_> {
             let Some(survived) = self.survived(mode, tolerated + 1) else {
                 continue;
             };
-            match groups.iter_mut().find(|(earlier, _)| *earlier == survived) {
-                Some((_, modes)) => modes.push(loss_mode(mode)),
-                None => groups.push((survived, vec![loss_mode(mode)])),
-            }
+            group_entry(&mut groups, survived).push(loss_mode(mode));
         }
         let groups = Vec::from_iter(
             groups

@@ -3,6 +3,7 @@
 use super::{labelled_services, row_label};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::document::{Cell, Document, cells, headings};
+use crate::report::grouping::group_entry;
 use crate::report::text::load::latency;
 use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
@@ -115,10 +116,7 @@ fn add_latency(document: &mut Document, designs: &[RunOutcome]) {
                 .map(|objective| latency::verdict(&label, objective)),
         );
         for caution in &load.latency_cautions {
-            match cautions.iter_mut().find(|(earlier, _)| *earlier == caution) {
-                Some((_, labels)) => labels.push(label.clone()),
-                None => cautions.push((caution, vec![label.clone()])),
-            }
+            group_entry(&mut cautions, caution).push(label.clone());
         }
     }
     document.table(

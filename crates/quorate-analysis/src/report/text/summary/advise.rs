@@ -346,7 +346,7 @@ impl Advice<'_> {
         ];
         SummaryTable {
             numeric: (1..header.len()).collect(),
-            header: header.iter().map(|label| summary.text(label)).collect(),
+            header: summary.texts(&header),
             rows,
             legend: legend.into_iter().filter(|line| !line.is_empty()).collect(),
         }

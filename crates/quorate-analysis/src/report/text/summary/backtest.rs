@@ -210,9 +210,9 @@ fn table(
     let first = message("column-service");
     let header = std::iter::once(&first).chain(columns.iter().map(|(header, _)| header));
     SummaryTable {
-        header: header.map(|label| summary.text(label)).collect(),
+        header: summary.texts(header),
         rows: services.iter().map(row).collect(),
         numeric: (1..=columns.len()).collect(),
-        legend: legend.iter().map(|line| summary.text(line)).collect(),
+        legend: summary.texts(&legend),
     }
 }

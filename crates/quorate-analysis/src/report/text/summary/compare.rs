@@ -7,6 +7,7 @@ use crate::analysis::decision::{Decision, DecisionRule, rule::is_materially_wors
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
+use crate::report::grouping::group_entry;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::decision::table::has_step_row;
 use crate::report::text::decision::{DecisionText, Row, Standing, Weight, name, sentences};
@@ -414,10 +415,7 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
         for caution in notes
             .filter(|note| !is_missing_designs(&note) && compared.could_change_choice(index, note))
         {
-            match cautions.iter_mut().find(|(other, _)| *other == caution) {
-                Some((_, concerned)) => concerned.push(index),
-                None => cautions.push((caution, vec![index])),
-            }
+            group_entry(&mut cautions, caution).push(index);
         }
     }
     let line = |(caution, concerned): &(Diagnostic, Vec<usize>)| {

@@ -137,7 +137,7 @@ fn root_causes(
         message("explain-column-wait"),
     ];
     SummaryTable {
-        header: header.iter().map(|label| summary.text(label)).collect(),
+        header: summary.texts(&header),
         rows: parts.causes.root_causes.iter().map(row).collect(),
         numeric: vec![1, 2],
         legend: Vec::new(),

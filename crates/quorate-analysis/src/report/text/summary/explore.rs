@@ -10,6 +10,7 @@ use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{CutSequence, DeadEnd, Return};
 use crate::experiment::replay::text::{localised, reason};
 use crate::model::measure::Condition;
+use crate::report::grouping::distinct;
 use crate::report::text::explore::late_losses;
 use crate::report::text::explore::{select, sets};
 use crate::report::text::harm;
@@ -348,13 +349,7 @@ impl View<'_> {
             points.extend(late.filter_map(|nodes| Some((true, nodes[0].as_str()?.to_owned()))));
         }
         points.order_by_key(|(is_node, _)| *is_node);
-        let mut names: Vec<String> = Vec::new();
-        for (_, name) in points {
-            if !names.contains(&name) {
-                names.push(name);
-            }
-        }
-        names
+        distinct(points.into_iter().map(|(_, name)| name))
     }
 
     /// The faults of a cut: `db1 + db2, then nginx on db3`.
@@ -456,10 +451,10 @@ impl View<'_> {
             is_used(" ?").then(|| message("explore-legend-sometimes")),
         ];
         SummaryTable {
-            header: header.iter().map(|label| summary.text(label)).collect(),
+            header: summary.texts(&header),
             rows,
             numeric: Vec::new(),
-            legend: Vec::from_iter(legend.iter().flatten().map(|line| summary.text(line))),
+            legend: summary.texts(legend.iter().flatten()),
         }
     }
 

@@ -41,7 +41,7 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         header: text::header().map(|label| summary.text(&label)).into(),
         rows: text::rows(fit, language).map(row).into(),
         numeric: vec![1, 2, 3, 4],
-        legend: (legend.iter().flatten().map(|line| summary.text(line))).collect(),
+        legend: summary.texts(legend.iter().flatten()),
     };
     summary.table(table);
     let findings = (reading(fit)

@@ -262,10 +262,6 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
         numeric: (1..header.len() - 2).collect(),
         header,
         rows: analysis.rows.iter().map(cells).collect(),
-        legend: legend
-            .iter()
-            .chain(&of_latency)
-            .map(|line| summary.text(line))
-            .collect(),
+        legend: summary.texts(legend.iter().chain(&of_latency)),
     }
 }

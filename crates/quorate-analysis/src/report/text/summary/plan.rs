@@ -447,7 +447,7 @@ impl<'a> Plan<'a> {
                 .map(|_| message("plan-column-utilisation")),
             Some(message("target-column-result")),
         ];
-        let header = Vec::from_iter(header.iter().flatten().map(|text| summary.text(text)));
+        let header = summary.texts(header.iter().flatten());
         let row = |design: &&DesignReport| {
             let cell = |text: Option<String>| text.unwrap_or(NONE.to_owned());
             let total = design

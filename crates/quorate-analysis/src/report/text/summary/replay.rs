@@ -410,7 +410,7 @@ impl View<'_> {
             message("replay-column-longest"),
         ];
         SummaryTable {
-            header: header.iter().map(|label| summary.text(label)).collect(),
+            header: summary.texts(&header),
             rows: rows.into_iter().map(|(_, cells)| cells).collect(),
             numeric: (1..header.len()).collect(),
             legend: vec![summary.text(&message("replay-runs-legend"))],

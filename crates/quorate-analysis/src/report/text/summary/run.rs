@@ -207,7 +207,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
             (rows.iter_mut().zip(cells)).for_each(|(row, cell)| row.push(cell.unwrap_or_default()));
         }
     }
-    rows.insert(0, header.iter().map(|title| summary.text(title)).collect());
+    rows.insert(0, summary.texts(&header));
     // If the line is too narrow, drop the nines, which repeat the availability, then the outages.
     // For a forecast, drop the availability, which is the wider of the two, then the interval.
     design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
@@ -245,7 +245,7 @@ fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
         vec![shortened(name), mean, interval]
     });
     summary.table(SummaryTable {
-        header: header.iter().map(|title| summary.text(title)).collect(),
+        header: summary.texts(&header),
         rows: rows.collect(),
         numeric: Vec::new(),
         legend: design::method(summary, &[outcome]),

@@ -146,6 +146,11 @@ impl Summary {
         label.text(self.wording)
     }
 
+    /// The texts of a header or a legend.
+    pub fn texts<'a>(&self, labels: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
+        labels.into_iter().map(|label| self.text(label)).collect()
+    }
+
     /// Adds a sentence to the answer. The first sets the tone.
     pub fn verdict(&mut self, tone: Tone, sentence: &Diagnostic) {
         self.verdict.push((tone, sentence.clone()));

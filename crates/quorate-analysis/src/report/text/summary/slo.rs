@@ -71,11 +71,7 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
         header: header.map(|code| summary.text(&message(code))).into(),
         rows,
         numeric: vec![2, 3, 4, 5],
-        legend: legend
-            .iter()
-            .flatten()
-            .map(|line| summary.text(line))
-            .collect(),
+        legend: summary.texts(legend.iter().flatten()),
     };
     summary.table(table);
     let diagnostics = || report.diagnostics.iter();

@@ -288,7 +288,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         Some(message("column-downtime")),
         Some(message("target-column-result")),
     ];
-    let header = Vec::from_iter(header.iter().flatten().map(|text| summary.text(text)));
+    let header = summary.texts(header.iter().flatten());
     SummaryTable {
         numeric: (1..header.len() - 1).collect(),
         header,

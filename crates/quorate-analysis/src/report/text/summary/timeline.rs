@@ -263,7 +263,7 @@ impl Layout {
             message("timeline-column-what"),
         ];
         SummaryTable {
-            header: header.iter().map(|label| summary.text(label)).collect(),
+            header: summary.texts(&header),
             rows,
             numeric: vec![0],
             legend: vec![summary.text(&self.legend.clone().value("left_out", left_out))],

@@ -1,0 +1,24 @@
+//! Grouping and deduplication in order of first appearance. The search is linear, because the
+//! lists of a report are short and their items need only be comparable.
+
+/// The items without repetitions.
+pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
+    let mut kept = Vec::new();
+    for item in items {
+        if !kept.contains(&item) {
+            kept.push(item);
+        }
+    }
+    kept
+}
+
+/// The members of the group with this key. A new key gets an empty group at the end.
+pub fn group_entry<K: PartialEq, V>(groups: &mut Vec<(K, Vec<V>)>, key: K) -> &mut Vec<V> {
+    let existing = groups.iter().position(|(other, _)| *other == key);
+    let index = existing.unwrap_or_else(|| {
+        groups.push((key, Vec::new()));
+        groups.len() - 1
+    });
+    let (_, members) = &mut groups[index];
+    members
+}
