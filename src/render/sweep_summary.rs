@@ -47,14 +47,9 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
         return summary;
     }
     let unbeaten = scores.unbeaten(|setting| Some(setting.worst.0));
-    verdict(
-        &mut summary,
-        scores,
-        best,
-        &unbeaten,
-        scores.space.name.unwrap_or(sample.scenario()),
-        wording.language(),
-    );
+    let language = wording.language();
+    let name = scores.space.name.unwrap_or(sample.scenario());
+    verdict(&mut summary, scores, best, &unbeaten, name, language);
     for reason in recommendation.iter().chain(&scores.space.ruled_out.reasons) {
         summary.verdict(Tone::Neutral, reason);
     }
@@ -72,15 +67,25 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
         );
     }
     let (chosen, how) = select(scores, &unbeaten);
-    let mut table = table(
-        &summary,
-        scores,
-        &chosen,
-        &unbeaten,
-        sample,
-        wording.language(),
-    );
-    let mut legend = Vec::from_iter(how);
+    let mut table = table(&summary, scores, &chosen, &unbeaten, sample, language);
+    let legend = how.into_iter().chain(method_legend(scores, &table, sample));
+    table
+        .legend
+        .extend(legend.map(|line| format!("{}.", summary.text(&line))));
+    summary.table(table);
+    if scores.hides_failed_requests {
+        summary.caution(&message("sweep-ranked-by-requests"));
+    }
+    if numbers::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
+        summary.caution(&message("sweep-best-is-bound"));
+    }
+    warn_of_points(&mut summary, scores);
+    summary
+}
+
+/// Explains the marks in a table, and how its figures were computed.
+fn method_legend(scores: &Scores<'_>, table: &SummaryTable, sample: &Row) -> Vec<Diagnostic> {
+    let mut legend = Vec::new();
     if table.rows.iter().flatten().any(|cell| cell.ends_with(" *")) {
         legend.push(message("sweep-legend-best"));
     }
@@ -103,18 +108,7 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
             message("sweep-legend-means")
         });
     }
-    table
-        .legend
-        .extend(legend.iter().map(|line| format!("{}.", summary.text(line))));
-    summary.table(table);
-    if scores.hides_failed_requests {
-        summary.caution(&message("sweep-ranked-by-requests"));
-    }
-    if numbers::is_bound(&best.worst.0) && key(&best.worst.0).is_finite() {
-        summary.caution(&message("sweep-best-is-bound"));
-    }
-    warn_of_points(&mut summary, scores);
-    summary
+    legend
 }
 
 fn warn_of_points(summary: &mut Summary, scores: &Scores<'_>) {
@@ -284,49 +278,44 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
 /// A column: its header, then its cells.
 type Column = Vec<String>;
 
-fn table(
+fn column_of(
+    scores: &Scores<'_>,
+    chosen: &[usize],
+    title: String,
+    cell: &dyn Fn(usize, &Setting) -> String,
+) -> Column {
+    let cells = chosen
+        .iter()
+        .map(|&index| cell(index, &scores.settings[index]));
+    [title].into_iter().chain(cells).collect()
+}
+
+/// A column for each service would leave no room for a forecast.
+fn has_service_columns(scores: &Scores<'_>) -> bool {
+    scores.services.len() > 1 && !scores.has_forecast()
+}
+
+/// The alternative sets of result columns, from the widest to the narrowest.
+fn result_layouts(
     summary: &Summary,
     scores: &Scores<'_>,
     chosen: &[usize],
     unbeaten: &[bool],
     sample: &Row,
     language: Language,
-) -> SummaryTable {
+) -> Vec<Vec<Column>> {
     let measure = scores.measure;
-    let column = |title: String, cell: &dyn Fn(usize, &Setting) -> String| -> Column {
-        let cells = chosen
-            .iter()
-            .map(|&index| cell(index, &scores.settings[index]));
-        [title].into_iter().chain(cells).collect()
+    let column = |title: String, cell: &dyn Fn(usize, &Setting) -> String| {
+        column_of(scores, chosen, title, cell)
     };
     let titled = |title: Diagnostic| capitalised(&summary.text(&title));
     let is_marked = |unbeaten: &[bool], index: usize| unbeaten[index] && unbeaten.contains(&false);
-    let point = column(titled(message("sweep-column-point")), &|_, setting| {
-        (setting.point + 1).to_string()
-    });
-    let mut fixed = Vec::new();
-    if scores.space.costs.is_some() {
-        let cell = |_, setting: &Setting| scores.cost(setting).map(money).unwrap_or_default();
-        fixed.push(column(titled(message("sweep-column-cost")), &cell));
-    }
-    if scores
-        .settings
-        .iter()
-        .any(|setting| setting.recovery != Default::default())
-    {
-        fixed.push(column("RPO / RTO".to_owned(), &|_, setting| {
-            recovery(setting, summary)
-        }));
-    }
     let worst = column(titled(scores.measure_name()), &|index, setting| {
         marked(measure.text(&setting.worst.0), is_marked(unbeaten, index))
     });
-    // Layouts of the results, from the widest to the narrowest.
     let mut layouts = Vec::new();
     let mut full = vec![worst.clone()];
-    // A column for each service would leave no room for the forecast.
-    let has_service_columns = scores.services.len() > 1 && !scores.has_forecast();
-    if has_service_columns {
+    if has_service_columns(scores) {
         let of_service = |service: usize| {
             let unbeaten = scores.unbeaten(|setting| setting.result(service));
             column(
@@ -368,8 +357,43 @@ fn table(
             .map(|count| full[..count].to_vec())
             .filter(|layout| layout.contains(&worst)),
     );
+    layouts
+}
 
+fn table(
+    summary: &Summary,
+    scores: &Scores<'_>,
+    chosen: &[usize],
+    unbeaten: &[bool],
+    sample: &Row,
+    language: Language,
+) -> SummaryTable {
+    let column = |title: String, cell: &dyn Fn(usize, &Setting) -> String| {
+        column_of(scores, chosen, title, cell)
+    };
+    let titled = |title: Diagnostic| capitalised(&summary.text(&title));
+    let point = column(titled(message("sweep-column-point")), &|_, setting| {
+        (setting.point + 1).to_string()
+    });
+    let mut fixed = Vec::new();
+    if scores.space.costs.is_some() {
+        let cell = |_, setting: &Setting| scores.cost(setting).map(money).unwrap_or_default();
+        fixed.push(column(titled(message("sweep-column-cost")), &cell));
+    }
+    if scores
+        .settings
+        .iter()
+        .any(|setting| setting.recovery != Default::default())
+    {
+        fixed.push(column("RPO / RTO".to_owned(), &|_, setting| {
+            recovery(setting, summary)
+        }));
+    }
+    let layouts = result_layouts(summary, scores, chosen, unbeaten, sample, language);
+
+    // Take the widest layout that fits, with full or short paths. If none does, drop paths.
     let paths = [false, true].map(|is_short| path_columns(scores, chosen, is_short));
+    let [full_paths, short_paths] = &paths;
     let rows = |paths: &[Column], results: &[Column]| {
         let columns = [std::slice::from_ref(&point), paths, &fixed, results].concat();
         let row = |row: usize| Vec::from_iter(columns.iter().map(|column| column[row].clone()));
@@ -378,24 +402,25 @@ fn table(
     let narrowest = layouts.len() - 1;
     let whole =
         (0..=narrowest).flat_map(|layout| paths.iter().map(move |paths| (&paths[..], layout)));
-    let cut = (0..paths[1].len())
+    let cut = (0..short_paths.len())
         .rev()
-        .map(|count| (&paths[1][..count], narrowest));
+        .map(|count| (&short_paths[..count], narrowest));
     let fits = |(paths, layout): &(&[Column], usize)| {
         let rows = rows(paths, &layouts[*layout]);
         design::fitting_columns(&rows) == rows[0].len()
     };
     let (shown, layout) = whole.chain(cut).find(fits).unwrap_or((&[], narrowest));
     let mut legend = Vec::new();
-    if has_service_columns && layout == 0 {
+    if has_service_columns(scores) && layout == 0 {
         legend.push(message("sweep-legend-services").value("measure", scores.measure_name()));
     }
     let lacking = (0..scores.services.len()).filter(|service| scores.lacks_requests[*service]);
     let lacking = lacking.map(|service| scores.label(service, language).to_owned());
     legend.extend(without_demand(lacking.collect(), language));
-    if shown.len() < paths[0].len() {
-        legend
-            .push(message("sweep-legend-more-paths").value("count", paths[0].len() - shown.len()));
+    if shown.len() < full_paths.len() {
+        legend.push(
+            message("sweep-legend-more-paths").value("count", full_paths.len() - shown.len()),
+        );
     }
     let mut rows = rows(shown, &layouts[layout]);
     SummaryTable {

@@ -223,7 +223,7 @@ impl SolveForReport {
             reached: solved.at.is_some(),
             at: solved.at,
             turned: turned.collect(),
-            unavailability: about.check.or_else(|| of(solved)),
+            unavailability: about.check.or_else(|| unavailability_at_answer(solved)),
             tried: tried.iter().map(TriedReport::of).collect(),
             seed: about.seed,
             replications: about.replications,
@@ -408,7 +408,7 @@ pub(crate) fn when_reached(days: f64, date: Option<&str>, series_end: Option<&st
 }
 
 /// The downtime of the count that was found.
-fn of(solved: &Solved) -> Option<Estimate> {
+fn unavailability_at_answer(solved: &Solved) -> Option<Estimate> {
     let at = solved.at?.estimate;
     let mut tried = solved.tried.iter();
     Some(tried.find(|trial| trial.at == at)?.unavailability)

@@ -21,26 +21,11 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
     let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
     let chosen = (decision.recommended.as_ref()).and_then(|name| decision.design(name));
     let disagreement = disagreement(decision, language);
+    // The later sentences are about the subject: the chosen design, or the one in its place.
     let (standing, mut sentences, subject) = match chosen {
         Some(chosen) => {
-            let choice = match disagreement {
-                Some(_) => message("decision-choose-for").value(
-                    "service",
-                    label(&decision.service, &decision.label, language),
-                ),
-                None => message("decision-choose"),
-            };
-            let doubts = Vec::from_iter(disagreement.into_iter().chain(doubts(decision)));
-            let standing = match doubts.is_empty()
-                && !chosen
-                    .utilisation_one_lost
-                    .is_some_and(|share| exceeds(share, 1.0))
-            {
-                true => Standing::Clear,
-                false => Standing::Open,
-            };
-            let choice = choice.value("design", name(chosen));
-            (standing, [vec![choice], doubts].concat(), Some(chosen))
+            let (standing, sentences) = recommendation(decision, chosen, disagreement, language);
+            (standing, sentences, Some(chosen))
         }
         None if decision.interrupted => return (Standing::Open, vec![message("compare-partial")]),
         None if decision.needs_price.is_some() => {
@@ -78,29 +63,19 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
                 }
                 Some(TargetStatus::Missed) => (Standing::Missed, message("decision-none-meets")),
                 _ if decision.closest.is_none() => {
-                    return (
-                        Standing::Open,
-                        Vec::from_iter(
-                            disagreement
-                                .into_iter()
-                                .chain([message("decision-name-service")]),
-                        ),
-                    );
+                    let mut sentences = Vec::from_iter(disagreement);
+                    sentences.push(message("decision-name-service"));
+                    return (Standing::Open, sentences);
                 }
                 _ => (Standing::Missed, message("decision-none-will-do")),
             };
-            (
-                standing,
-                vec![sentence.value("design", closest.map(name))],
-                closest,
-            )
+            let sentence = sentence.value("design", closest.map(name));
+            (standing, vec![sentence], closest)
         }
     };
-    sentences.extend(
-        subject
-            .iter()
-            .flat_map(|design| safety::risks(decision, design)),
-    );
+    if let Some(design) = subject {
+        sentences.extend(safety::risks(decision, design));
+    }
     // Prices do not matter between designs that cannot serve their demand.
     if !subject.is_some_and(DesignFigures::is_overloaded) {
         sentences.extend(steps(decision, subject, language));
@@ -108,12 +83,33 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
     sentences.extend(chosen.and_then(|chosen| same_price(decision, chosen)));
     sentences.extend(overload(decision, subject));
     sentences.extend(remedy(decision, language));
-    sentences.extend(
-        subject
-            .iter()
-            .flat_map(|design| safety::lost_writes(decision, design, language)),
-    );
+    if let Some(design) = subject {
+        sentences.extend(safety::lost_writes(decision, design, language));
+    }
     (standing, sentences)
+}
+
+/// Names the chosen design, and the reasons to doubt the choice.
+fn recommendation(
+    decision: &Decision,
+    chosen: &DesignFigures,
+    disagreement: Option<Diagnostic>,
+    language: Language,
+) -> (Standing, Vec<Diagnostic>) {
+    let choice = match disagreement {
+        Some(_) => {
+            let service = label(&decision.service, &decision.label, language);
+            message("decision-choose-for").value("service", service)
+        }
+        None => message("decision-choose"),
+    };
+    let doubts = Vec::from_iter(disagreement.into_iter().chain(doubts(decision)));
+    let standing = match doubts.is_empty() && overload_after_loss(chosen).is_none() {
+        true => Standing::Clear,
+        false => Standing::Open,
+    };
+    let choice = choice.value("design", name(chosen));
+    (standing, [vec![choice], doubts].concat())
 }
 
 fn remedy(decision: &Decision, language: Language) -> Option<Diagnostic> {
@@ -237,41 +233,37 @@ fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnos
         .iter()
         .filter(|design| design.is_overloaded());
     let overloaded = Vec::from_iter(overloaded.map(name));
+    let ranked = decision.designs.iter().filter(|design| design.is_ranked);
+    let ranked_count = ranked.count();
     let always = match overloaded.len() {
         0 => None,
-        count
-            if count
-                == decision
-                    .designs
-                    .iter()
-                    .filter(|design| design.is_ranked)
-                    .count() =>
-        {
-            Some(message("decision-all-overloaded"))
-        }
+        count if count == ranked_count => Some(message("decision-all-overloaded")),
         _ => Some(message("decision-overloaded").value("designs", listed(&overloaded))),
     };
-    let after_loss = subject
-        .filter(|design| !design.is_overloaded())
-        .and_then(|design| {
-            let share = design
-                .utilisation_one_lost
-                .filter(|share| exceeds(*share, 1.0))?;
-            let sentence = match &design.busiest_tier {
-                Some(tier) => message("decision-tier-overloaded").value("tier", tier),
-                None => message("decision-overloaded-one-lost").value("design", name(design)),
-            };
-            Some(sentence.value("share", numbers::utilisation(share)))
-        });
-    let relief = subject
-        .filter(|design| design.is_overloaded())
-        .and_then(|design| {
-            let share = design.utilisation_in_planning_year.or(design.utilisation)?;
-            let sentence = match &design.busiest_tier {
-                Some(tier) => message("decision-relieve-tier").value("tier", tier),
-                None => message("decision-relieve"),
-            };
-            Some(sentence.value("share", numbers::utilisation(share)))
-        });
-    always.into_iter().chain(after_loss).chain(relief).collect()
+    always
+        .into_iter()
+        .chain(subject.and_then(bottleneck))
+        .collect()
+}
+
+/// What is overloaded in a design: with all nodes up, or else with one node lost.
+fn bottleneck(design: &DesignFigures) -> Option<Diagnostic> {
+    let share = match design.is_overloaded() {
+        true => design.utilisation_in_planning_year.or(design.utilisation)?,
+        false => overload_after_loss(design)?,
+    };
+    let sentence = match (design.is_overloaded(), &design.busiest_tier) {
+        (true, Some(tier)) => message("decision-relieve-tier").value("tier", tier),
+        (true, None) => message("decision-relieve"),
+        (false, Some(tier)) => message("decision-tier-overloaded").value("tier", tier),
+        (false, None) => message("decision-overloaded-one-lost").value("design", name(design)),
+    };
+    Some(sentence.value("share", numbers::utilisation(share)))
+}
+
+/// The utilisation with one node lost, if it exceeds the capacity.
+fn overload_after_loss(design: &DesignFigures) -> Option<f64> {
+    design
+        .utilisation_one_lost
+        .filter(|share| exceeds(*share, 1.0))
 }

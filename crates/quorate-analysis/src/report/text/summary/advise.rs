@@ -173,29 +173,37 @@ impl Advice<'_> {
         title.unwrap_or_else(|| change.text.clone())
     }
 
+    /// The forecast of the unchanged design, if it has ranges.
+    fn add_forecast(&self, summary: &mut Summary) {
+        let report = self.report;
+        let Some(now) = &report.forecast else {
+            return;
+        };
+        let is_time = report.ranked_by == Meaning::Time;
+        let now = now.of(!is_time);
+        let range = over_ranges::amount(now, report.ranked_by, self.language);
+        let mean = if is_time {
+            forecast::mean_downtime(now)
+        } else {
+            forecast::mean_percent(now)
+        };
+        let lead = message("advise-forecast-lead")
+            .value("service", self.service())
+            .value("mean", mean);
+        let tone = match self.helpful.is_empty() {
+            true => Tone::Undecided,
+            false => Tone::Neutral,
+        };
+        summary.verdict(tone, &lead.value("is_time", is_time).value("range", range));
+    }
+
     fn add_verdict(&self, summary: &mut Summary) {
         let report = self.report;
         let is_time = report.ranked_by == Meaning::Time;
         if report.failure.is_some() {
             summary.verdict(Tone::Undecided, &message("advise-incomplete"));
         }
-        if let Some(now) = &report.forecast {
-            let now = now.of(!is_time);
-            let range = over_ranges::amount(now, report.ranked_by, self.language);
-            let mean = if is_time {
-                forecast::mean_downtime(now)
-            } else {
-                forecast::mean_percent(now)
-            };
-            let lead = message("advise-forecast-lead")
-                .value("service", self.service())
-                .value("mean", mean);
-            let tone = match self.helpful.is_empty() {
-                true => Tone::Undecided,
-                false => Tone::Neutral,
-            };
-            summary.verdict(tone, &lead.value("is_time", is_time).value("range", range));
-        }
+        self.add_forecast(summary);
         let Some(best) = self.helpful.first() else {
             let none = match report.changes.iter().any(|change| change.applies) {
                 true => message("advise-nothing-helps"),
@@ -237,6 +245,12 @@ impl Advice<'_> {
         };
         let headline = headline.value("service", self.service());
         summary.verdict(Tone::Neutral, &headline.value("change", self.title(best)));
+        self.add_saving_and_cost(summary, best);
+    }
+
+    fn add_saving_and_cost(&self, summary: &mut Summary, best: &ChangeReport) {
+        let report = self.report;
+        let is_time = report.ranked_by == Meaning::Time;
         let price = match best.cost_per_year {
             None => message("advise-cost-unknown"),
             Some(cost) => message("advise-cost")
@@ -257,10 +271,9 @@ impl Advice<'_> {
         summary.verdict(Tone::Neutral, &effect.value("cost", price));
         if let Some(cost) = best.cost_per_year.filter(|cost| *cost > 0.0) {
             let per_hour = numbers::rounded(cost / downtime_cost(1.0, best.saved_share()), 2);
-            summary.verdict(
-                Tone::Neutral,
-                &message("advise-break-even").value("price", amount(per_hour)),
-            );
+            let price = numbers::money_in(per_hour, &report.currency);
+            let break_even = message("advise-break-even").value("price", price);
+            summary.verdict(Tone::Neutral, &break_even);
         }
     }
 
@@ -365,16 +378,12 @@ impl Advice<'_> {
             .filter(|change| change.hurts() && !is_shown(change))
             .count();
         let untried = all.iter().filter(|change| !change.applies).count();
+        let smaller = self.helpful.len().saturating_sub(ROWS);
+        let ineffective = all.len() - self.helpful.len() - harmful - untried;
         let counts = [
-            (
-                "advise-count-smaller",
-                self.helpful.len().saturating_sub(ROWS),
-            ),
+            ("advise-count-smaller", smaller),
             ("advise-count-harmful", harmful),
-            (
-                "advise-count-idle",
-                all.len() - self.helpful.len() - harmful - untried,
-            ),
+            ("advise-count-idle", ineffective),
             ("advise-count-untried", untried),
         ];
         let counts = counts.into_iter().filter(|(_, count)| *count > 0);

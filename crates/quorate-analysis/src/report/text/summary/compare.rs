@@ -100,12 +100,8 @@ impl<'a> Compared<'a> {
             "design-resized" if self.is_far_behind(design) => false,
 
             "design-resized" => {
-                let mut effects = caution
-                    .values
-                    .get("effects")
-                    .and_then(|list| list.as_array())
-                    .into_iter()
-                    .flatten();
+                let list = caution.values.get("effects");
+                let mut effects = list.and_then(|list| list.as_array()).into_iter().flatten();
                 effects.any(|effect| !ROUTINE_EFFECTS.iter().any(|code| effect["code"] == *code))
             }
             "short-few-outages"
@@ -184,13 +180,10 @@ pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
         // Keep only the last step, which leads to the next size.
         let is_step =
             |(_, sentence): &(Tone, Diagnostic)| sentence.code.starts_with("decision-step-");
+        let steps = summary.verdict.iter().filter(|sentence| is_step(sentence));
+        let has_several_steps = steps.count() > 1;
         if has_step_row(decision)
-            && summary
-                .verdict
-                .iter()
-                .filter(|sentence| is_step(sentence))
-                .count()
-                > 1
+            && has_several_steps
             && let Some(first) = summary.verdict.iter().position(is_step)
         {
             summary.verdict.remove(first);
@@ -386,7 +379,6 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
 
 fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) {
     let designs = compared.designs;
-    let real = (0..designs.len()).filter(|index| !designs[*index].is_claim_among(designs));
     let mut order = Vec::from_iter(0..designs.len());
     let focus = compared.focus().map(|(index, _)| index);
     order.order_by_key(|index| Some(*index) != focus);
@@ -395,19 +387,7 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     remarks
         .filter(is_missing_designs)
         .for_each(|note| summary.caution(note));
-    let is_certain = |index: &usize| {
-        let mut services = designs[*index].services.iter();
-        services.all(|(_, service)| {
-            service
-                .experienced_forecast()
-                .is_some_and(|range| range.low == range.high)
-        })
-    };
-    let (certain, uncertain): (Vec<_>, Vec<_>) = real.partition(is_certain);
-    if !certain.is_empty() && design::has_forecast(uncertain.iter().map(|index| &designs[*index])) {
-        summary
-            .caution(&message("compare-without-ranges").value("designs", compared.names(&certain)));
-    }
+    caution_if_ranges_differ(summary, compared);
     // Designs with the same caution share a line.
     let mut cautions: Vec<(Diagnostic, Vec<usize>)> = Vec::new();
     for index in order {
@@ -429,6 +409,41 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     unequal
         .iter()
         .for_each(|note| summary.grave_caution(&line(note)));
+    caution_if_delayed(summary, compared);
+    others.iter().for_each(|note| summary.caution(&line(note)));
+    for service in all_services(designs) {
+        let demands = designs
+            .iter()
+            .filter_map(|run| run.service(service)?.load.as_ref());
+        let judged = demands.filter(|load| load.latency_objective.is_some());
+        for caution in judged.flat_map(|load| &load.latency_cautions) {
+            summary.caution(caution);
+        }
+    }
+}
+
+/// Names the designs without uncertainty, if others have a forecast.
+fn caution_if_ranges_differ(summary: &mut Summary, compared: &Compared<'_>) {
+    let designs = compared.designs;
+    let real = (0..designs.len()).filter(|index| !designs[*index].is_claim_among(designs));
+    let is_certain = |index: &usize| {
+        let mut services = designs[*index].services.iter();
+        services.all(|(_, service)| {
+            service
+                .experienced_forecast()
+                .is_some_and(|range| range.low == range.high)
+        })
+    };
+    let (certain, uncertain): (Vec<_>, Vec<_>) = real.partition(is_certain);
+    if !certain.is_empty() && design::has_forecast(uncertain.iter().map(|index| &designs[*index])) {
+        summary
+            .caution(&message("compare-without-ranges").value("designs", compared.names(&certain)));
+    }
+}
+
+/// Names the designs that would be materially worse if delayed requests counted as failed.
+fn caution_if_delayed(summary: &mut Summary, compared: &Compared<'_>) {
+    let designs = compared.designs;
     let is_delayed = |index: &usize| {
         let figures = compared.decision.map(|decision| &decision.designs[*index]);
         let downtime = figures.map_or(0.0, |figures| figures.judged_s() / Nanos::SECONDS_PER_YEAR);
@@ -440,19 +455,5 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
     let delayed = Vec::from_iter((0..designs.len()).filter(is_delayed));
     if !delayed.is_empty() {
         summary.caution(&message("compare-delayed").value("designs", compared.names(&delayed)));
-    }
-    others.iter().for_each(|note| summary.caution(&line(note)));
-    let mut seen: Vec<&Diagnostic> = Vec::new();
-    for service in all_services(designs) {
-        let demands = designs
-            .iter()
-            .filter_map(|run| run.service(service)?.load.as_ref());
-        let judged = demands.filter(|load| load.latency_objective.is_some());
-        for caution in judged.flat_map(|load| &load.latency_cautions) {
-            if !seen.contains(&caution) {
-                summary.caution(caution);
-                seen.push(caution);
-            }
-        }
     }
 }

@@ -130,6 +130,11 @@ pub fn misses_outages(report: &Exploration) -> bool {
     (report.diagnostics.iter()).any(|note| note.is("explore-overload-can-stop"))
 }
 
+/// Whether the failure of a single node is known to stop a service.
+fn is_fragile((_, tolerance): &(&str, Tolerance)) -> bool {
+    tolerance.is_exact && tolerance.count == 0
+}
+
 fn stops(state: Condition) -> bool {
     state > Condition::Degraded
 }
@@ -245,31 +250,11 @@ impl View<'_> {
         }
     }
 
-    fn add_verdict(&self, summary: &mut Summary, harm: Option<&HarmSearch>) {
-        let has_cuts = harm.is_some();
-        let is_harmed =
-            (harm.iter().flat_map(|all| &all.findings)).any(|case| case.not_modelled.is_empty());
-        let is_known = |all: &HarmSearch| {
-            all.complete && all.faults.iter().all(|fault| fault.not_modelled.is_empty())
-        };
-        let (points, events) = (self.single_faults(false), self.single_faults(true));
-        let tone = match (
-            points.is_empty() && events.is_empty() && !is_harmed,
-            self.report.complete && harm.is_some_and(is_known),
-        ) {
-            (false, _) => Tone::Bad,
-            _ if misses_outages(self.report) => Tone::Undecided,
-            (true, true) => Tone::Good,
-            (true, false) => Tone::Neutral,
-        };
-        let qualified = |sentence: Diagnostic| match misses_outages(self.report) {
-            true => message("explore-ignoring-overload").value("text", sentence),
-            false => sentence,
-        };
+    /// How many node failures each service tolerates. There must be a service.
+    fn tolerance_sentence(&self) -> Diagnostic {
         let groups: Vec<_> = self.services.chunk_by(|a, b| a.1 == b.1).collect();
         let shared = self.services[0].1.failures().filter(|_| groups.len() == 1);
-        let is_fragile = |(_, limit): &(&str, Tolerance)| limit.is_exact && limit.count == 0;
-        let sentence = match (shared, &self.services[..]) {
+        match (shared, &self.services[..]) {
             _ if self.report.nodes.is_empty() => message("explore-without-nodes"),
             (_, [only]) if is_fragile(only) => {
                 message("explore-service-stops").value("service", (self.labels)(only.0))
@@ -294,19 +279,45 @@ impl View<'_> {
                 message("explore-tolerances")
                     .value("groups", Vec::from_iter(groups.iter().map(group)))
             }
+        }
+    }
+
+    fn add_verdict(&self, summary: &mut Summary, harm: Option<&HarmSearch>) {
+        let has_cuts = harm.is_some();
+        let is_harmed = (harm.iter().flat_map(|search| &search.findings))
+            .any(|case| case.not_modelled.is_empty());
+        let is_exhaustive = |search: &HarmSearch| {
+            search.complete
+                && search
+                    .faults
+                    .iter()
+                    .all(|fault| fault.not_modelled.is_empty())
         };
+        let (points, events) = (self.single_faults(false), self.single_faults(true));
+        let tone = if is_harmed || !points.is_empty() || !events.is_empty() {
+            Tone::Bad
+        } else if misses_outages(self.report) {
+            Tone::Undecided
+        } else if self.report.complete && harm.is_some_and(is_exhaustive) {
+            Tone::Good
+        } else {
+            Tone::Neutral
+        };
+        let qualified = |sentence: Diagnostic| match misses_outages(self.report) {
+            true => message("explore-ignoring-overload").value("text", sentence),
+            false => sentence,
+        };
+        let sentence = self.tolerance_sentence();
         match self.services.iter().all(is_fragile) {
             true => summary.verdict(tone, &sentence),
             false => summary.verdict(tone, &qualified(sentence)),
         }
         if !points.is_empty() {
             let points = at_most(points, self.language);
-            summary.verdict(
-                tone,
-                &message("explore-single-points").value("faults", points),
-            );
+            let sentence = message("explore-single-points").value("faults", points);
+            summary.verdict(tone, &sentence);
         } else if has_cuts && events.is_empty() {
-            let mut findings = harm.iter().flat_map(|all| &all.findings);
+            let mut findings = harm.iter().flat_map(|search| &search.findings);
             let sentence =
                 match findings.any(|case| case.harm == HarmKind::Outage && case.kinds.len() == 1) {
                     true => message("explore-no-single-crash"),
@@ -316,10 +327,8 @@ impl View<'_> {
         }
         if !events.is_empty() {
             let events = at_most(events, self.language);
-            summary.verdict(
-                tone,
-                &message("explore-single-events").value("faults", events),
-            );
+            let sentence = message("explore-single-events").value("faults", events);
+            summary.verdict(tone, &sentence);
         }
         if !has_cuts {
             summary.verdict(tone, &message("explore-only-nodes-tried"));

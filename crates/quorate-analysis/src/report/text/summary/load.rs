@@ -66,47 +66,33 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     let design = &analysis.design.clone().unwrap_or_default();
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
+    // Row k is the state after the loss of k nodes.
     let problem = first_problem(&analysis.rows, analysis.limit);
-    let carried = problem.map_or(analysis.rows.len(), |(row, _)| row.lost);
-    let last = carried
+    let first_failing = problem.map_or(analysis.rows.len(), |(row, _)| row.lost);
+    let tolerated = first_failing
         .checked_sub(1)
         .and_then(|lost| analysis.rows.get(lost));
-    let about = |code: &str, row: &Row| {
-        let nodes = match &analysis.loss_scope {
-            Some(scope) => scope.nodes(row.lost),
-            None => message("loss-of-nodes").value("lost", row.lost),
-        };
-        message(code)
-            .value("nodes", nodes)
-            .value("design", &analysis.scenario)
-            .value("lost", row.lost)
-            .value("busiest", percent(row.busiest()))
-            .value("limit", percent(analysis.limit))
-    };
+    let about = |code: &str, row: &Row| about_loss(analysis, code, row);
     let why = |row: &Row, state| {
         let slow = too_slow(row).filter(|_| state == State::TooSlow);
         slow.unwrap_or_else(|| shortfall(row, analysis.limit, design, language))
     };
     let year = analysis.planning_year.as_ref();
-    let in_year = year.and_then(|year| first_problem(&year.rows, analysis.limit));
-    let in_year = in_year.filter(|(row, _)| row.lost < carried);
-    if let Some((year, (row, state))) = year.zip(in_year) {
-        let lacks = about(
-            if row.lost == 0 {
-                "load-lacks-capacity"
-            } else {
-                "load-lacks-spare"
-            },
-            row,
-        );
-        let text = lacks.value("problem", why(row, state));
+    let problem_in_year = year.and_then(|year| first_problem(&year.rows, analysis.limit));
+    let problem_in_year = problem_in_year.filter(|(row, _)| row.lost < first_failing);
+    if let Some((year, (row, state))) = year.zip(problem_in_year) {
+        let code = match row.lost {
+            0 => "load-lacks-capacity",
+            _ => "load-lacks-spare",
+        };
+        let text = about(code, row).value("problem", why(row, state));
         summary.verdict(Tone::Bad, &on_busiest_day(year.busiest, text));
     }
     let dated = |sentence: Diagnostic| match analysis.planning_year {
         Some(_) => message("load-on-day-0").value("text", sentence),
         None => sentence,
     };
-    match (last, problem) {
+    match (tolerated, problem) {
         (Some(row), _) if row.lost > 0 => {
             summary.verdict(Tone::Good, &dated(about("load-has-spare", row)))
         }
@@ -114,7 +100,7 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         _ => {}
     }
     // After a shortfall within the year, the next larger loss of day 0 is of no interest.
-    if let Some((row, state)) = problem.filter(|_| in_year.is_none()) {
+    if let Some((row, state)) = problem.filter(|_| problem_in_year.is_none()) {
         let (tone, code) = match (state, row.lost) {
             (State::NoWork, _) => (Tone::Undecided, "load-no-work"),
             (State::Sampled, _) => (Tone::Undecided, "load-unconfirmed"),
@@ -136,55 +122,22 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
         }
     }
     summary.table(table(analysis, &summary));
-    if let Some(row) = last.or(analysis.rows.first())
-        && let (Some(margin), Some(bottleneck)) = (headroom(row), bottleneck(row))
-    {
-        let finding = match (margin < 0.0, row.lost) {
-            (true, _) => "load-must-fall",
-            (false, 0) if margin == 0.0 => "load-no-headroom",
-            (false, _) if margin == 0.0 => "load-no-headroom-after-loss",
-            (false, 0) => "load-headroom",
-            (false, _) => "load-headroom-after-loss",
-        };
-        let finding = about(finding, row).value("percent", margin.abs());
-        summary.finding(&finding.value("bottleneck", bottleneck));
+    if let Some(row) = tolerated.or(analysis.rows.first()) {
+        add_headroom(&mut summary, analysis, row);
     }
-    (analysis
-        .diagnostics
-        .iter()
-        .filter(|note| note.is("load-vm-allocation")))
-    .for_each(|note| summary.finding(note));
-    let judged = last.map_or(0, |row| row.lost);
-    if let Some(year) = year.filter(|_| in_year.is_none() && last.is_some())
-        && let Some(row) = year.rows.get(judged)
+    for note in &analysis.diagnostics {
+        if note.is("load-vm-allocation") {
+            summary.finding(note);
+        }
+    }
+    if let Some(year) = year.filter(|_| problem_in_year.is_none())
+        && let Some(row) = tolerated.and_then(|row| year.rows.get(row.lost))
         && let Some(margin) = headroom(row)
     {
         let text = about("load-holds-in-year", row).value("percent", margin);
         summary.finding(&on_busiest_day(year.busiest, text));
     }
-    for range in analysis.over_ranges.iter().take(2) {
-        let Some([a, b]) = range.utilisation.get(judged) else {
-            continue;
-        };
-        let finding = match judged {
-            0 => message("load-over-range"),
-            _ => message("load-over-range-after-loss"),
-        };
-        let finding = (finding.value("input", forecast::input(&range.input, &range.between)))
-            .value("lost", judged)
-            .value("limit", percent(analysis.limit))
-            .value("low", percent(a.min(*b)));
-        summary.finding(&finding.value("high", percent(a.max(*b))));
-    }
-    let crosses = |range: &&OverRange| {
-        range
-            .utilisation
-            .get(judged)
-            .is_some_and(|[a, b]| exceeds(a.max(*b), analysis.limit))
-    };
-    if let Some(range) = last.and(analysis.over_ranges.iter().find(crosses)) {
-        summary.caution(&message("load-depends-on-range").value("input", &range.input));
-    }
+    add_ranges(&mut summary, analysis, tolerated);
     targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
 
     if let Some(scope) = &analysis.loss_scope {
@@ -198,6 +151,63 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     }
     targets::add_cautions(&mut summary, &analysis.diagnostics, design, language);
     summary
+}
+
+/// A message with the lost nodes and the utilisation of a row.
+fn about_loss(analysis: &CapacityAnalysis, code: &str, row: &Row) -> Diagnostic {
+    let nodes = match &analysis.loss_scope {
+        Some(scope) => scope.nodes(row.lost),
+        None => message("loss-of-nodes").value("lost", row.lost),
+    };
+    message(code)
+        .value("nodes", nodes)
+        .value("design", &analysis.scenario)
+        .value("lost", row.lost)
+        .value("busiest", percent(row.busiest()))
+        .value("limit", percent(analysis.limit))
+}
+
+fn add_headroom(summary: &mut Summary, analysis: &CapacityAnalysis, row: &Row) {
+    let (Some(margin), Some(bottleneck)) = (headroom(row), bottleneck(row)) else {
+        return;
+    };
+    let code = match (margin < 0.0, row.lost) {
+        (true, _) => "load-must-fall",
+        (false, 0) if margin == 0.0 => "load-no-headroom",
+        (false, _) if margin == 0.0 => "load-no-headroom-after-loss",
+        (false, 0) => "load-headroom",
+        (false, _) => "load-headroom-after-loss",
+    };
+    let finding = about_loss(analysis, code, row).value("percent", margin.abs());
+    summary.finding(&finding.value("bottleneck", bottleneck));
+}
+
+/// How uncertain inputs move the utilisation after the largest tolerated loss.
+fn add_ranges(summary: &mut Summary, analysis: &CapacityAnalysis, tolerated: Option<&Row>) {
+    let lost = tolerated.map_or(0, |row| row.lost);
+    for range in analysis.over_ranges.iter().take(2) {
+        let Some([a, b]) = range.utilisation.get(lost) else {
+            continue;
+        };
+        let finding = match lost {
+            0 => message("load-over-range"),
+            _ => message("load-over-range-after-loss"),
+        };
+        let finding = (finding.value("input", forecast::input(&range.input, &range.between)))
+            .value("lost", lost)
+            .value("limit", percent(analysis.limit))
+            .value("low", percent(a.min(*b)));
+        summary.finding(&finding.value("high", percent(a.max(*b))));
+    }
+    let crosses = |range: &&OverRange| {
+        range
+            .utilisation
+            .get(lost)
+            .is_some_and(|[a, b]| exceeds(a.max(*b), analysis.limit))
+    };
+    if let Some(range) = tolerated.and(analysis.over_ranges.iter().find(crosses)) {
+        summary.caution(&message("load-depends-on-range").value("input", &range.input));
+    }
 }
 
 /// What goes wrong after a loss.

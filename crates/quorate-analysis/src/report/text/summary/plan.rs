@@ -96,38 +96,49 @@ fn target_name(kind: TargetKind) -> Diagnostic {
     }
 }
 
+/// The designs to show, the cheapest first: the shortlisted and current sizes, the featured design
+/// with its alternatives, and the best for each number of spares.
+fn table_rows<'a>(
+    report: &'a PlanReport,
+    design: &Description,
+    featured: Option<&'a DesignReport>,
+) -> Vec<&'a DesignReport> {
+    let is_featured = |row: &DesignReport| featured.is_some_and(|best| std::ptr::eq(best, row));
+    let budget = featured.map_or(0.0, |row| row.cost_per_year);
+    let (mut rows, changed): (Vec<_>, Vec<_>) =
+        (report.shown().into_iter()).partition(|row| row.changes.is_empty());
+    let sizes = Inventory::from(design).sizes();
+    let is_current = |row: &&DesignReport| row.changes.is_empty() && row.groups == sizes;
+    if !rows.iter().any(is_current) {
+        rows.extend(report.designs.iter().find(is_current));
+    }
+    let is_alternative = |row: &&DesignReport| !is_featured(row) && row.cost_per_year <= budget;
+    rows.extend(
+        changed
+            .into_iter()
+            .filter(is_alternative)
+            .rev()
+            .take(ALTERNATIVES),
+    );
+    rows.extend(featured.filter(|row| !row.changes.is_empty()));
+    for design in report
+        .best_with_spares
+        .iter()
+        .flatten()
+        .map(|at| &report.designs[*at])
+    {
+        if !rows.iter().any(|row| std::ptr::eq(*row, design)) {
+            rows.push(design);
+        }
+    }
+    rows.order_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
+    rows
+}
+
 impl<'a> Plan<'a> {
     fn new(report: &'a PlanReport, design: &Description, wording: Wording) -> Plan<'a> {
         let featured = report.featured();
-        let is_featured = |row: &DesignReport| featured.is_some_and(|best| std::ptr::eq(best, row));
-        let budget = featured.map_or(0.0, |row| row.cost_per_year);
-        let (mut rows, changed): (Vec<_>, Vec<_>) =
-            (report.shown().into_iter()).partition(|row| row.changes.is_empty());
-        let sizes = Inventory::from(design).sizes();
-        let is_current = |row: &&DesignReport| row.changes.is_empty() && row.groups == sizes;
-        if !rows.iter().any(is_current) {
-            rows.extend(report.designs.iter().find(is_current));
-        }
-        let is_alternative = |row: &&DesignReport| !is_featured(row) && row.cost_per_year <= budget;
-        rows.extend(
-            changed
-                .into_iter()
-                .filter(is_alternative)
-                .rev()
-                .take(ALTERNATIVES),
-        );
-        rows.extend(featured.filter(|row| !row.changes.is_empty()));
-        for design in report
-            .best_with_spares
-            .iter()
-            .flatten()
-            .map(|at| &report.designs[*at])
-        {
-            if !rows.iter().any(|row| std::ptr::eq(*row, design)) {
-                rows.push(design);
-            }
-        }
-        rows.order_by(|a, b| a.cost_per_year.total_cmp(&b.cost_per_year));
+        let rows = table_rows(report, design, featured);
         let mut changes: Vec<(&str, String)> = Vec::new();
         for design in featured.iter().chain(&rows) {
             for (id, text) in design.changes.iter().zip(&design.change_texts) {
@@ -146,20 +157,20 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// The letters of the changes of a design.
-    fn letters(&self, design: &DesignReport) -> Vec<String> {
-        let all = self.changes.iter().enumerate();
-        let applied = all.filter(|(_, (id, _))| design.changes.iter().any(|applied| applied == id));
-        applied
-            .map(|(index, _)| letter(index).to_string())
-            .collect()
+    /// The letter and title of each change of a design.
+    fn changes_of(&self, design: &DesignReport) -> impl Iterator<Item = (char, &str)> {
+        self.changes
+            .iter()
+            .enumerate()
+            .filter(move |(_, (id, _))| design.changes.iter().any(|applied| applied == id))
+            .map(|(index, (_, title))| (letter(index), title.as_str()))
     }
 
     fn size(&self, design: &DesignReport) -> String {
-        let size = |group: &(String, u64)| {
+        let size = |(group, count): &(String, u64)| {
             message("plan-group-size")
-                .value("group", &group.0)
-                .value("count", group.1)
+                .value("group", group)
+                .value("count", count)
         };
         let sizes = match &design.groups[..] {
             [] | [_] => vec![message("plan-size").value("count", design.nodes)],
@@ -170,17 +181,17 @@ impl<'a> Plan<'a> {
 
     /// A design by name: `3 nodes with changes A and B`.
     fn name(&self, design: &DesignReport) -> String {
-        self.with_changes(design, self.letters(design))
+        let letters = self
+            .changes_of(design)
+            .map(|(letter, _)| letter.to_string());
+        self.with_changes(design, letters.collect())
     }
 
     /// Like `name`, with the titles of its changes, for a sentence that may stand without the
     /// table.
     fn full_name(&self, design: &DesignReport) -> String {
-        let all = self.changes.iter().enumerate();
-        let applied = all.filter(|(_, (id, _))| design.changes.iter().any(|applied| applied == id));
-        let titles = Vec::from_iter(
-            applied.map(|(index, (_, title))| format!("{} ({title})", letter(index))),
-        );
+        let applied = self.changes_of(design);
+        let titles = Vec::from_iter(applied.map(|(letter, title)| format!("{letter} ({title})")));
         self.with_changes(design, titles)
     }
 
@@ -323,54 +334,52 @@ impl<'a> Plan<'a> {
         let last = stated.pop().map(qualified);
         let at_peak = (self.report.latency_lost)
             .map(|lost| message("plan-latency-at-peak").value("lost", lost));
-        let recovery = (self
-            .report
-            .design
-            .as_ref()
-            .filter(|design| design.has_recovery_targets))
-        .map(|_| message("plan-recovery-targets"));
+        let design = self.report.design.as_ref();
+        let recovery = design
+            .filter(|design| design.has_recovery_targets)
+            .map(|_| message("plan-recovery-targets"));
         [stated.pop(), last, at_peak, failover, utilisation, recovery]
             .into_iter()
             .flatten()
             .collect()
     }
 
+    /// What a design achieves, in the terms of the targets.
+    fn reached(&self, design: &DesignReport) -> String {
+        let availability = self.availability(design);
+        let phrase = match (self.report.latency, design.expected_share) {
+            (Some(goal), _) => {
+                let code = match goal.is_only_target {
+                    true => "target-reached-latency",
+                    false => "target-reached-both",
+                };
+                let in_time = self.in_time(design, &goal);
+                goal.objective.about(code).value("in_time", in_time)
+            }
+            (None, Some(share)) if self.report.target.means == Meaning::Time => {
+                let downtime = forecast::expected_downtime(share, self.report.has_ranges);
+                message("plan-reached-downtime").value("downtime", downtime)
+            }
+            (None, _) => return availability,
+        };
+        phrase
+            .value("availability", availability)
+            .text(self.wording)
+    }
+
     fn add_verdict(&self, summary: &mut Summary, service: &str) {
         let report = self.report;
-        let about = |sentence: Diagnostic| {
-            let sentence = sentence.value("service", service);
-            sentence.value("targets", self.targets())
-        };
         if report.failure.is_some() {
             summary.verdict(Tone::Undecided, &message("plan-incomplete"));
         }
         let Some(design) = self.featured else {
             return;
         };
-        let reached = match report.latency {
-            Some(goal) => (goal.objective.about(match goal.is_only_target {
-                true => "target-reached-latency",
-                false => "target-reached-both",
-            }))
-            .value("availability", self.availability(design))
-            .value("in_time", self.in_time(design, &goal))
-            .text(self.wording),
-            None => match design
-                .expected_share
-                .filter(|_| report.target.means == Meaning::Time)
-            {
-                Some(share) => (message("plan-reached-downtime")
-                    .value("availability", self.availability(design)))
-                .value(
-                    "downtime",
-                    forecast::expected_downtime(share, report.has_ranges),
-                )
-                .text(self.wording),
-                None => self.availability(design),
-            },
-        };
+        let reached = self.reached(design);
         let describe = |sentence: Diagnostic| {
-            about(sentence)
+            sentence
+                .value("service", service)
+                .value("targets", self.targets())
                 .value("design", self.full_name(design))
                 .value("cost", money(design.cost_per_year))
                 .value("currency", &report.currency)
@@ -421,10 +430,8 @@ impl<'a> Plan<'a> {
             (targets::has_availability(latency), self.report.lost_shown());
         // Forecasts and limits leave no room for all columns.
         let has_p99 = shows_peak && !has_ranges && goals.utilisation.is_none();
-        let (has_odds, is_priced) = (
-            has_ranges && self.has_target(),
-            self.report.downtime_cost_per_hour.is_some(),
-        );
+        let has_odds = has_ranges && self.has_target();
+        let is_priced = self.report.downtime_cost_per_hour.is_some();
         let header = [
             Some(message("column-design")),
             Some(message("target-column-cost").value("currency", &self.report.currency)),

@@ -150,30 +150,14 @@ fn headline(
     (tone, sentence)
 }
 
-/// A column that only some results have.
-type Extra = (
+/// The title of a column that only some results have, and its cell for a service.
+type OptionalColumn = (
     Diagnostic,
     fn(&Summary, &ServiceOutcome, Language) -> Option<String>,
 );
 
-fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> SummaryTable {
-    let services = worst_first(outcome);
-    let mut header = vec![message("column-service")];
-    let has_forecast = design::has_forecast([outcome]);
-    header.extend(match has_forecast {
-        true => design::forecast_headers(outcome.confidence),
-        false => design::figure_headers(outcome.confidence),
-    });
-    let row = |(name, service): &&(String, ServiceOutcome)| {
-        let name = shortened(outcome.label(name, language));
-        let figures = match has_forecast {
-            true => design::forecast_figures(summary, service, language),
-            false => design::figures(summary, service, language),
-        };
-        [vec![name], figures].concat()
-    };
-    let mut rows: Vec<Vec<String>> = services.iter().map(row).collect();
-    let extras: [Extra; 3] = [
+fn optional_columns() -> [OptionalColumn; 3] {
+    [
         (
             message("column-failed-requests"),
             |_, service, language| match service.forecast_beyond_downtime() {
@@ -196,8 +180,27 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
                 None => status,
             })
         }),
-    ];
-    for (title, cell) in extras {
+    ]
+}
+
+fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> SummaryTable {
+    let services = worst_first(outcome);
+    let mut header = vec![message("column-service")];
+    let has_forecast = design::has_forecast([outcome]);
+    header.extend(match has_forecast {
+        true => design::forecast_headers(outcome.confidence),
+        false => design::figure_headers(outcome.confidence),
+    });
+    let row = |(name, service): &&(String, ServiceOutcome)| {
+        let name = shortened(outcome.label(name, language));
+        let figures = match has_forecast {
+            true => design::forecast_figures(summary, service, language),
+            false => design::figures(summary, service, language),
+        };
+        [vec![name], figures].concat()
+    };
+    let mut rows: Vec<Vec<String>> = services.iter().map(row).collect();
+    for (title, cell) in optional_columns() {
         let cells: Vec<_> = services
             .iter()
             .map(|(_, service)| cell(summary, service, language))

@@ -28,9 +28,12 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, report.interrupted);
     let has_ranges = !report.forecasts.is_empty();
-    let (header, rows) = match has_ranges {
-        true => over_ranges(&mut summary, lines, design, language),
-        false => at_central_values(&mut summary, lines, design, language),
+    let (header, rows) = if has_ranges {
+        add_forecast_verdict(&mut summary, lines, design, language);
+        forecast_table(lines, design, language)
+    } else {
+        add_central_verdict(&mut summary, lines, design, language);
+        central_table(&summary, lines, design, language)
     };
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
         summary.verdict(Tone::Bad, reason);
@@ -93,53 +96,62 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
 type Table = ([&'static str; 6], Vec<Vec<String>>);
 
 /// Adds the verdict of a design without ranges.
-fn at_central_values(
+fn add_central_verdict(
     summary: &mut Summary,
     lines: &[Line<'_>],
     design: &Description,
     language: Language,
-) -> Table {
-    if let Some(objective) = lines.first() {
-        let name = objective.service;
-        let budgets = || lines.iter().map(|line| line.month.budget_used);
-        let exceeded = budgets().filter(|used| used.low > 1.0).count();
-        let is_known = objective.month.breach_probability.estimate.is_finite();
-        let tone = match exceeded {
-            0 if is_known && budgets().all(|used| used.high <= 1.0) => Tone::Neutral,
-            0 => Tone::Undecided,
-            _ => Tone::Bad,
-        };
-        let target = match objective.latency {
-            Some(latency) => latency.phrase(),
-            None => targets::target(objective.target, Meaning::of(objective.measure != TIME)),
-        };
-        let headline = message(if is_known {
-            "slo-breach"
-        } else {
-            "slo-breach-unknown"
-        })
-        .value("service", design.label(name, language))
-        .value("target", target)
-        .value(
-            "probability",
-            numbers::percentage(&objective.month.breach_probability),
-        );
-        summary.verdict(tone, &headline);
-        let used = &objective.month.budget_used;
-        let consumed = match is_many(used) {
-            true => message("slo-consumes-times").value("times", multiple(used)),
-            false => message("slo-consumes").value("share", numbers::percentage(used)),
-        };
-        summary.verdict(tone, &consumed);
-        let count = |is_counted: fn(&Line<'_>) -> bool| {
-            let counted = lines.iter().filter(|line| is_counted(line));
-            BTreeSet::from_iter(counted.map(|line| line.service)).len()
-        };
-        if count(|_| true) > 1 {
-            let others = message("slo-services").value("total", count(|_| true));
-            summary.finding(&others.value("count", count(|line| line.month.budget_used.low > 1.0)));
-        }
+) {
+    let Some(objective) = lines.first() else {
+        return;
+    };
+    let name = objective.service;
+    let budgets = || lines.iter().map(|line| line.month.budget_used);
+    let exceeded = budgets().filter(|used| used.low > 1.0).count();
+    let is_known = objective.month.breach_probability.estimate.is_finite();
+    let tone = match exceeded {
+        0 if is_known && budgets().all(|used| used.high <= 1.0) => Tone::Neutral,
+        0 => Tone::Undecided,
+        _ => Tone::Bad,
+    };
+    let target = match objective.latency {
+        Some(latency) => latency.phrase(),
+        None => targets::target(objective.target, Meaning::of(objective.measure != TIME)),
+    };
+    let headline = message(if is_known {
+        "slo-breach"
+    } else {
+        "slo-breach-unknown"
+    })
+    .value("service", design.label(name, language))
+    .value("target", target)
+    .value(
+        "probability",
+        numbers::percentage(&objective.month.breach_probability),
+    );
+    summary.verdict(tone, &headline);
+    let used = &objective.month.budget_used;
+    let consumed = match is_many(used) {
+        true => message("slo-consumes-times").value("times", multiple(used)),
+        false => message("slo-consumes").value("share", numbers::percentage(used)),
+    };
+    summary.verdict(tone, &consumed);
+    let count = |is_counted: fn(&Line<'_>) -> bool| {
+        let counted = lines.iter().filter(|line| is_counted(line));
+        BTreeSet::from_iter(counted.map(|line| line.service)).len()
+    };
+    if count(|_| true) > 1 {
+        let others = message("slo-services").value("total", count(|_| true));
+        summary.finding(&others.value("count", count(|line| line.month.budget_used.low > 1.0)));
     }
+}
+
+fn central_table(
+    summary: &Summary,
+    lines: &[Line<'_>],
+    design: &Description,
+    language: Language,
+) -> Table {
     let row = |objective: &Line<'_>| {
         let name = objective.service;
         let (month, used) = (objective.month, &objective.month.budget_used);
@@ -170,63 +182,65 @@ fn at_central_values(
 }
 
 /// Adds the verdict of a design with ranges.
-fn over_ranges(
+fn add_forecast_verdict(
     summary: &mut Summary,
     lines: &[Line<'_>],
     design: &Description,
     language: Language,
-) -> Table {
-    if let Some(objective) = lines.first() {
-        let label = design.label(objective.service, language);
-        let mean = |line: &Line<'_>| line.mean(line.month.budget_used.confidence);
-        let status = |line: &Line<'_>| {
-            mean(line).map_or(TargetStatus::Undecided, |share| {
-                TargetStatus::of(&share, line.target)
-            })
+) {
+    let Some(objective) = lines.first() else {
+        return;
+    };
+    let label = design.label(objective.service, language);
+    let mean = |line: &Line<'_>| line.mean(line.month.budget_used.confidence);
+    let status = |line: &Line<'_>| {
+        mean(line).map_or(TargetStatus::Undecided, |share| {
+            TargetStatus::of(&share, line.target)
+        })
+    };
+    let tone = match lines.iter().map(status).max() {
+        Some(TargetStatus::Missed) => Tone::Bad,
+        Some(TargetStatus::Met) => Tone::Neutral,
+        _ => Tone::Undecided,
+    };
+    if let Some(share) = mean(objective) {
+        let sentence = match status(objective) {
+            TargetStatus::Met => message("slo-mean-met"),
+            TargetStatus::Undecided => message("slo-mean-undecided"),
+            TargetStatus::Missed => message("slo-mean-missed"),
         };
-        let tone = match lines.iter().map(status).max() {
-            Some(TargetStatus::Missed) => Tone::Bad,
-            Some(TargetStatus::Met) => Tone::Neutral,
-            _ => Tone::Undecided,
+        let figure = match objective.measure == TIME {
+            true => forecast::expected_downtime(share, true),
+            false => message("slo-mean-requests").value("share", forecast::percent(share.estimate)),
         };
-        if let Some(share) = mean(objective) {
-            let sentence = match status(objective) {
-                TargetStatus::Met => message("slo-mean-met"),
-                TargetStatus::Undecided => message("slo-mean-undecided"),
-                TargetStatus::Missed => message("slo-mean-missed"),
-            };
-            let figure = match objective.measure == TIME {
-                true => forecast::expected_downtime(share, true),
-                false => {
-                    message("slo-mean-requests").value("share", forecast::percent(share.estimate))
-                }
-            };
-            let sentence = sentence.value("service", label).value("figure", figure);
-            summary.verdict(tone, &sentence.value("target", objective.cell()));
-        }
-        let headline = match objective.expected(language) {
-            Some((range, odds)) => (objective.latency)
-                .map_or(message("slo-forecast"), |goal| {
-                    goal.about("slo-forecast-latency")
-                })
-                .value("is_time", objective.measure == TIME)
-                .value("range", range)
-                .value("probability", forecast::probability(odds)),
-            None => message("slo-no-forecast"),
-        };
-        let headline = headline.value("percent", trimmed_percent(objective.target));
-        summary.verdict(tone, &headline.value("service", label));
-        if let [Some(month), ..] = objective.risks() {
-            let single = message("slo-single-month");
-            summary.verdict(
-                tone,
-                &single.value("probability", numbers::percentage(&month)),
-            );
-            let central = numbers::percentage(&objective.month.breach_probability);
-            let central = message("slo-central").value("probability", central);
-            summary.finding(&central.value("service", label));
-        }
+        let sentence = sentence.value("service", label).value("figure", figure);
+        summary.verdict(tone, &sentence.value("target", objective.cell()));
     }
+    let headline = match objective.expected(language) {
+        Some((range, odds)) => (objective.latency)
+            .map_or(message("slo-forecast"), |goal| {
+                goal.about("slo-forecast-latency")
+            })
+            .value("is_time", objective.measure == TIME)
+            .value("range", range)
+            .value("probability", forecast::probability(odds)),
+        None => message("slo-no-forecast"),
+    };
+    let headline = headline.value("percent", trimmed_percent(objective.target));
+    summary.verdict(tone, &headline.value("service", label));
+    if let [Some(month), ..] = objective.risks() {
+        let single = message("slo-single-month");
+        summary.verdict(
+            tone,
+            &single.value("probability", numbers::percentage(&month)),
+        );
+        let central = numbers::percentage(&objective.month.breach_probability);
+        let central = message("slo-central").value("probability", central);
+        summary.finding(&central.value("service", label));
+    }
+}
+
+fn forecast_table(lines: &[Line<'_>], design: &Description, language: Language) -> Table {
     let row = |objective: &Line<'_>| {
         let name = objective.service;
         let (range, odds) = objective.expected(language).unzip();

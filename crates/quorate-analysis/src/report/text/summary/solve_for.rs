@@ -198,13 +198,36 @@ fn applied_factors(report: &SolveForReport) -> Option<(f64, f64)> {
     extreme(f64::min).zip(extreme(f64::max))
 }
 
+/// The factor or count by which the answer is sorted among the trials, and its cell.
+fn answer_value(report: &SolveForReport, solved_at: f64, wording: Wording) -> (f64, String) {
+    let value_of = |path: &str| {
+        let mut turned = report.turned.iter();
+        turned.find(|setting| setting.path == path)?.then.as_deref()
+    };
+    let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
+    let at = factors.map_or(solved_at, |(low, high)| (low + high) / 2.0);
+    let shown = numbers::exact_number;
+    let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
+        _ if report.turned.len() == 1 || report.is_count() || report.is_of_load => {
+            cell(report, at, value_of, wording)
+        }
+        Some((low, high)) if low == high => cell(report, at, value_of, wording),
+        Some((low, high)) => message("solve-factors")
+            .value("low", low)
+            .value("high", high)
+            .text(wording),
+        None => message("solve-answer-values").text(wording),
+    };
+    (at, value)
+}
+
 fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> SummaryTable {
     let has_availability = targets::has_availability(report.latency);
     let row = |value: String,
-               [bad, down]: [Estimate; 2],
+               [judged, down]: [Estimate; 2],
                missed: Option<Estimate>,
                verdict: Option<Diagnostic>| {
-        let status = TargetStatus::of(&report.judged(bad, missed), report.target);
+        let status = TargetStatus::of(&report.judged(judged, missed), report.target);
         let result = verdict.unwrap_or_else(|| match status {
             TargetStatus::Met => message("target-met"),
             TargetStatus::Missed => message("target-not-met"),
@@ -213,7 +236,7 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         let in_time = report.latency.zip(missed);
         let cells = [
             Some(value),
-            has_availability.then(|| targets::availability(&bad, report.target)),
+            has_availability.then(|| targets::availability(&judged, report.target)),
             in_time.map(|(goal, missed)| targets::availability(&missed, goal.objective.share)),
             Some(numbers::duration(&yearly(down))),
             Some(summary.text(&result)),
@@ -222,34 +245,10 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     };
     let mut rows: Vec<(f64, Vec<String>)> = Vec::new();
     let answer = report.at.zip(report.unavailability).map(|(at, down)| {
-        let value_of = |path: &str| {
-            let mut turned = report.turned.iter();
-            turned.find(|setting| setting.path == path)?.then.as_deref()
-        };
-        let factors = applied_factors(report).filter(|_| !report.is_count() && !report.is_of_load);
-        let at = factors.map_or(at.estimate, |(low, high)| (low + high) / 2.0);
-        let shown = numbers::exact_number;
-        let value = match factors.map(|(low, high)| (shown(low), shown(high))) {
-            _ if report.turned.len() == 1 || report.is_count() || report.is_of_load => {
-                cell(report, at, value_of, wording)
-            }
-            Some((low, high)) if low == high => cell(report, at, value_of, wording),
-            Some((low, high)) => summary.text(
-                &message("solve-factors")
-                    .value("low", low)
-                    .value("high", high),
-            ),
-            None => summary.text(&message("solve-answer-values")),
-        };
-        (
-            at,
-            row(
-                value,
-                [report.failed_share.unwrap_or(down), down],
-                report.missed_share,
-                Some(message("solve-met-answer")),
-            ),
-        )
+        let (at, value) = answer_value(report, at.estimate, wording);
+        let judged = report.failed_share.unwrap_or(down);
+        let verdict = Some(message("solve-met-answer"));
+        (at, row(value, [judged, down], report.missed_share, verdict))
     });
     // Next to the capacity, a few percent of load decide.
     let near = if report.is_of_load { 0.02 } else { 0.1 };
@@ -259,20 +258,13 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
         let value = tried_value(report, tried, wording);
         let mut listed = rows.iter().chain(&answer);
         if !listed.any(|(at, row)| is_near(*at) || row[0] == value) {
-            rows.push((
-                tried.at,
-                row(
-                    value,
-                    [tried.judged(), tried.unavailability],
-                    missed,
-                    report
-                        .misses_recovery_at
-                        .contains(&tried.at)
-                        .then(|| message("solve-misses-recovery")),
-                ),
-            ));
+            let misses_recovery = report.misses_recovery_at.contains(&tried.at);
+            let verdict = misses_recovery.then(|| message("solve-misses-recovery"));
+            let shares = [tried.judged(), tried.unavailability];
+            rows.push((tried.at, row(value, shares, missed, verdict)));
         }
     }
+    // Keep the trials that are nearest to the answer on a logarithmic scale.
     let centre = answer.as_ref().map(|(at, _)| *at);
     let centre = centre
         .or(report.closest().map(|(trial, _)| trial.at))
