@@ -46,43 +46,11 @@ pub fn add(
         .map(|(name, header)| (name, with_sources(header)));
     let described: Vec<(&String, Option<Description>)> = described.collect();
     let all: Vec<&Description> = described.iter().flat_map(|(_, design)| design).collect();
-    // Designs that share an assumption are named together, and not at all if all share it.
-    let by_design = |text: &dyn Fn(&Description) -> Option<Diagnostic>| {
-        let mut groups: Vec<(Diagnostic, Vec<&String>)> = Vec::new();
-        for (name, design) in &described {
-            let Some(text) = design.as_ref().and_then(text) else {
-                continue;
-            };
-            group_entry(&mut groups, text).push(name);
-        }
-        let sentences = groups.into_iter().map(|(text, mut names)| {
-            if names.len() == described.len() {
-                names.clear();
-            }
-            let is_named = !names.is_empty();
-            let about = message("report-about").value("designs", names);
-            let sentence = words.sentence(about.value("text", text));
-            if is_named {
-                sentence
-            } else {
-                words.capitalised(sentence)
-            }
-        });
-        sentences.collect::<Vec<_>>().join(" ")
-    };
-    let row = |term, text: String| (!text.is_empty()).then(|| (words.text(term), text));
+    let by_design =
+        |text: &dyn Fn(&Description) -> Option<Diagnostic>| per_design(&described, text, words);
+    let row =
+        |code: &str, text: String| (!text.is_empty()).then(|| (words.text(message(code)), text));
     let recorded = recorded(page, subjects);
-    let (unrecorded, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = (subjects.iter())
-        .filter(|(_, result)| result.design.is_none() && result.assumed.is_none())
-        .map(|(name, result)| (name, result.profile.as_deref()))
-        .unzip();
-    let unrecorded = (!unrecorded.is_empty()).then(|| {
-        let text = message("report-not-recorded").value("designs", unrecorded);
-        words.sentence(match Vec::from_iter(profiles)[..] {
-            [Some(profile)] => with_profile(text, profile),
-            _ => text,
-        })
-    });
     let has_forecast = designs.has_forecasts() || page.results.bodies().any(has_forecast);
     let uncertainty = match has_forecast {
         true => message("report-uncertainty-of-forecasts"),
@@ -93,49 +61,85 @@ pub fn add(
     let excluded = match is_recorded {
         true => assumed::omitted(&recorded, words),
         false => row(
-            message("report-term-excluded"),
+            "report-term-excluded",
             by_design(&|design| listed(sources(design, false))),
         ),
     };
     let rows = [
         row(
-            message("report-term-servers"),
+            "report-term-servers",
             by_design(&|design| servers(design, words)),
         )
         .or_else(|| assumed::rates(&recorded, words)),
         row(
-            message("report-term-shared"),
+            "report-term-shared",
             by_design(&|design| shared(design, &all, words)),
         ),
         row(
-            message("report-term-dependencies"),
+            "report-term-dependencies",
             by_design(&|design| dependencies(design, words)),
         ),
         row(
-            message("report-term-operators"),
+            "report-term-operators",
             by_design(&|design| operators(design, words)),
         ),
+        row("report-term-demand", date_of_demand(&recorded, words)),
         row(
-            message("report-term-demand"),
-            date_of_demand(&recorded, words),
-        ),
-        row(
-            message("report-term-included"),
+            "report-term-included",
             by_design(&|design| listed(sources(design, true))),
         ),
         excluded,
         assumed::ranges(&recorded, has_forecast, words),
-        row(
-            message("report-term-not-recorded"),
-            unrecorded.unwrap_or_default(),
-        ),
-        row(message("report-term-cost"), prices(page, designs)),
-        row(
-            message("report-term-uncertainty"),
-            words.sentence(uncertainty),
-        ),
+        row("report-term-not-recorded", unrecorded(subjects, words)),
+        row("report-term-cost", prices(page, designs)),
+        row("report-term-uncertainty", words.sentence(uncertainty)),
     ];
     sheet.assumptions.extend(rows.into_iter().flatten());
+}
+
+/// Designs that share an assumption are named together, and not at all if all share it.
+fn per_design(
+    described: &[(&String, Option<Description>)],
+    text: &dyn Fn(&Description) -> Option<Diagnostic>,
+    words: Words,
+) -> String {
+    let mut groups: Vec<(Diagnostic, Vec<&String>)> = Vec::new();
+    for (name, design) in described {
+        let Some(text) = design.as_ref().and_then(text) else {
+            continue;
+        };
+        group_entry(&mut groups, text).push(name);
+    }
+    let sentences = groups.into_iter().map(|(text, mut names)| {
+        if names.len() == described.len() {
+            names.clear();
+        }
+        let is_named = !names.is_empty();
+        let about = message("report-about").value("designs", names);
+        let sentence = words.sentence(about.value("text", text));
+        if is_named {
+            sentence
+        } else {
+            words.capitalised(sentence)
+        }
+    });
+    sentences.collect::<Vec<_>>().join(" ")
+}
+
+/// Names the designs whose results record no assumptions; empty if there are none.
+fn unrecorded(subjects: &[(String, &Header)], words: Words) -> String {
+    let (names, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = (subjects.iter())
+        .filter(|(_, result)| result.design.is_none() && result.assumed.is_none())
+        .map(|(name, result)| (name, result.profile.as_deref()))
+        .unzip();
+    if names.is_empty() {
+        return String::new();
+    }
+    let text = message("report-not-recorded").value("designs", names);
+    words.sentence(match Vec::from_iter(profiles)[..] {
+        [Some(profile)] => with_profile(text, profile),
+        _ => text,
+    })
 }
 
 fn has_forecast(result: &Body) -> bool {

@@ -27,9 +27,10 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
         (Verdict::Unbound, message("report-claims-not-testable")),
     ];
     let counts = verdicts.map(|(verdict, text)| (with(verdict).count(), text));
-    let tone = match (counts[0].0, counts[1].0) {
-        (0, supported) if supported == claims.len() => Tone::Good,
-        (0, _) => Tone::Open,
+    let [(refuted, _), (supported, _), ..] = counts;
+    let tone = match refuted {
+        0 if supported == claims.len() => Tone::Good,
+        0 => Tone::Open,
         _ => Tone::Bad,
     };
     let parts = counts.into_iter().filter(|(count, _)| *count > 0);

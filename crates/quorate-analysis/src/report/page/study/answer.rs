@@ -33,38 +33,26 @@ pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet
         Some(service) if findings.cost_unit.is_some() => trade_offs(&mut sheet, &writer, service),
         Some(service) => best(&mut sheet, &writer, service),
     };
-    answers.extend(
-        findings
-            .recommendation
-            .iter()
-            .map(|sentence| (Tone::Plain, sentence.clone())),
-    );
+    let plain = |sentence: &Diagnostic| (Tone::Plain, sentence.clone());
+    answers.extend(findings.recommendation.iter().map(plain));
     if findings.done < findings.study.count() {
         let partial = (message("study-page-partial").value("answer", &answers[0].1))
             .value("done", findings.done)
             .value("points", findings.study.count());
         answers[0] = (Tone::Open, partial);
     }
-    answers.extend(
-        findings
-            .exclusions
-            .iter()
-            .filter(|_| !findings.recommendation_leads)
-            .map(|reason| (Tone::Plain, reason.clone())),
-    );
+    if !findings.recommendation_leads {
+        answers.extend(findings.exclusions.iter().map(plain));
+        for service in &findings.services {
+            let best = &service.designs[..service.designs.len().min(BEST)];
+            let title = message("study-page-best-designs");
+            sheet.appendix.push(writer.table(title, service, best));
+        }
+    }
     let answers = answers.into_iter();
     sheet.answers = answers
         .map(|(tone, text)| words.answer(tone, text))
         .collect();
-    for service in findings
-        .services
-        .iter()
-        .filter(|_| !findings.recommendation_leads)
-    {
-        let best = &service.designs[..service.designs.len().min(BEST)];
-        let title = message("study-page-best-designs");
-        sheet.appendix.push(writer.table(title, service, best));
-    }
     sheet.assumptions = assumptions(&writer);
     let rows = [
         assumed::rates(recorded, words),
@@ -103,6 +91,39 @@ fn about(writer: &Writer<'_>, text: Diagnostic, service: &Service, point: &Point
         .value("cost", writer.cost(point))
 }
 
+/// Presents `point` as the cheapest design with so many nines, and says whether a cheaper design
+/// or a further nine is still possible.
+fn highest_target(
+    writer: &Writer<'_>,
+    service: &Service,
+    front: &[Point],
+    nines: i32,
+    point: &Point,
+) -> Vec<(Tone, Diagnostic)> {
+    let about = |text| about(writer, text, service, point);
+    let headline = about(message("study-page-cheapest")).value("target", nines_target(nines));
+    let mut answers = vec![(Tone::Good, headline)];
+    answers.push((Tone::Plain, about(message("study-page-it-is"))));
+    let allowed = 10f64.powi(-nines);
+    let is_cheaper = |other: &&Point| other.cost < point.cost && other.value.estimate <= allowed;
+    if let Some(cheaper) = front.iter().find(is_cheaper) {
+        let text = message("study-page-cheaper-unconfirmed");
+        answers.push((Tone::Plain, text.value("cost", writer.cost(cheaper))));
+    }
+    let next = 10f64.powi(-nines - 1);
+    let lower_bound = |other: &Point| other.bounds()[0];
+    let open = service
+        .designs
+        .iter()
+        .filter(|other| lower_bound(other) <= next);
+    let beyond = match open.count() {
+        0 => message("study-page-none-reaches"),
+        count => message("study-page-none-confirmed").value("count", count),
+    };
+    answers.push((Tone::Plain, beyond.value("target", nines_target(nines + 1))));
+    answers
+}
+
 fn trade_offs(
     sheet: &mut Sheet,
     writer: &Writer<'_>,
@@ -116,28 +137,7 @@ fn trade_offs(
     cheapest.drain(..cheapest.len().saturating_sub(TARGETS));
     let mut answers = Vec::new();
     if let Some((nines, point)) = cheapest.last() {
-        let about = |text| about(writer, text, service, point);
-        let headline = about(message("study-page-cheapest")).value("target", nines_target(*nines));
-        answers.push((Tone::Good, headline));
-        answers.push((Tone::Plain, about(message("study-page-it-is"))));
-        let allowed = 10f64.powi(-nines);
-        let is_cheaper =
-            |other: &&Point| other.cost < point.cost && other.value.estimate <= allowed;
-        if let Some(cheaper) = front.iter().find(is_cheaper) {
-            let text = message("study-page-cheaper-unconfirmed");
-            answers.push((Tone::Plain, text.value("cost", writer.cost(cheaper))));
-        }
-        let next = 10f64.powi(-nines - 1);
-        let lower_bound = |other: &Point| other.bounds()[0];
-        let open = service
-            .designs
-            .iter()
-            .filter(|other| lower_bound(other) <= next);
-        let beyond = match open.count() {
-            0 => message("study-page-none-reaches"),
-            count => message("study-page-none-confirmed").value("count", count),
-        };
-        answers.push((Tone::Plain, beyond.value("target", nines_target(nines + 1))));
+        answers.extend(highest_target(writer, service, &front, *nines, point));
         let points: Vec<Point> = cheapest.iter().map(|(_, point)| *point).collect();
         let mut table = writer.table(message("study-page-by-target"), service, &points);
         table
@@ -168,19 +168,24 @@ fn trade_offs(
         let text = message("study-page-worst-service").value("service", quoted(&service.name));
         answers.push((Tone::Plain, text));
     }
+    add_front(sheet, writer, service, &front);
+    answers
+}
+
+/// Adds the table of the Pareto front. A long one is thinned, with more of it in the appendix.
+fn add_front(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service, front: &[Point]) {
     let title = || message("study-page-front");
-    let mut table = writer.table(title(), service, &thinned(&front, FIRST_ROWS));
+    let mut table = writer.table(title(), service, &thinned(front, FIRST_ROWS));
     let mut legend = message("study-page-front-legend");
     if front.len() > FIRST_ROWS {
         legend = (message("study-page-front-thinned").value("text", legend))
             .value("shown", FIRST_ROWS)
             .value("count", front.len());
-        let whole = writer.table(title(), service, &thinned(&front, MAX_FRONT));
+        let whole = writer.table(title(), service, &thinned(front, MAX_FRONT));
         sheet.appendix.push(whole);
     }
-    table.legend.insert(0, words.sentence(legend));
+    table.legend.insert(0, writer.words.sentence(legend));
     sheet.tables.push(table);
-    answers
 }
 
 fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone, Diagnostic)> {
@@ -210,17 +215,15 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
         return [Tone::Open, Tone::Plain].into_iter().zip(answers).collect();
     };
     let about = |text, point| about(writer, text, service, point);
-    let (count, worst) = (
-        service.designs.len(),
-        &service.designs[service.designs.len() - 1],
-    );
-    let headline = match winners.len() {
+    let count = service.designs.len();
+    let worst = &service.designs[count - 1];
+    let (tone, headline) = match winners.len() {
         _ if count == 1 => (Tone::Plain, message("study-page-only")),
         1 => (Tone::Good, message("study-page-winner")),
         all if all == count => (Tone::Open, message("study-page-no-difference")),
         some => (Tone::Open, message("study-page-tied").value("tied", some)),
     };
-    let mut answers = vec![(headline.0, about(headline.1, winner).value("count", count))];
+    let mut answers = vec![(tone, about(headline, winner).value("count", count))];
     if let Some(forecast) = writer.forecast(winner) {
         let text = if winner.lacks_mean {
             message("study-page-ranked-at-central-values")
