@@ -26,42 +26,18 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let panel = |code: &str, unit, limit: Option<f64>, reading: Reader| {
         let title = text!(code, language, price);
         let readings = Vec::from_iter(designs.iter().map(|design| reading(design, language)));
-        let ends = readings
-            .iter()
-            .flat_map(|reading| reading.bar)
-            .flat_map(|(low, high)| [low, high]);
-        let values = readings
-            .iter()
-            .flat_map(|reading| reading.value)
-            .chain(ends)
-            .chain(limit);
-        let values = Vec::from_iter(values);
-        Panel {
-            scale: Scale::from_zero(&title, unit, &values),
-            title,
-            limit,
-            readings,
-        }
+        scaled_panel(title, unit, limit, readings)
     };
     let interval = confidence_interval(confidence, language);
     let (first, bars) = if decision.is_by_requests {
-        (
-            panel(
-                "figure-failed-requests",
-                Unit::Share,
-                None,
-                &failed_requests,
-            ),
-            interval,
-        )
+        let code = "figure-failed-requests";
+        (panel(code, Unit::Share, None, &failed_requests), interval)
     } else if has(|design| design.downtime_range_s.is_some()) {
         let expected = panel("figure-expected-downtime", Unit::Seconds, None, &downtime);
         (expected, text!("figure-plausible-cases", language))
     } else {
-        (
-            panel("figure-downtime", Unit::Seconds, None, &downtime),
-            interval,
-        )
+        let central = panel("figure-downtime", Unit::Seconds, None, &downtime);
+        (central, interval)
     };
     let mut panels = vec![
         first,
@@ -90,11 +66,8 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     if price.is_some() {
         // Rounded as in the table.
         let total = |design: &DesignFigures, _| {
-            money(
-                design
-                    .total_cost_per_year
-                    .map(|total| numbers::rounded(total, 3)),
-            )
+            let total = design.total_cost_per_year;
+            money(total.map(|total| numbers::rounded(total, 3)))
         };
         panels.push(panel("figure-total-cost", Unit::Number, None, &total));
     }
@@ -112,6 +85,26 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
         limits: text!("figure-full-capacity", language),
     };
     Some(figure.chart().in_language(language))
+}
+
+/// A panel whose scale covers the values, their bars and the limit.
+fn scaled_panel(title: String, unit: Unit, limit: Option<f64>, readings: Vec<Reading>) -> Panel {
+    let ends = readings
+        .iter()
+        .flat_map(|reading| reading.bar)
+        .flat_map(|(low, high)| [low, high]);
+    let values = readings
+        .iter()
+        .flat_map(|reading| reading.value)
+        .chain(ends)
+        .chain(limit);
+    let values = Vec::from_iter(values);
+    Panel {
+        scale: Scale::from_zero(&title, unit, &values),
+        title,
+        limit,
+        readings,
+    }
 }
 
 /// A value without an interval, or the text `absent` in its place.

@@ -36,6 +36,27 @@ fn caption(fit: &DemandFit, code: &str, language: Language) -> Caption {
     }
 }
 
+/// The range of the future peak, as boxes `[left, right, low, high]`; none without a growth rate.
+fn peak_forecast(fit: &DemandFit, today: f64, ahead_s: f64) -> Vec<[f64; 4]> {
+    let Some(growth) = fit.growth else {
+        return Vec::new();
+    };
+    let peak = fit.peak_per_s;
+    let [slowest, fastest] = [growth.future.low, growth.future.high].map(libm::log1p);
+    let peak_error = libm::log(peak.high / peak.estimate);
+    let boxes = (0..STEPS).map(|step| {
+        let [left, right] = [step, step + 1].map(|at| ahead_s * f64::from(at) / f64::from(STEPS));
+        let years = left / Nanos::SECONDS_PER_YEAR;
+        let centre = peak.estimate * libm::exp(years * slowest.midpoint(fastest));
+        // On a logarithmic scale, the two errors add in quadrature.
+        let growth_error = years * (fastest - slowest) / 2.0;
+        let factor = libm::exp(libm::hypot(peak_error, growth_error));
+        let (low, high) = (centre / factor, centre * factor);
+        [today + left, today + right, low, high]
+    });
+    boxes.collect()
+}
+
 fn over_time(fit: &DemandFit, language: Language) -> Option<Chart> {
     let (from_s, now_s) = (fit.days.first()?.time_s, fit.days.last()?.time_s);
     let today = now_s - from_s;
@@ -44,23 +65,7 @@ fn over_time(fit: &DemandFit, language: Language) -> Option<Chart> {
     };
     let peak = fit.peak_per_s;
     let ahead_s = fit.growth.map_or(0.0, |_| AHEAD * today);
-    let band = Vec::from_iter(fit.growth.iter().flat_map(|growth| {
-        let logs = [growth.future.low, growth.future.high].map(libm::log1p);
-        (0..STEPS).map(move |step| {
-            let [left, right] =
-                [step, step + 1].map(|at| ahead_s * f64::from(at) / f64::from(STEPS));
-            let years = left / Nanos::SECONDS_PER_YEAR;
-            let centre = peak.estimate * libm::exp(years * logs[0].midpoint(logs[1]));
-            let of_peak = libm::log(peak.high / peak.estimate);
-            let factor = libm::exp(libm::hypot(of_peak, years * (logs[1] - logs[0]) / 2.0));
-            [
-                today + left,
-                today + right,
-                centre / factor,
-                centre * factor,
-            ]
-        })
-    }));
+    let band = peak_forecast(fit, today, ahead_s);
     let one_off = fit
         .one_off_peaks
         .iter()
@@ -72,24 +77,16 @@ fn over_time(fit: &DemandFit, language: Language) -> Option<Chart> {
         .chain(band.iter().map(|part| part[3]));
     let top = tops.fold(peak.high, f64::max);
     let has_hours = fit.shape_step_hours < 24;
+    let (mean_code, highest) = match has_hours {
+        true => ("figure-daily-mean", highest),
+        false => ("figure-measured", Vec::new()),
+    };
     let window = language.times(&round_length(fit.peak_window_s));
     let named = |(code, style, shape)| Series::from((text!(code, language, window), style, shape));
     let series = [
         ("figure-peak-ahead", 3, Shape::Boxes(band)),
-        (
-            if has_hours {
-                "figure-daily-mean"
-            } else {
-                "figure-measured"
-            },
-            0,
-            Shape::Points(daily(|day| day.mean_per_s)),
-        ),
-        (
-            "figure-daily-highest",
-            2,
-            Shape::Points(if has_hours { highest } else { Vec::new() }),
-        ),
+        (mean_code, 0, Shape::Points(daily(|day| day.mean_per_s))),
+        ("figure-daily-highest", 2, Shape::Points(highest)),
         (
             "figure-fitted-mean",
             1,

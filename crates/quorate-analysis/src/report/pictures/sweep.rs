@@ -4,6 +4,7 @@ use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::files::sweep::Row;
+use crate::report::grouping::distinct;
 use crate::report::pictures::plot::{
     Caption, Chart, Heat, LinePoint, Lines, Runs, ServiceLine, Swept, confidence_interval,
 };
@@ -133,16 +134,13 @@ fn by_service(
         })
         .collect();
     // Where time availability hides failed requests, these get a line of their own.
-    let mut overloaded: Vec<&str> = Vec::new();
-    for row in rows {
-        if (row.failures_beyond_downtime().is_some() || may_hide_failures(row))
-            && !overloaded.contains(&row.service())
-        {
-            overloaded.push(row.service());
-        }
-    }
+    let hiding = rows
+        .iter()
+        .filter(|row| row.failures_beyond_downtime().is_some() || may_hide_failures(row));
+    let overloaded = distinct(hiding.map(|row| row.service()));
     let mut lines: Vec<(String, ServiceLine)> = Vec::new();
     for row in rows {
+        // The row-major index of the point in the grid.
         let index =
             row.values()
                 .zip(&indices)

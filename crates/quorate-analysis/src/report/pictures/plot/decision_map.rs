@@ -7,7 +7,7 @@ use super::frame::Page;
 use super::grid::Grid;
 use super::key::{Key, Picture};
 use super::palette::{AXIS, Colour, INK, PAPER, ink_on, ranked};
-use super::regions::{Column, Regions};
+use super::regions::{Column, Regions, Run};
 use super::scale::Scale;
 use super::scene::{Label, Point, Scene};
 use super::window::Window;
@@ -109,7 +109,7 @@ impl MapPanel {
                         .collect(),
                 )
             };
-            for (run, (winner, _)) in section[0].runs.iter().enumerate() {
+            for (run, Run { value: winner, .. }) in section[0].runs.iter().enumerate() {
                 let (lower, upper) = (edge(run), edge(run + 1));
                 // It reaches under the next section, because abutting edges leave a seam.
                 let lap = [lower[lower.len() - 1], upper[upper.len() - 1]]

@@ -121,13 +121,13 @@ impl Key {
 impl Picture {
     fn draw(self, scene: &mut Scene, x: f64, y: f64) {
         let centre = (x + PICTURE / 2.0 - 4.0, y);
-        let square = ((x + 10.0, y - 9.0), (x + 28.0, y + 9.0));
+        let (top_left, bottom_right) = ((x + 10.0, y - 9.0), (x + 28.0, y + 9.0));
         let letter = |letter: char| Label::centred(letter, x + 19.0, y + 5.0);
         match self {
-            Picture::Swatch(colour) => scene.rectangle(square.0, square.1, colour),
-            Picture::Hatched(colour) => scene.hatched(square.0, square.1, colour),
+            Picture::Swatch(colour) => scene.rectangle(top_left, bottom_right, colour),
+            Picture::Hatched(colour) => scene.hatched(top_left, bottom_right, colour),
             Picture::Lettered(name, colour) => {
-                scene.rectangle(square.0, square.1, colour);
+                scene.rectangle(top_left, bottom_right, colour);
                 scene.text(letter(name).colour(ink_on(colour)));
             }
             Picture::Letter(name) => scene.text(letter(name).bold()),
@@ -168,10 +168,10 @@ impl Picture {
                 style.line(scene, &[(x, y), (x + CURVE, y)], 2.5);
                 style.filled(scene, (x + CURVE, y));
             }
-            Picture::Blank => scene.outline(square.0, square.1, AXIS),
+            Picture::Blank => scene.outline(top_left, bottom_right, AXIS),
             Picture::Striped => {
-                scene.stripes(square.0, square.1, &|_| Some(PAPER));
-                scene.outline(square.0, square.1, AXIS);
+                scene.stripes(top_left, bottom_right, &|_| Some(PAPER));
+                scene.outline(top_left, bottom_right, AXIS);
             }
             Picture::Bullseye => scene.bullseye((x + 19.0, y)),
             Picture::Pointer => scene.pointer((x + 19.0, y - 4.0), (0.0, 1.0)),

@@ -26,8 +26,8 @@ pub(super) struct Area {
     pub(super) axis: NinesAxis,
 }
 
-const LINE: f64 = 2.5;
-const ARROW: f64 = 30.0;
+const LINE_WIDTH: f64 = 2.5;
+const ARROW_LENGTH: f64 = 30.0;
 /// Beyond this number, values would be closer together than the width of a line.
 const MAX_VALUES: usize = 500;
 
@@ -116,9 +116,9 @@ impl Lines {
 
     fn scene(&self, page: Page) -> Scene {
         let (mut scene, top) = page.begin(&self.caption);
-        let area = Area::enclosing(self.shown(), page, top);
+        let area = Area::enclosing(self.axis_values(), page, top);
         area.draw(&mut scene);
-        self.draw_values(&mut scene, &area);
+        self.draw_x_axis(&mut scene, &area);
         let lines = 0..self.lines.len();
         let placed: Vec<Vec<Placed>> = lines.map(|i| self.placed(i, &area)).collect();
         let intervals = self.intervals(&area);
@@ -130,8 +130,8 @@ impl Lines {
         };
         for draw in [draw_intervals, draw_line, draw_markers] {
             for (i, points) in placed.iter().enumerate() {
-                for run in self.runs(points) {
-                    draw(&mut scene, &area.axis, run, Style::of(i));
+                for segment in self.segments(points) {
+                    draw(&mut scene, &area.axis, segment, Style::of(i));
                 }
             }
         }
@@ -167,19 +167,19 @@ impl Lines {
 
     /// The values that the axis must cover. An interval that reaches almost to zero does not
     /// stretch it: at most one nine beyond the estimates is shown.
-    fn shown(&self) -> impl Iterator<Item = f64> {
+    fn axis_values(&self) -> impl Iterator<Item = f64> {
         let min = self.points().map(LinePoint::marked).fold(1.0, f64::min);
-        let shown = move |point: &LinePoint| match point.is_bound() {
+        let ends = move |point: &LinePoint| match point.is_bound() {
             // Room for the arrow.
             true => [point.marked(), point.marked() / 2.0],
             false => [point.high.min(1.0), point.low.max(min / 10.0)],
         };
         let marked = self.points().map(LinePoint::marked);
-        self.points().flat_map(shown).chain(marked)
+        self.points().flat_map(ends).chain(marked)
     }
 
-    /// Splits points into runs that a line joins. No line crosses a bound or joins categories.
-    fn runs<'a>(&self, points: &'a [Placed]) -> Vec<&'a [Placed]> {
+    /// Splits points into segments that a line joins. No line crosses a bound or joins categories.
+    fn segments<'a>(&self, points: &'a [Placed]) -> Vec<&'a [Placed]> {
         let continuous = self.swept.is_continuous();
         let joined =
             |a: &Placed, b: &Placed| continuous && !a.point.is_bound() && !b.point.is_bound();
@@ -189,12 +189,12 @@ impl Lines {
     /// The points of a line, offset sideways so that equal services do not hide each other.
     fn placed(&self, line: usize, area: &Area) -> Vec<Placed> {
         let xs = self.swept.positions(area.left, area.right);
-        let room = 0.7 * (area.right - area.left) / xs.len().max(1) as f64;
+        let spread_width = 0.7 * (area.right - area.left) / xs.len().max(1) as f64;
         let max_step = match self.swept.is_continuous() {
             true => 8.0,
             false => 18.0,
         };
-        let step = (room / self.lines.len() as f64).min(max_step);
+        let step = (spread_width / self.lines.len() as f64).min(max_step);
         let offset = step * (line as f64 - (self.lines.len() - 1) as f64 / 2.0);
         let mut placed: Vec<Placed> = self.lines[line]
             .points
@@ -209,7 +209,7 @@ impl Lines {
         placed
     }
 
-    fn draw_values(&self, scene: &mut Scene, area: &Area) {
+    fn draw_x_axis(&self, scene: &mut Scene, area: &Area) {
         let xs = self.swept.positions(area.left, area.right);
         scene.path(
             vec![(area.left, area.bottom), (area.right, area.bottom)],
@@ -295,39 +295,43 @@ impl Area {
 }
 
 /// A band, or a bar where a point stands alone.
-fn draw_band(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    if run.len() == 1 {
-        return draw_bars(scene, axis, run, style);
+fn draw_band(scene: &mut Scene, axis: &NinesAxis, segment: &[Placed], style: Style) {
+    if segment.len() == 1 {
+        return draw_bars(scene, axis, segment, style);
     }
-    let upper = run.iter().map(|at| (at.x, axis.x(at.point.low)));
-    let lower = run.iter().rev().map(|at| (at.x, axis.x(at.point.high)));
+    let upper = segment.iter().map(|at| (at.x, axis.x(at.point.low)));
+    let lower = segment.iter().rev().map(|at| (at.x, axis.x(at.point.high)));
     scene.translucent(upper.chain(lower).collect(), style.colour);
 }
 
-fn draw_bars(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
-    for Placed { x, point } in run.iter().filter(|placed| !placed.point.is_bound()) {
+fn draw_bars(scene: &mut Scene, axis: &NinesAxis, segment: &[Placed], style: Style) {
+    for Placed { x, point } in segment.iter().filter(|placed| !placed.point.is_bound()) {
         let ends = vec![(*x, axis.x(point.low)), (*x, axis.x(point.high))];
-        scene.path(ends, if run.len() > 1 { 1.25 } else { 2.0 }, style.colour);
+        scene.path(
+            ends,
+            if segment.len() > 1 { 1.25 } else { 2.0 },
+            style.colour,
+        );
     }
 }
 
-fn draw_line(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
+fn draw_line(scene: &mut Scene, axis: &NinesAxis, segment: &[Placed], style: Style) {
     let at = |placed: &Placed| -> Point { (placed.x, axis.x(placed.point.marked())) };
-    for pair in run.windows(2) {
-        scene.slanted(at(&pair[0]), at(&pair[1]), LINE, style.colour);
+    for pair in segment.windows(2) {
+        scene.slanted(at(&pair[0]), at(&pair[1]), LINE_WIDTH, style.colour);
     }
 }
 
-fn draw_markers(scene: &mut Scene, axis: &NinesAxis, run: &[Placed], style: Style) {
+fn draw_markers(scene: &mut Scene, axis: &NinesAxis, segment: &[Placed], style: Style) {
     let mut last = f64::NEG_INFINITY;
-    for Placed { x, point } in run {
+    for Placed { x, point } in segment {
         if x - last < MARKER_PITCH {
             continue;
         }
         last = *x;
         let at = (*x, axis.x(point.marked()));
         if point.is_bound() {
-            scene.arrow_up(at, ARROW, style.colour);
+            scene.arrow_up(at, ARROW_LENGTH, style.colour);
             style.open(scene, at);
         } else {
             style.filled(scene, at);

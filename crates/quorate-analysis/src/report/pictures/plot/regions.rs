@@ -14,11 +14,18 @@ const TOLERANCE: f64 = 6e-4;
 /// Refinement stops after this many calls of the function.
 const MAX_CALLS: usize = 24_000;
 
-/// The values along a vertical line from the bottom, each with the height at which it ends.
+/// A stretch of a vertical line with one value. It starts at the top of the run below.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Run<T> {
+    pub(super) value: T,
+    top: f64,
+}
+
+/// The values along a vertical line from the bottom.
 #[derive(Clone, Debug)]
 pub(super) struct Column<T> {
     pub(super) x: f64,
-    pub(super) runs: Vec<(T, f64)>,
+    pub(super) runs: Vec<Run<T>>,
 }
 
 impl<T: Copy + PartialEq> Column<T> {
@@ -26,37 +33,46 @@ impl<T: Copy + PartialEq> Column<T> {
     fn scan(x: f64, neighbours: &[Self], value: &dyn Fn(f64, f64) -> T) -> Self {
         let mut heights = Vec::from_iter((1..=SCAN).map(|step| f64::from(step) / f64::from(SCAN)));
         for pair in neighbours.iter().flat_map(|column| column.runs.windows(2)) {
-            if pair[1].1 - pair[0].1 < 2.0 / f64::from(SCAN) {
-                heights.push(pair[0].1.midpoint(pair[1].1));
+            if pair[1].top - pair[0].top < 2.0 / f64::from(SCAN) {
+                heights.push(pair[0].top.midpoint(pair[1].top));
             }
         }
         sort_numbers(&mut heights);
-        let mut ahead = Vec::from_iter(heights.iter().rev().map(|y| (value(x, *y), *y)));
-        let (mut below, mut runs) = ((value(x, 0.0), 0.0_f64), Vec::new());
+        let sample = |y: f64| Run {
+            value: value(x, y),
+            top: y,
+        };
+        // A stack with the lowest sample on top. A change of value is bisected down to the tolerance.
+        let mut ahead = Vec::from_iter(heights.iter().rev().map(|y| sample(*y)));
+        let (mut below, mut runs) = (sample(0.0), Vec::new());
         while let Some(above) = ahead.pop() {
-            let middle = below.1.midpoint(above.1);
-            if above.0 != below.0 {
-                if above.1 - below.1 > TOLERANCE {
-                    ahead.extend([above, (value(x, middle), middle)]);
+            let middle = below.top.midpoint(above.top);
+            if above.value != below.value {
+                if above.top - below.top > TOLERANCE {
+                    ahead.extend([above, sample(middle)]);
                     continue;
                 }
-                runs.push((below.0, middle));
+                runs.push(Run {
+                    top: middle,
+                    ..below
+                });
             }
             below = above;
         }
-        runs.push((below.0, 1.0));
+        runs.push(Run { top: 1.0, ..below });
         Column { x, runs }
     }
 
     /// Whether both have the same values in the same order.
     pub(super) fn is_like(&self, other: &Self) -> bool {
         let mut pairs = self.runs.iter().zip(&other.runs);
-        self.runs.len() == other.runs.len() && pairs.all(|(ours, other)| ours.0 == other.0)
+        self.runs.len() == other.runs.len() && pairs.all(|(ours, other)| ours.value == other.value)
     }
 
     /// Whether straight boundaries between two columns pass through this one in their middle.
     fn is_between(&self, left: &Self, right: &Self) -> bool {
-        let error = |run: usize| left.runs[run].1.midpoint(right.runs[run].1) - self.runs[run].1;
+        let error =
+            |run: usize| left.runs[run].top.midpoint(right.runs[run].top) - self.runs[run].top;
         self.is_like(left)
             && self.is_like(right)
             && (0..self.runs.len()).all(|run| error(run).abs() <= TOLERANCE)
@@ -66,19 +82,19 @@ impl<T: Copy + PartialEq> Column<T> {
     pub(super) fn differences(&self, other: &Self) -> Vec<[f64; 2]> {
         let mut spans = Vec::new();
         for (our_run, ours) in self.runs.iter().enumerate() {
-            for (run, (value, top)) in other.runs.iter().enumerate() {
-                let span = [
-                    self.bottom(our_run).max(other.bottom(run)),
-                    ours.1.min(*top),
-                ];
-                spans.extend((ours.0 != *value && span[0] < span[1]).then_some(span));
+            for (their_run, theirs) in other.runs.iter().enumerate() {
+                let bottom = self.bottom(our_run).max(other.bottom(their_run));
+                let top = ours.top.min(theirs.top);
+                if ours.value != theirs.value && bottom < top {
+                    spans.push([bottom, top]);
+                }
             }
         }
         spans
     }
 
     pub(super) fn bottom(&self, run: usize) -> f64 {
-        run.checked_sub(1).map_or(0.0, |below| self.runs[below].1)
+        run.checked_sub(1).map_or(0.0, |below| self.runs[below].top)
     }
 }
 
@@ -114,6 +130,7 @@ impl<T: Copy + PartialEq> Regions<T> {
                 }
             }
         }
+        // Neighbours that still differ are both extended to a vertical boundary halfway.
         for right in (1..columns.len()).rev() {
             if !columns[right - 1].is_like(&columns[right]) {
                 let x = columns[right - 1].x.midpoint(columns[right].x);
@@ -129,9 +146,10 @@ impl<T: Copy + PartialEq> Regions<T> {
     pub(super) fn merged(&self, class: fn(T) -> T) -> Self {
         let mut merged = self.clone();
         for Column { runs, .. } in &mut merged.columns {
-            runs.iter_mut().for_each(|run| run.0 = class(run.0));
+            runs.iter_mut().for_each(|run| run.value = class(run.value));
+            // Of equal neighbours the upper one stays, because it has the top of both.
             runs.reverse();
-            runs.dedup_by_key(|run| run.0);
+            runs.dedup_by_key(|run| run.value);
             runs.reverse();
         }
         merged
@@ -139,7 +157,7 @@ impl<T: Copy + PartialEq> Regions<T> {
 
     pub(super) fn has(&self, is_wanted: &dyn Fn(T) -> bool) -> bool {
         let mut runs = self.columns.iter().flat_map(|column| &column.runs);
-        runs.any(|run| is_wanted(run.0))
+        runs.any(|run| is_wanted(run.value))
     }
 
     /// The values along a vertical line, each with its bottom and top; none outside the square.
@@ -150,7 +168,7 @@ impl<T: Copy + PartialEq> Regions<T> {
             let (left, right) = pair?;
             let part = (x - left.x) / (right.x - left.x);
             let edge = |run| left.bottom(run) + part * (right.bottom(run) - left.bottom(run));
-            Some((left.runs.get(run)?.0, [edge(run), edge(run + 1)]))
+            Some((left.runs.get(run)?.value, [edge(run), edge(run + 1)]))
         })
     }
 

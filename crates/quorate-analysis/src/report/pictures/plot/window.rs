@@ -12,26 +12,20 @@ pub(super) struct Window {
 impl Window {
     /// The point at these shares of the axes.
     pub(super) fn at(self, x: f64, y: f64) -> Point {
-        let Window { across, up } = self;
-        (
-            across.0 + x * (across.1 - across.0),
-            up.0 + y * (up.1 - up.0),
-        )
+        let ((left, right), (bottom, top)) = (self.across, self.up);
+        (left + x * (right - left), bottom + y * (top - bottom))
     }
 
     /// The inverse of [`Window::at`].
     pub(super) fn shares(self, (x, y): Point) -> Point {
-        let Window { across, up } = self;
-        (
-            (x - across.0) / (across.1 - across.0),
-            (y - up.0) / (up.1 - up.0),
-        )
+        let ((left, right), (bottom, top)) = (self.across, self.up);
+        ((x - left) / (right - left), (y - bottom) / (top - bottom))
     }
 
     /// How far a point lies inside each edge. One on the edge is inside despite rounding.
     fn depths(self, (x, y): Point) -> [f64; 4] {
-        let Window { across, up } = self;
-        [x - across.0, across.1 - x, up.0 - y, y - up.1].map(|depth| depth + 1e-6)
+        let ((left, right), (bottom, top)) = (self.across, self.up);
+        [x - left, right - x, bottom - y, y - top].map(|depth| depth + 1e-6)
     }
 
     pub(super) fn contains(self, point: Point) -> bool {
