@@ -17,9 +17,9 @@ use quorate_analysis::analysis::decision::{self, ComparedDesign, Decision, Query
 use quorate_analysis::report::document::Document;
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_core::diagnostic::{Diagnosed, Wording};
-use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::size::Size;
+use quorate_core::scenario::{Files, Scenario};
 use quorate_runner::runner::RunError;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::evaluator::{Evaluator, Purpose};
@@ -173,28 +173,13 @@ pub fn compare(
         progress,
     )?;
     let descriptions = Vec::from_iter(scenarios.iter().map(Description::of));
-    let entrants = entrants(designs, &scenarios, (&descriptions, &costs))?;
+    let candidates = candidates(designs, &scenarios, &descriptions, &costs)?;
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
     let named = scenarios.iter().zip(designs);
     let named = Vec::from_iter(named.map(|(scenario, design)| (scenario, design.files() as _)));
     let evaluator = Evaluator::new(&request, &named, Purpose::Compared)?;
     let shares = SplitProgress::new(progress, 0, designs.len());
-    let mut outcomes: Vec<RunOutcome> = Vec::new();
-    for (design, diagnostics) in named.iter().zip(diagnostics) {
-        let share = shares.begin(&design.0.name);
-        let outcome = evaluator.record(*design, &WithRows(&share));
-        let mut outcome = match outcome {
-            Err(RunError::Interrupted) if !outcomes.is_empty() => break,
-            outcome => outcome?,
-        };
-        run::complete(&mut outcome, diagnostics, request.rel_err);
-        let is_interrupted = outcome.interrupted;
-        outcomes.push(outcome);
-        if is_interrupted {
-            break;
-        }
-        share.end();
-    }
+    let mut outcomes = evaluate_all(&evaluator, &named, diagnostics, request.rel_err, &shares)?;
     outcomes[0].diagnose(price_warnings);
     warn_of_missing(&mut outcomes, &scenarios);
     warn_of_equal_variants(&mut outcomes, designs);
@@ -209,12 +194,10 @@ pub fn compare(
         )
     };
     let assumed_by_design = Vec::from_iter(scenarios.iter().take(outcomes.len()).map(assumed));
-    main_service::add(
-        &mut outcomes,
-        descriptions
-            .iter()
-            .map(|design| design.main_service.as_deref()),
-    );
+    let main_services = descriptions
+        .iter()
+        .map(|design| design.main_service.as_deref());
+    main_service::add(&mut outcomes, main_services);
     fairness::warn_of_spared_causes(&mut outcomes, &assumed_by_design, &scenarios);
     fairness::warn_of_client_paths(&mut outcomes, &scenarios);
     let stated = scenarios
@@ -228,22 +211,16 @@ pub fn compare(
         has_example_prices: options.cost.is_none(),
     };
     let decide =
-        |outcomes: &[RunOutcome]| decision::decide(&entrants, outcomes, &query, progress.stop());
+        |outcomes: &[RunOutcome]| decision::decide(&candidates, outcomes, &query, progress.stop());
     progress.about("node losses and load");
     let mut decision = decide(&outcomes);
-    let undecided = decision.iter().flat_map(|decision| {
-        decision.in_doubt().into_iter().filter(|index| {
-            designs.len() <= MAX_DESIGNS_TO_REFINE
-                || decision.designs[*index].targets == Some(super::TargetStatus::Undecided)
-        })
-    });
+    let undecided = decision
+        .iter()
+        .flat_map(|decision| to_refine(decision, designs.len()));
     let mut is_refined = false;
     for index in undecided {
-        is_refined |= evaluator.sharpen(
-            &mut outcomes[index],
-            named[index],
-            &shares.aside("close call"),
-        )?;
+        let share = shares.aside("close call");
+        is_refined |= evaluator.sharpen(&mut outcomes[index], named[index], &share)?;
     }
     if is_refined {
         decision = decide(&outcomes);
@@ -278,47 +255,83 @@ pub fn compare(
     })
 }
 
+/// Evaluates the designs in turn. After an interruption, it returns those that were begun.
+fn evaluate_all(
+    evaluator: &Evaluator,
+    designs: &[(&Scenario, &(dyn Files + Sync))],
+    diagnostics: Vec<Vec<Diagnostic>>,
+    rel_err: Option<f64>,
+    shares: &SplitProgress<'_>,
+) -> Result<Vec<RunOutcome>, RunError> {
+    let mut outcomes: Vec<RunOutcome> = Vec::new();
+    for (&(scenario, files), diagnostics) in designs.iter().zip(diagnostics) {
+        let share = shares.begin(&scenario.name);
+        let outcome = evaluator.record((scenario, files), &WithRows(&share));
+        let mut outcome = match outcome {
+            Err(RunError::Interrupted) if !outcomes.is_empty() => break,
+            outcome => outcome?,
+        };
+        run::complete(&mut outcome, diagnostics, rel_err);
+        let is_interrupted = outcome.interrupted;
+        outcomes.push(outcome);
+        if is_interrupted {
+            break;
+        }
+        share.end();
+    }
+    Ok(outcomes)
+}
+
+/// The indices of the designs that get more simulation, because it could change the decision.
+fn to_refine(decision: &Decision, design_count: usize) -> Vec<usize> {
+    let mut indices = decision.in_doubt();
+    if design_count > MAX_DESIGNS_TO_REFINE {
+        indices.retain(|&index| {
+            decision.designs[index].targets == Some(super::TargetStatus::Undecided)
+        });
+    }
+    indices
+}
+
 /// The designs with their prices.
-fn entrants<'a>(
+fn candidates<'a>(
     designs: &'a [Design],
     scenarios: &'a [Scenario],
-    (descriptions, costs): (&'a [Description], &Costs),
+    descriptions: &'a [Description],
+    costs: &Costs,
 ) -> Result<Vec<ComparedDesign<'a>>, Error> {
     let tier = resized_tier(descriptions);
-    let entrant =
-        |((design, scenario), described): ((&'a Design, &'a Scenario), &'a Description)| {
-            let cost = Inventory::from(described).cost(costs).map_err(|reason| {
-                let error =
-                    Diagnostic::error("decision-price-missing").value("design", &scenario.name);
-                Error::invalid(error.value("reason", reason))
-            })?;
-            let size = match design.varied() {
-                [(path, value)] if is_one_scenario(designs) => {
-                    Size::parse(value).map(|size| (path.as_str(), size))
-                }
-                _ => None,
-            };
-            let count = size.map(|(path, size)| (path, u64::from(size.nodes)));
-            let group_size = count.and_then(|(path, count)| {
-                let group = match path {
-                    "nodes" => tier.as_deref()?,
-                    _ => path.strip_prefix("node.")?.strip_suffix(".count")?,
-                };
-                Some((group.to_owned(), count))
-            });
-            Ok(ComparedDesign {
-                scenario,
-                files: design.files(),
-                description: described,
-                size: count.and_then(|(path, count)| (path == "nodes").then_some(count)),
-                group_size,
-                has_witness: size.is_some_and(|(_, size)| size.has_witness),
-                cost,
-            })
+    let mut candidates = Vec::new();
+    for ((design, scenario), described) in designs.iter().zip(scenarios).zip(descriptions) {
+        let cost = Inventory::from(described).cost(costs).map_err(|reason| {
+            let error = Diagnostic::error("decision-price-missing").value("design", &scenario.name);
+            Error::invalid(error.value("reason", reason))
+        })?;
+        let size = match design.varied() {
+            [(path, value)] if is_one_scenario(designs) => {
+                Size::parse(value).map(|size| (path.as_str(), size))
+            }
+            _ => None,
         };
-    (designs.iter().zip(scenarios).zip(descriptions))
-        .map(entrant)
-        .collect()
+        let count = size.map(|(path, size)| (path, u64::from(size.nodes)));
+        let group_size = count.and_then(|(path, count)| {
+            let group = match path {
+                "nodes" => tier.as_deref()?,
+                _ => path.strip_prefix("node.")?.strip_suffix(".count")?,
+            };
+            Some((group.to_owned(), count))
+        });
+        candidates.push(ComparedDesign {
+            scenario,
+            files: design.files(),
+            description: described,
+            size: count.and_then(|(path, count)| (path == "nodes").then_some(count)),
+            group_size,
+            has_witness: size.is_some_and(|(_, size)| size.has_witness),
+            cost,
+        });
+    }
+    Ok(candidates)
 }
 
 /// In designs with several tiers, the only one whose size differs.

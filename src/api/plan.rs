@@ -22,6 +22,8 @@ use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
 use quorate_analysis::analysis::uncertain::{ServiceForecaster, unless_interrupted};
 use quorate_analysis::report::text::plan::Provenance;
 use quorate_core::diagnostic::Diagnosed;
+use quorate_core::scenario::Scenario;
+use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::safety::{self, DataRisk};
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::runner::description::Description;
@@ -195,19 +197,7 @@ pub fn plan(
     let downtime_cost = options
         .downtime_cost
         .or(design.scenario().downtime_cost_per_hour);
-    if let Some(area) = options.lost_area {
-        check_area(design.scenario(), area).map_err(Error::invalid)?;
-    }
-    let stated = Stated {
-        service: options.service.as_deref(),
-        target: options.target,
-        latency: options.latency.as_deref(),
-        needs_demand: options.lost_area.is_some(),
-        has_other_goal: downtime_cost.is_some() || design.scenario().has_recovery_targets(),
-        simulation: &options.simulation,
-        defaults_to_last: false,
-    };
-    let goal = stated.goal(&with_demand(design, options, progress)?, progress)?;
+    let goal = resolve_goal(design, options, downtime_cost, progress)?;
     let utilisation = utilisation_limit(&goal, options);
     let is_lost_unused =
         options.latency_lost.is_some() && goal.latency.is_none() && utilisation.is_none();
@@ -218,14 +208,7 @@ pub fn plan(
     }
     let base = &goal.design;
     let (scenario, simulation) = (base.scenario(), &options.simulation);
-    let traffic = &scenario.traffic;
-    let grows = (traffic.growth.is_some() || !traffic.peaks.is_empty())
-        && has_demand(scenario, &goal.service);
-    let peak = PeakGoal {
-        is_shown: goal.latency.is_some() || grows,
-        lost: goal.latency.and(options.latency_lost),
-        area: options.lost_area,
-    };
+    let peak = peak_goal(&goal, options);
     let targets = Targets {
         service: goal.service.clone(),
         availability: goal.availability,
@@ -239,6 +222,8 @@ pub fn plan(
     )?;
     let space = Space::new(base.variant(), scenario, &options.node_counts()?, &costs)?;
     let about_design = base.diagnostics_checked(simulation, progress);
+
+    // Search with rough estimates.
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
     let adaptive = simulation.is_sized_by_effort();
     let evaluator = base.evaluator(simulation, Purpose::Baseline)?;
@@ -255,10 +240,8 @@ pub fn plan(
     let current = is_quick
         .then(|| evaluator.availability((scenario, base.files()), progress))
         .transpose()?;
-    let (allowance, records) = (
-        current.as_ref().map(Allowance::quick),
-        forecaster(evaluator),
-    );
+    let allowance = current.as_ref().map(Allowance::quick);
+    let records = forecaster(evaluator);
     let mut accepted_risks = safety::data_risks(scenario);
     accepted_risks.retain(|risk| !risk.has_change());
     let further = Further {
@@ -271,7 +254,9 @@ pub fn plan(
         downtime_cost,
     };
     let mut planned = search(space, (&targets, further), &config, adaptive, progress)?;
-    let making = Provenance {
+
+    // Evaluate the leading designs in full.
+    let provenance = Provenance {
         scenario: &scenario.name,
         seed: config.seed,
         replications: config.replications,
@@ -279,7 +264,7 @@ pub fn plan(
         why_service: None,
     };
     let report_on = |planned: &Planned| {
-        let mut report = PlanReport::new(planned, &targets, &making);
+        let mut report = PlanReport::new(planned, &targets, &provenance);
         if let Some(price) = downtime_cost {
             report.price_downtime(price);
         }
@@ -287,12 +272,15 @@ pub fn plan(
     };
     let confirmed = confirm(
         &mut planned,
-        (base, current),
+        base,
+        current,
         (&targets, &further),
         &report_on,
         progress,
     );
     planned.interrupted |= unless_interrupted(confirmed)?.is_none();
+
+    // Complete the report with forecasts and diagnostics.
     let mut report = report_on(&planned);
     report.lost_area = options.lost_area;
     report.planning_year =
@@ -327,14 +315,7 @@ pub fn plan(
         report.loss_scope = LossScope::of(scenario, base.files());
     }
     report.diagnose(price_warnings);
-    let unpriced = Inventory::of(scenario)
-        .cost(&costs)
-        .map(|cost| cost.unpriced)
-        .unwrap_or_default();
-    report.diagnose(
-        (!unpriced.is_empty())
-            .then(|| Diagnostic::warning("decision-unpriced").value("parts", unpriced)),
-    );
+    report.diagnose(unpriced_warning(scenario, &costs));
     report.design = Some(Description::of(design.scenario()));
     report.assumed = Assumed::of(base.scenario(), Basis::Forecast);
     report.settings = settings::of(design, options);
@@ -345,6 +326,46 @@ pub fn plan(
         }
     }
     Ok(report)
+}
+
+/// The service and its targets, from the options and the scenario.
+fn resolve_goal(
+    design: &Design,
+    options: &PlanOptions,
+    downtime_cost: Option<f64>,
+    progress: &dyn Progress,
+) -> Result<Goal, Error> {
+    if let Some(area) = options.lost_area {
+        check_area(design.scenario(), area).map_err(Error::invalid)?;
+    }
+    let stated = Stated {
+        service: options.service.as_deref(),
+        target: options.target,
+        latency: options.latency.as_deref(),
+        needs_demand: options.lost_area.is_some(),
+        has_other_goal: downtime_cost.is_some() || design.scenario().has_recovery_targets(),
+        simulation: &options.simulation,
+        defaults_to_last: false,
+    };
+    stated.goal(&with_demand(design, options, progress)?, progress)
+}
+
+/// Whether the busiest hour is examined, and after which loss.
+fn peak_goal(goal: &Goal, options: &PlanOptions) -> PeakGoal {
+    let scenario = goal.design.scenario();
+    let traffic = &scenario.traffic;
+    let grows = (traffic.growth.is_some() || !traffic.peaks.is_empty())
+        && has_demand(scenario, &goal.service);
+    PeakGoal {
+        is_shown: goal.latency.is_some() || grows,
+        lost: goal.latency.and(options.latency_lost),
+        area: options.lost_area,
+    }
+}
+
+fn unpriced_warning(scenario: &Scenario, costs: &Costs) -> Option<Diagnostic> {
+    let parts = Inventory::of(scenario).cost(costs).ok()?.unpriced;
+    (!parts.is_empty()).then(|| Diagnostic::warning("decision-unpriced").value("parts", parts))
 }
 
 /// The utilisation limit, and the number of lost nodes at which it must hold. The scenario's limit
@@ -377,42 +398,30 @@ fn featured(report: &PlanReport, planned: &Planned) -> Option<usize> {
 /// At quick effort, `baseline_run` already holds that of the unchanged design.
 fn confirm(
     planned: &mut Planned,
-    (base, baseline_run): (&Design, Option<RunOutcome>),
+    base: &Design,
+    baseline_run: Option<RunOutcome>,
     goals: (&Targets, &Further<'_>),
     report_on: &dyn Fn(&Planned) -> PlanReport,
     progress: &dyn Progress,
 ) -> Result<(), RunError> {
-    let (rounds, sizes) = (
-        if baseline_run.is_some() {
-            1
-        } else {
-            MAX_CONFIRMATIONS
-        },
-        Inventory::of(base.scenario()).sizes(),
-    );
+    let is_quick = baseline_run.is_some();
+    let rounds = if is_quick { 1 } else { MAX_CONFIRMATIONS };
+    let sizes = Inventory::of(base.scenario()).sizes();
     let stages = SplitProgress::new(progress, 1, 1);
     let mut unchanged = planned
         .tried
         .iter_mut()
         .filter(|design| design.changes.is_empty());
     if let Some(current) = unchanged.find(|design| design.groups == sizes) {
-        current.confirm(
-            base.variant(),
-            goals,
-            baseline_run,
-            &stages.aside("as it is"),
-        )?;
+        let stage = stages.aside("as it is");
+        current.confirm(base.variant(), goals, baseline_run, &stage)?;
     }
     for _ in 0..rounds {
         let Some(index) = featured(&report_on(planned), planned) else {
             break;
         };
-        if !planned.tried[index].confirm(
-            base.variant(),
-            goals,
-            None,
-            &stages.aside("best design"),
-        )? {
+        let stage = stages.aside("best design");
+        if !planned.tried[index].confirm(base.variant(), goals, None, &stage)? {
             break;
         }
     }

@@ -79,7 +79,8 @@ pub fn solve_for(
     let (base, service, target) = (&goal.design, goal.service.as_str(), goal.availability);
     let (scenario, simulation) = (base.scenario(), &options.simulation);
     let variable = Variable::named(&options.what, &base.variant(), scenario, service)?;
-    if matches!(variable, Variable::Tiers | Variable::Count { .. }) {
+    let is_size = matches!(variable, Variable::Tiers | Variable::Count { .. });
+    if is_size {
         design.needs_nodes()?;
     }
     let about_design = base.diagnostics_checked(simulation, progress);
@@ -91,9 +92,7 @@ pub fn solve_for(
     };
     let evaluator = base.evaluator(simulation, purpose)?;
     // Root finding takes few steps, and has no answer before the last.
-    let is_limited =
-        simulation.is_quick() && matches!(variable, Variable::Tiers | Variable::Count { .. });
-    let allowance = if is_limited {
+    let allowance = if simulation.is_quick() && is_size {
         Allowance::quick(&evaluator.availability((scenario, base.files()), progress)?)
     } else {
         Allowance::default()
@@ -107,7 +106,6 @@ pub fn solve_for(
         service,
         allowed: 1.0 - target,
         config: &config,
-
         may_extend: simulation.is_sized_by_effort(),
         progress,
     };
