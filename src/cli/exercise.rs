@@ -23,7 +23,6 @@ use clap::{Args, Subcommand, ValueEnum};
 use collect::{CollectArguments, collect};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_analysis::report::text::layout::folded;
 use quorate_core::diagnostic::Language;
@@ -274,6 +273,5 @@ fn save(file: &Path, student: &str, given: Given) -> Result<(), Failure> {
     let mut results = saved(file, student)?;
     results.answers.push(given);
     let text = json::indented(&results);
-    replace(file, text.as_bytes())
-        .map_err(|error| Failure::Other(format!("cannot write {}: {error}", file.display())))
+    super::overwrite::write_unchecked(file, text.as_bytes())
 }

@@ -9,7 +9,6 @@ use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit as text;
 use quorate_analysis::report::text::summary::fit as summary;
@@ -67,8 +66,7 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
     let folder = arguments.out.as_deref().map(Output::new).transpose()?;
     let wording = presentation::wording();
     if let Some(file) = file {
-        replace(file, fit.profile.as_bytes())
-            .map_err(|error| format!("cannot write {}: {error}", file.display()))?;
+        super::overwrite::write_unchecked(file, fit.profile.as_bytes())?;
         let wrote = message("fit-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }

@@ -8,7 +8,6 @@ use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit_demand as text;
 use quorate_analysis::report::text::summary::fit_demand as summary;
@@ -95,8 +94,7 @@ pub(super) fn fit(
     let folder = out.map(Output::new).transpose()?;
     let wording = presentation::wording();
     if let Some(file) = file {
-        replace(file, fit.toml.as_bytes())
-            .map_err(|error| format!("cannot write {}: {error}", file.display()))?;
+        super::overwrite::write_unchecked(file, fit.toml.as_bytes())?;
         let wrote = message("demand-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }

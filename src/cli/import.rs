@@ -10,7 +10,6 @@ use crate::render::import_summary::{self as summary, Imported};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::text::numbers::counted;
 use std::path::{Path, PathBuf};
 
@@ -197,8 +196,7 @@ fn save(file: &Path, scenario: &str) -> Result<(), Failure> {
             file.display()
         )));
     }
-    replace(file, scenario.as_bytes())
-        .map_err(|error| format!("cannot write {}: {error}", file.display()).into())
+    super::overwrite::write_unchecked(file, scenario.as_bytes())
 }
 
 #[cfg(not(test))]

@@ -12,7 +12,6 @@ use crate::api::{self, NewOptions, StackLayout};
 use clap::Args;
 use listing::Listing;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_core::scenario::library;
 use quorate_core::scenario::size::Size;
 use quorate_core::scenario::template::{TEMPLATES, Template};
@@ -105,8 +104,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
         );
         return Err(message.into());
     }
-    replace(&file, text.as_bytes())
-        .map_err(|error| format!("cannot write {}: {error}", file.display()))?;
+    super::overwrite::write_unchecked(&file, text.as_bytes())?;
     let next = Next::new("run").path(&file);
     say::note(&format!("Wrote {}.\nNext: {next}", file.display()));
     Ok(Ending::Ok)

@@ -15,10 +15,12 @@ pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
         let file = path.display();
         return Err(format!("{file} exists and is no earlier result of this kind: choose another place, or remove it").into());
     }
-    Ok(
-        replace(path, bytes)
-            .map_err(|error| format!("cannot write {}: {error}", path.display()))?,
-    )
+    write_unchecked(path, bytes)
+}
+
+/// Writes a file, whatever the path holds.
+pub(super) fn write_unchecked(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    replace(path, bytes).map_err(|error| format!("cannot write {}: {error}", path.display()).into())
 }
 
 /// Refuses to write a file that the command line names as an input.

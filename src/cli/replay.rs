@@ -11,7 +11,6 @@ use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
 use clap::Args;
 use quorate_analysis::report::files::json;
-use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{replay as text, replay_load, summary};
@@ -81,8 +80,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
 
     if let (Some(path), Some(timeline)) = (&arguments.trace, replay.timelines.first()) {
         super::overwrite::refuse_input(path)?;
-        replace(path, &trace::encode(timeline))
-            .map_err(|error| format!("cannot write {}: {error}", path.display()))?;
+        super::overwrite::write_unchecked(path, &trace::encode(timeline))?;
     }
     let language = presentation::wording().language();
     let labels = |service: &str| design.label(service, language).to_owned();

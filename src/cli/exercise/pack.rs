@@ -61,27 +61,7 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
         .ok_or_else(|| {
             format!("{lab_name} is not a complete single-file lab; give --lab the {LAB} of the release archive, or leave it out")
         })?;
-    let mut files: Vec<ExerciseFile> = Vec::new();
-    for path in &arguments.exercises {
-        let file = ExerciseFile::find(path)?;
-        let name = file.name();
-        if lab.is_some() && exercise::shipped_text(name).is_some() {
-            say::note(&format!("{name} is built in, so the lab has it already"));
-            continue;
-        }
-        if let Some(other) = files.iter().find(|other| other.name() == name) {
-            return Err(format!(
-                "{} and {path} have the same file name, which identifies an exercise in links and answers; rename one",
-                other.path()
-            ).into());
-        }
-        check(&file, &CheckOptions::default())?;
-        for variation in file.variations() {
-            let design = answer::design(&file.exercise.task(variation, "en")?, &OnlyShipped);
-            design.map_err(|error| file.locate(error.into(), variation))?;
-        }
-        files.push(file);
-    }
+    let files = checked_exercises(&arguments.exercises, lab.as_deref())?;
     let results = lab.is_none().then(|| results(&files)).transpose()?;
     let packed = page.with(&files, &results.unwrap_or_default());
     crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
@@ -105,6 +85,32 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
         ),
     });
     Ok(Ending::Ok)
+}
+
+/// Reads and checks the exercises, except the built-in ones if there is a `lab`.
+fn checked_exercises(paths: &[String], lab: Option<&Path>) -> Result<Vec<ExerciseFile>, Failure> {
+    let mut files: Vec<ExerciseFile> = Vec::new();
+    for path in paths {
+        let file = ExerciseFile::find(path)?;
+        let name = file.name();
+        if lab.is_some() && exercise::shipped_text(name).is_some() {
+            say::note(&format!("{name} is built in, so the lab has it already"));
+            continue;
+        }
+        if let Some(other) = files.iter().find(|other| other.name() == name) {
+            return Err(format!(
+                "{} and {path} have the same file name, which identifies an exercise in links and answers; rename one",
+                other.path()
+            ).into());
+        }
+        check(&file, &CheckOptions::default())?;
+        for variation in file.variations() {
+            let design = answer::design(&file.exercise.task(variation, "en")?, &OnlyShipped);
+            design.map_err(|error| file.locate(error.into(), variation))?;
+        }
+        files.push(file);
+    }
+    Ok(files)
 }
 
 fn beside_program() -> Option<PathBuf> {
