@@ -18,6 +18,14 @@ const MAX_POINTS_PER_THREAD: usize = 8;
 /// The chunk size limit of the exact solver, whose Markov chains can take gigabytes each.
 const MAX_PARALLEL_CHAINS: usize = 2;
 
+fn next_chunk_size(size: usize, elapsed: Duration) -> usize {
+    if elapsed < CHUNK_TIME {
+        size * 2
+    } else {
+        size / 2
+    }
+}
+
 impl Batch<'_> {
     /// Computes the chosen points that the store lacks, and shows all finished ones in order. After
     /// an error or an interruption, the finished points are still shown.
@@ -38,20 +46,19 @@ impl Batch<'_> {
             .collect();
         let mut runs: HashMap<usize, Box<RunOutcome>> = HashMap::new();
         let mut missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
-        let last: HashMap<usize, usize> = missing
+        // The last missing point of each simulation, after which its run is dropped.
+        let last_twin: HashMap<usize, usize> = missing
             .iter()
             .map(|index| (twins.simulation[*index], *index))
             .collect();
-        let (kept, all) = (chosen.len() - missing.len(), chosen.len());
+        let kept = chosen.len() - missing.len();
+        // Only one point of each simulation is computed. Its twins copy the rows.
         let mut begun: HashSet<usize> = finished.keys().copied().collect();
         missing.retain(|index| begun.insert(twins.simulation[*index]));
         let mut to_simulate = missing.iter().peekable();
         if kept > 0 {
-            host.tell(
-                &Diagnostic::note("sweep-points-kept")
-                    .value("kept", kept)
-                    .value("points", all),
-            );
+            let note = Diagnostic::note("sweep-points-kept").value("kept", kept);
+            host.tell(&note.value("points", chosen.len()));
         }
         let threads = parallel::current_num_threads();
         let (min_size, max_size) = match self.request.engine {
@@ -59,43 +66,33 @@ impl Batch<'_> {
             _ => (threads, MAX_POINTS_PER_THREAD * threads),
         };
         let shares = SplitProgress::new(host, 0, missing.len());
-        let (mut size, mut rest) = (min_size, &missing[..]);
+        let (mut size, mut pending) = (min_size, &missing[..]);
         let mut chunk = Vec::new().into_iter();
         let mut result = Ok(());
         let mut figures = Vec::new();
         for &index in chosen {
             if store.has(index) {
                 if let Some(show) = &mut show {
-                    show(
-                        index,
-                        &Point {
-                            rows: store.rows(index)?,
-                            run: None,
-                        },
-                    )?;
+                    let rows = store.rows(index)?;
+                    show(index, &Point { rows, run: None })?;
                 }
                 continue;
             }
-            let (simulation, is_simulated) = (
-                twins.simulation[index],
-                to_simulate.next_if_eq(&&index).is_some(),
-            );
+            let simulation = twins.simulation[index];
+            let is_simulated = to_simulate.next_if_eq(&&index).is_some();
+            // After an error no further chunk starts, but the current one is still delivered.
             if is_simulated && chunk.len() == 0 && result.is_ok() {
                 store.save_if_due()?;
                 let stage = format!("point {} of {}", index + 1, self.points.count());
-                let (began, (now, later)) = (Instant::now(), rest.split_at(size.min(rest.len())));
+                let began = Instant::now();
+                let (now, later) = pending.split_at(size.min(pending.len()));
                 chunk = parallel::map(now, |index| {
                     let share = shares.begin(&stage);
                     self.point(*index, &share).inspect(|_| share.end())
                 })
                 .into_iter();
-                size = if began.elapsed() < CHUNK_TIME {
-                    size * 2
-                } else {
-                    size / 2
-                }
-                .clamp(min_size, max_size);
-                rest = later;
+                size = next_chunk_size(size, began.elapsed()).clamp(min_size, max_size);
+                pending = later;
             }
             let point = match is_simulated {
                 true => chunk.next(),
@@ -109,10 +106,8 @@ impl Batch<'_> {
                     figures.extend(remarks::figures(&point.rows, &self.columns));
                     show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
                     finished.insert(simulation, index);
-                    match point
-                        .run
-                        .filter(|_| show.is_some() && last[&simulation] != index)
-                    {
+                    let is_needed_later = show.is_some() && last_twin[&simulation] != index;
+                    match point.run.filter(|_| is_needed_later) {
                         Some(run) => runs.insert(simulation, run),
                         None => runs.remove(&simulation),
                     };

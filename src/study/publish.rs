@@ -151,28 +151,10 @@ pub(crate) fn study_assuming(
             Ok(())
         })
         .map_err(|error| error.to_string())?;
-    let mut figures = match study.figures.is_empty() && !study.is_sampled {
-        true => default_figures(study, store, host.language())?,
+    let mut figures = match study.figures.is_empty() {
+        true => default_study_figures(study, &samples, store, host)?,
         false => Vec::new(),
     };
-    if figures.is_empty() && study.figures.is_empty() {
-        let kind = match study.paths().count() {
-            1 => FigureKind::Lines { x: 0, panels: None },
-            _ => FigureKind::Tornado,
-        };
-        figures = samples.figures(
-            1,
-            &FigureSpec {
-                kind,
-                measure: study.measures[0],
-                by: None,
-                at: Vec::new(),
-            },
-        );
-    }
-    if study.figures.is_empty() {
-        figures.splice(..0, default_decision(study, store, host)?);
-    }
     for measure in samples.empty_measures() {
         host.tell(&Diagnostic::warning("study-measure-empty").value("measure", measure));
     }
@@ -197,6 +179,35 @@ pub(crate) fn study_assuming(
     let path = folder.join(PAGE);
     replace(&path, text.as_bytes()).map_err(|error| write_error(&path, error))?;
     Ok(figures.into_iter().map(|(name, _)| name).collect())
+}
+
+/// The figures of a study that names none: the recommended sizes, then those of a sweep if
+/// possible, or else its first measure.
+fn default_study_figures(
+    study: &Study,
+    samples: &Samples<'_>,
+    store: &Store<'_>,
+    host: &dyn Host,
+) -> Result<Vec<(String, Chart)>, Failure> {
+    let mut figures = match study.is_sampled {
+        true => Vec::new(),
+        false => default_figures(study, store, host.language())?,
+    };
+    if figures.is_empty() {
+        let kind = match study.paths().count() {
+            1 => FigureKind::Lines { x: 0, panels: None },
+            _ => FigureKind::Tornado,
+        };
+        let spec = FigureSpec {
+            kind,
+            measure: study.measures[0],
+            by: None,
+            at: Vec::new(),
+        };
+        figures = samples.figures(1, &spec);
+    }
+    figures.splice(..0, default_decision(study, store, host)?);
+    Ok(figures)
 }
 
 /// A figure of the recommended sizes, if there are any.

@@ -58,51 +58,34 @@ pub(super) fn add_experiments(
         false_failovers = false_failovers::per_year(design, config, stop)?;
     }
     let (load, year) = (load.as_ref(), year.as_ref());
+    let intact = load.and_then(|load| load.intact);
+    let one_lost = load.and_then(|load| load.one_lost);
+    let in_year = year.and_then(|year| year.utilisation);
+    let (scenario, _) = design;
     for (row, (name, service)) in rows.iter_mut().zip(&run.services) {
         let tolerance = extras
             .has(Extra::Tolerance)
             .then(|| run.tolerance(name, design, stop).ok()?)
             .flatten();
-        let tolerated =
-            tolerance.map(|losses| [losses.at_once, losses.in_sequence].map(|count| count as f64));
-        let index = design.0.services.iter().position(|spec| spec.name == *name);
-        *row = row.with(
-            columns,
-            &[
-                (
-                    "failures_tolerated",
-                    Cells::Number(tolerated.map(|counts| counts[0])),
-                ),
-                (
-                    "failures_tolerated_in_sequence",
-                    Cells::Number(tolerated.map(|counts| counts[1])),
-                ),
-                (
-                    "utilisation",
-                    Cells::Number(load.and_then(|load| load.intact)),
-                ),
-                (
-                    "utilisation_one_lost",
-                    Cells::Number(load.and_then(|load| load.one_lost)),
-                ),
-                (
-                    "utilisation_in_planning_year",
-                    Cells::Number(year.and_then(|year| year.utilisation)),
-                ),
-                (
-                    "false_failovers_per_year",
-                    Cells::Estimate(index.and_then(|index| *false_failovers.get(index)?)),
-                ),
-                (
-                    "judged_share",
-                    Cells::Estimate(Some(service.judged_share(service.load.is_some()))),
-                ),
-                (
-                    "limits_met",
-                    status_cell(limits_status(design.0, run, year)),
-                ),
-            ],
-        );
+        let index = scenario.services.iter().position(|spec| spec.name == *name);
+        let at_once = tolerance.as_ref().map(|losses| losses.at_once as f64);
+        let in_sequence = tolerance.as_ref().map(|losses| losses.in_sequence as f64);
+        let false_per_year = index.and_then(|index| *false_failovers.get(index)?);
+        let judged = service.judged_share(service.load.is_some());
+        let figures = [
+            ("failures_tolerated", Cells::Number(at_once)),
+            ("failures_tolerated_in_sequence", Cells::Number(in_sequence)),
+            ("utilisation", Cells::Number(intact)),
+            ("utilisation_one_lost", Cells::Number(one_lost)),
+            ("utilisation_in_planning_year", Cells::Number(in_year)),
+            ("false_failovers_per_year", Cells::Estimate(false_per_year)),
+            ("judged_share", Cells::Estimate(Some(judged))),
+            (
+                "limits_met",
+                status_cell(limits_status(scenario, run, year)),
+            ),
+        ];
+        *row = row.with(columns, &figures);
     }
     Ok(())
 }
@@ -111,13 +94,8 @@ pub(super) fn add_experiments(
 pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
     for row in rows.iter_mut() {
         if let Some(is_met) = terms.meets_rpo(row.extra("rpo_s_high")) {
-            *row = row.with(
-                columns,
-                &[(
-                    "recovery_targets_met",
-                    Cells::Number(Some(f64::from(is_met))),
-                )],
-            );
+            let cell = Cells::Number(Some(f64::from(is_met)));
+            *row = row.with(columns, &[("recovery_targets_met", cell)]);
         }
     }
     let Some(candidate) = candidate(rows, terms) else {

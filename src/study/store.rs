@@ -161,7 +161,7 @@ struct StoredFile {
 
 impl StoredFile {
     /// Reports why the file was renamed.
-    fn tell(&self, now: &Path, superseded: Option<Diagnostic>, host: &dyn Host) {
+    fn report_renamed(&self, new_path: &Path, superseded: Option<Diagnostic>, host: &dyn Host) {
         let reason = match self.foreign {
             0 => superseded.unwrap_or_else(|| Diagnostic::note("sweep-incomplete-points")),
             foreign => Diagnostic::note("sweep-foreign-rows")
@@ -174,7 +174,7 @@ impl StoredFile {
                 .value("reason", reason)
                 .value(
                     "renamed",
-                    now.file_name().unwrap_or_default().to_string_lossy(),
+                    new_path.file_name().unwrap_or_default().to_string_lossy(),
                 ),
         );
     }
@@ -238,6 +238,8 @@ impl<'a> Store<'a> {
         self.discards_rows = self.folder.is_none();
     }
 
+    /// Gathers this sweep's rows from all files of the folder into `sweep.csv`. A file that also
+    /// has other rows is kept under a `previous` name.
     fn load_folder(
         &mut self,
         purpose: Purpose<'_>,
@@ -305,7 +307,7 @@ impl<'a> Store<'a> {
             *name = rename(name, folder)?;
         }
         if let (Some(file), Some(name)) = (&foreign_file, &aside) {
-            file.tell(name, self.superseded_note(), host);
+            file.report_renamed(name, self.superseded_note(), host);
         }
         if earlier.iter().any(|file| file.rows > 0) {
             let note = Diagnostic::note("sweep-earlier-run-found");
@@ -340,21 +342,7 @@ impl<'a> Store<'a> {
                 self.services.insert(row.service().to_owned());
             }
             let plans = self.plans;
-            let mut present = self
-                .index(&row)
-                .filter(|index| row.is_made_by(&plans[*index].making));
-            if present.is_none()
-                && let Some(same) = self.index_by_meaning(&row)
-            {
-                let Plan {
-                    making, spelling, ..
-                } = &plans[same];
-                let relabelled = row.relabelled(self.columns, &making.fingerprint, spelling);
-                if relabelled.is_made_by(making) {
-                    (row, present) = (relabelled, Some(same));
-                    stored.relabelled += 1;
-                }
-            }
+            let present = self.match_point(&mut row, &mut stored);
             let Some(index) = present.or_else(|| origin.point_of(&row, plans)) else {
                 stored.foreign += 1;
                 return Ok(());
@@ -387,6 +375,25 @@ impl<'a> Store<'a> {
             self.put_read(last, &mut rows)?;
         }
         Ok(stored)
+    }
+
+    /// The point whose plan produces this row. A row that matches only in meaning is relabelled.
+    fn match_point(&mut self, row: &mut Row, stored: &mut StoredFile) -> Option<usize> {
+        let plans = self.plans;
+        if let Some(index) = self.index(row)
+            && row.is_made_by(&plans[index].making)
+        {
+            return Some(index);
+        }
+        let index = self.index_by_meaning(row)?;
+        let plan = &plans[index];
+        let relabelled = row.relabelled(self.columns, &plan.making.fingerprint, &plan.spelling);
+        if !relabelled.is_made_by(&plan.making) {
+            return None;
+        }
+        *row = relabelled;
+        stored.relabelled += 1;
+        Some(index)
     }
 
     fn index(&self, row: &Row) -> Option<usize> {

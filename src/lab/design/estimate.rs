@@ -60,21 +60,8 @@ pub(crate) fn estimate(
         let nines = [middle, Some(high), Some(low)].map(|share| rounded(-share?.log10()));
         let downtime =
             [middle, Some(low), Some(high)].map(|share| rounded(share? * Nanos::SECONDS_PER_YEAR));
-        let cause = match stage {
-            Stage::First => result
-                .causes
-                .root_causes
-                .first()
-                .filter(|root| root.kind != UNKNOWN)
-                .map(|root| {
-                    localise(
-                        &message("board-cause-so-far").value("cause", root.text()),
-                        language,
-                    )
-                }),
-            Stage::Refined => main_cause(result.expected_causes(), language.of_texts()),
-        };
-        let target = scenario.targets.get(name).copied();
+        let cause = leading_cause(result, stage, language);
+let target = scenario.targets.get(name).copied();
         json!({
             "name": name,
             "label": outcome.label(name, language.of_texts()),
@@ -115,6 +102,16 @@ pub(crate) fn estimate(
         "not_modelled": texts(&assumed.not_modelled),
         "diagnostics": diagnostics::with_texts(&outcome.diagnostics),
     }))
+}
+
+fn leading_cause(result: &ServiceOutcome, stage: Stage, language: &Language) -> Option<String> {
+    if stage == Stage::Refined {
+        return main_cause(result.expected_causes(), language.of_texts());
+    }
+    let roots = &result.causes.root_causes;
+    let root = roots.first().filter(|root| root.kind != UNKNOWN)?;
+    let sentence = message("board-cause-so-far").value("cause", root.text());
+    Some(localise(&sentence, language))
 }
 
 fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed> {
