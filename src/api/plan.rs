@@ -17,7 +17,7 @@ use quorate_analysis::analysis::plan::peak::PeakGoal;
 use quorate_analysis::analysis::plan::probability::{CentralRun, Requirement};
 use quorate_analysis::analysis::plan::sizes::NodeCounts;
 use quorate_analysis::analysis::plan::tiers::{Space, search};
-use quorate_analysis::analysis::plan::{Further, Planned, Targets};
+use quorate_analysis::analysis::plan::{Planned, SearchCriteria, Targets};
 use quorate_analysis::analysis::planning_year::{BusiestDay, stated_limit};
 use quorate_analysis::analysis::uncertain::{ServiceForecaster, unless_interrupted};
 use quorate_analysis::report::text::plan::Provenance;
@@ -244,7 +244,7 @@ pub fn plan(
     let records = forecaster(evaluator);
     let mut accepted_risks = safety::data_risks(scenario);
     accepted_risks.retain(|risk| !risk.has_change());
-    let further = Further {
+    let criteria = SearchCriteria {
         accepted_risks: Some(&accepted_risks),
         required: required.as_ref(),
         records: Some(&records),
@@ -253,7 +253,7 @@ pub fn plan(
         peak,
         downtime_cost,
     };
-    let mut planned = search(space, (&targets, further), &config, adaptive, progress)?;
+    let mut planned = search(space, (&targets, criteria), &config, adaptive, progress)?;
 
     // Evaluate the leading designs in full.
     let provenance = Provenance {
@@ -274,7 +274,7 @@ pub fn plan(
         &mut planned,
         base,
         current,
-        (&targets, &further),
+        (&targets, &criteria),
         &report_on,
         progress,
     );
@@ -400,7 +400,7 @@ fn confirm(
     planned: &mut Planned,
     base: &Design,
     baseline_run: Option<RunOutcome>,
-    goals: (&Targets, &Further<'_>),
+    goals: (&Targets, &SearchCriteria<'_>),
     report_on: &dyn Fn(&Planned) -> PlanReport,
     progress: &dyn Progress,
 ) -> Result<(), RunError> {

@@ -40,7 +40,7 @@ use peak::PeakGoal;
 use probability::{CentralRun, Requirement};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
-use verdict::{Examiner, Judgement};
+use verdict::{Judgement, TargetChecker};
 
 /// The maximum number of changes in one design.
 /// Each further one would add a simulation for every refined size.
@@ -66,7 +66,7 @@ pub struct Targets {
 
 /// What a search asks beyond its [`Targets`] and the latency objective of the scenario.
 #[derive(Clone, Copy, Default)]
-pub struct Further<'a> {
+pub struct SearchCriteria<'a> {
     /// How designs with ranges are judged. Without it, at the central values.
     pub required: Option<&'a Requirement<'a>>,
     /// Evaluates designs in full. Without it, all figures are those of the search.
@@ -81,7 +81,7 @@ pub struct Further<'a> {
     pub accepted_risks: Option<&'a [DataRisk]>,
 }
 
-impl Further<'_> {
+impl SearchCriteria<'_> {
     fn needs_probability(&self) -> bool {
         self.required
             .is_some_and(|required| required.probability.is_some())
@@ -235,7 +235,7 @@ fn combinations(changes: &[Change], mut helpful: Vec<(usize, f64)>) -> Vec<Vec<u
 struct Search<'a> {
     files: &'a dyn Files,
     targets: &'a Targets,
-    further: Further<'a>,
+    criteria: SearchCriteria<'a>,
     config: &'a RunConfig,
     adaptive: bool,
     progress: &'a dyn ProgressObserver,
@@ -260,7 +260,7 @@ impl<'a> Search<'a> {
         Search {
             files,
             targets,
-            further: Further::default(),
+            criteria: SearchCriteria::default(),
             config,
             adaptive,
             progress,
@@ -278,7 +278,7 @@ impl<'a> Search<'a> {
 
     /// A priced downtime needs all replications.
     fn stopping(&self) -> Stopping {
-        match (self.adaptive, self.further.downtime_cost) {
+        match (self.adaptive, self.criteria.downtime_cost) {
             (false, _) => Stopping::Fixed,
             (true, Some(_)) => Stopping::Late,
             (true, None) => Stopping::Early,
@@ -286,7 +286,7 @@ impl<'a> Search<'a> {
     }
 
     fn is_out_of_work(&self) -> bool {
-        self.further
+        self.criteria
             .allowance
             .is_some_and(|allowance| !allowance.permits_variant())
     }
@@ -312,14 +312,14 @@ impl<'a> Search<'a> {
             .tried
             .iter()
             .filter(meets)
-            .map(|design| self.further.total_cost(design));
+            .map(|design| self.criteria.total_cost(design));
         costs.fold(f64::INFINITY, f64::min)
     }
 
     fn finish(self, mut diagnostics: Vec<Diagnostic>) -> Result<Planned, RunError> {
         let note = Diagnostic::note("plan-search-pruned");
         diagnostics.extend(self.has_pruned.then_some(note));
-        diagnostics.extend(self.further.allowance.and_then(Allowance::warning));
+        diagnostics.extend(self.criteria.allowance.and_then(Allowance::warning));
         let interrupted = self.is_stopped();
         if interrupted && self.tried.is_empty() {
             return Err(RunError::Interrupted);
@@ -342,7 +342,7 @@ impl<'a> Search<'a> {
         }
         for chosen in combinations(&size.changes, helpful) {
             let simulated = self.assess(size, &chosen, Some(base));
-            let is_priced = self.further.downtime_cost.is_some();
+            let is_priced = self.criteria.downtime_cost.is_some();
             if !is_priced && simulated.is_some_and(|simulated| simulated.misses == 0) {
                 break;
             }
@@ -367,7 +367,7 @@ impl<'a> Search<'a> {
         let extra: f64 = changes.iter().map(|change| change.cost_per_year).sum();
         let cost_per_year = size.cost_per_year + extra;
         // Forecasts are too expensive to spend on changes that cannot win.
-        if self.further.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
+        if self.criteria.required.is_some() && base.is_some() && cost_per_year > self.best_cost() {
             return None;
         }
         if base.is_some() && self.prunes(cost_per_year) || self.is_out_of_work() {
@@ -423,12 +423,12 @@ impl<'a> Search<'a> {
         let (measured, mut simulated) =
             self.evaluate(scenario, base, RunLength::Usual, progress)?;
         let could_win = cost_per_year < self.best_cost() && simulated.has_effect(base);
-        let may_extend = self.adaptive && self.extensions > 0 && self.further.required.is_none();
+        let may_extend = self.adaptive && self.extensions > 0 && self.criteria.required.is_none();
         if !(may_extend && could_win && measured.needs_more_runs(self.allowed())) {
             return Ok((measured, simulated));
         }
         self.extensions -= 1;
-        let goals = (self.targets, &self.further);
+        let goals = (self.targets, &self.criteria);
         let confirmed = records::confirm(&measured, scenario, goals, None, progress);
         // More work is worth it only for a design that seems to meet its target.
         if let Some(measured) = confirmed.map_err(|error| error.to_string())?
@@ -486,7 +486,7 @@ impl<'a> Search<'a> {
             None => variants.downtime(&part, before),
         };
         let Evaluation { run, saved } = evaluation.map_err(|error| error.to_string())?;
-        let judgement = match (same, self.further.required) {
+        let judgement = match (same, self.criteria.required) {
             (Some(base), _) => base.judgement.clone(),
             (None, Some(required)) => required
                 .judge(self.targets, (scenario, &run), base.zip(saved), progress)
@@ -494,22 +494,22 @@ impl<'a> Search<'a> {
                 .map_err(|error| error.to_string())?,
             (None, None) => None,
         };
-        if let Some(allowance) = self.further.allowance.filter(|_| same.is_none()) {
+        if let Some(allowance) = self.criteria.allowance.filter(|_| same.is_none()) {
             allowance
                 .charge(run.work() + judgement.as_ref().map_or(0, |judgement| judgement.events));
         }
-        let examiner = Examiner {
+        let checker = TargetChecker {
             targets: self.targets,
-            further: &self.further,
+            criteria: &self.criteria,
             scenario,
             files: self.files,
             seed: self.config.seed,
             stop: self.progress.stop(),
         };
-        let mut measured = examiner.measure(&run, judgement.as_ref())?;
+        let mut measured = checker.measure(&run, judgement.as_ref())?;
         // Of designs with changes, only those that could be recommended are worth the analysis.
         let is_notable = base.is_none() || measured.misses.is_empty();
-        examiner.add_peak(&mut measured, is_notable);
+        checker.add_peak(&mut measured, is_notable);
         measured.is_final = extended && !measured.needs_more_runs(self.allowed());
         let latency = measured.binding_latency(self.allowed());
         measured.central = (!scenario.ranges().is_empty()).then(|| {
@@ -525,7 +525,7 @@ impl<'a> Search<'a> {
             } else {
                 paired::failed_share
             },
-            shortfall: measured.shortfall(self.allowed(), self.further.peak.lost),
+            shortfall: measured.shortfall(self.allowed(), self.criteria.peak.lost),
             saved,
             is_overloaded: measured.is_overloaded(self.allowed()),
             misses: measured.misses.len(),

@@ -1,6 +1,6 @@
 //! The busiest hour of a design with nodes lost, which a share over the whole year can hide.
 
-use super::verdict::{Examiner, MAX_CHOICES_TO_CONFIRM, Verdict};
+use super::verdict::{MAX_CHOICES_TO_CONFIRM, TargetChecker, Verdict};
 use super::{Measured, TargetKind};
 use crate::analysis::latency_target::LatencyTarget;
 use crate::analysis::load::survey_within;
@@ -48,10 +48,10 @@ pub struct PeakGoal {
     pub area: Option<Lost>,
 }
 
-impl Examiner<'_> {
+impl TargetChecker<'_> {
     /// Adds the busiest hour if it has a target, or if it is shown for a design that `is_notable`.
     pub fn add_peak(&self, measured: &mut Measured, is_notable: bool) {
-        let goal = self.further.peak;
+        let goal = self.criteria.peak;
         if goal.lost.is_some() || goal.is_shown && is_notable {
             measured.peak = self.busiest_hours();
         }
@@ -77,10 +77,10 @@ impl Examiner<'_> {
             let hour = |row| BusiestHour::of(row, service, target, analysis.limit);
             analysis.rows.iter().map(hour).collect::<Option<Vec<_>>>()
         };
-        let max_lost = self.further.peak.lost.unwrap_or_default().max(SPARES);
+        let max_lost = self.criteria.peak.lost.unwrap_or_default().max(SPARES);
         let mut hours = survey(max_lost, load::MAX_CHOICES).unwrap_or_default();
         let is_open = |lost: &usize| hours.get(*lost).is_some_and(|hour| hour.holds.is_none());
-        let lost = self.further.peak.lost.filter(is_open);
+        let lost = self.criteria.peak.lost.filter(is_open);
         if let Some(confirmed) = lost.and_then(|lost| survey(lost, MAX_CHOICES_TO_CONFIRM)) {
             hours.splice(..confirmed.len(), confirmed);
         }

@@ -1,7 +1,7 @@
 //! Replaces the rough figures of a design by those of its record, which `run` shows for it.
 
-use super::verdict::Examiner;
-use super::{Assessed, Further, Measured, Targets};
+use super::verdict::TargetChecker;
+use super::{Assessed, Measured, SearchCriteria, Targets};
 use crate::analysis::modification;
 use crate::analysis::objective::read_by_target;
 use crate::diagnostic::Diagnostic;
@@ -36,7 +36,7 @@ impl Assessed {
     pub fn confirm(
         &mut self,
         design: Variant<'_>,
-        goals: (&Targets, &Further<'_>),
+        goals: (&Targets, &SearchCriteria<'_>),
         cached: Option<RunOutcome>,
         progress: &dyn ProgressObserver,
     ) -> Result<bool, RunError> {
@@ -68,11 +68,11 @@ impl Assessed {
 pub(super) fn confirm(
     rough: &Measured,
     scenario: &Scenario,
-    (targets, further): (&Targets, &Further<'_>),
+    (targets, criteria): (&Targets, &SearchCriteria<'_>),
     cached: Option<RunOutcome>,
     progress: &dyn ProgressObserver,
 ) -> Result<Option<Measured>, RunError> {
-    let Some(records) = further.records else {
+    let Some(records) = criteria.records else {
         return Ok(None);
     };
     let (read, files) = (read_by_target(scenario, &targets.service), records.files);
@@ -86,22 +86,22 @@ pub(super) fn confirm(
     if record.interrupted {
         return Err(RunError::Interrupted);
     }
-    let judgement = further
+    let judgement = criteria
         .required
         .map(|required| required.by_forecast(targets, scenario, &record));
-    let examiner = Examiner {
+    let checker = TargetChecker {
         targets,
-        further,
+        criteria,
         scenario,
         files,
         seed: record.seed,
         stop: progress.stop(),
     };
-    let mut measured = examiner
+    let mut measured = checker
         .measure(&record, judgement.as_ref())
         .map_err(RunError::Effort)?;
     let is_notable = !rough.peak.is_empty() || measured.misses.is_empty();
-    examiner.add_peak(&mut measured, is_notable);
+    checker.add_peak(&mut measured, is_notable);
     Ok(Some(Measured {
         central: rough.central.clone(),
         is_final: true,

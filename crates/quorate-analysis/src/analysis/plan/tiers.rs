@@ -8,7 +8,7 @@
 use super::peak::SPARES;
 use super::pruning::changes_load;
 use super::sizes::{self, NodeCounts};
-use super::{Assessed, Change, Further, Planned, Search, Simulated, Size, Targets};
+use super::{Assessed, Change, Planned, Search, SearchCriteria, Simulated, Size, Targets};
 use crate::analysis::advise::overload;
 use crate::analysis::decision::rule::is_materially_worse;
 use crate::analysis::demand_sizes::{Needed, Sizer};
@@ -69,7 +69,7 @@ struct EvaluatedSize {
 /// Searches for the cheapest design of a space; `adaptive` as in [`super::search`].
 pub fn search(
     mut space: Space<'_>,
-    (targets, further): (&Targets, Further<'_>),
+    (targets, criteria): (&Targets, SearchCriteria<'_>),
     config: &RunConfig,
     adaptive: bool,
     progress: &dyn ProgressObserver,
@@ -79,31 +79,31 @@ pub fn search(
         design: &design,
         scenario,
         service: &targets.service,
-        surge: planning_year::surge(scenario) * area_factor(scenario, further.peak.area),
+        surge: planning_year::surge(scenario) * area_factor(scenario, criteria.peak.area),
         seed: config.seed,
         stop: progress.stop(),
     };
     let now = space.centre.clone();
     let mut search = Search::new(design.files, targets, config, adaptive, progress);
-    search.further = further;
+    search.criteria = criteria;
     if let Some(reason) = sizer.unreachable_objective() {
         space.evaluate(&mut search, &now)?;
         return Ok(search.finish(vec![reason])?);
     }
     let (limit, lost) = targets.utilisation.unwrap_or((1.0, 0));
-    let lost = lost.max(further.peak.lost.unwrap_or_default());
+    let lost = lost.max(criteria.peak.lost.unwrap_or_default());
     let spares = lost.max(SPARES) as u64;
     // Sizes near the present one will do, unless the plan is about capacity or they are too small.
     let needed = sizer.needed(limit).filter(|needed| {
         let sizes = needed.with_spares(lost.max(1) as u64, &now);
         let is_far = sizes.iter().zip(&now).any(|(size, now)| *size > now + 1);
-        further.peak.is_shown || is_far || !needed.diagnostics.is_empty()
+        criteria.peak.is_shown || is_far || !needed.diagnostics.is_empty()
     });
     if let Some(needed) = &needed {
         space.centre_on(needed, spares);
     }
     // With nothing to limit the downtime, the cheapest way to lose no writes would be to have no failover.
-    if targets.availability == 0.0 && further.downtime_cost.is_none() {
+    if targets.availability == 0.0 && criteria.downtime_cost.is_none() {
         space.forbid_shrinking();
     }
     let ambiguous = space.drop_ambiguous_sizes()?;
@@ -113,13 +113,13 @@ pub fn search(
     if let Some(needed) = &needed {
         landmarks = space.widen(needed, spares, lost as u64, sizer.surge)?;
         // N+k also keeps the default utilisation limit, although that is no target.
-        let shows_spares = further.peak.is_shown && targets.utilisation.is_none();
+        let shows_spares = criteria.peak.is_shown && targets.utilisation.is_none();
         if let Some(Some(roomy)) = shows_spares.then(|| sizer.needed(scenario.load.limit)) {
             landmarks.extend(space.widen(&roomy, spares, lost as u64, sizer.surge)?);
         }
         starts.extend(landmarks.clone());
     }
-    if further.needs_probability() || further.peak.area.is_some() {
+    if criteria.needs_probability() || criteria.peak.area.is_some() {
         space.allow_growth()?;
     }
     search.expected = starts.len() + USUAL_CHANGES * starts.len().min(MAX_REFINED);
@@ -173,7 +173,7 @@ fn refine_sizes(
     }
     sized.order_by(|a, b| a.cost.total_cmp(&b.cost));
     // Limited work goes first to the sizes that are nearest to the target.
-    if search.further.allowance.is_some() && search.best_cost().is_infinite() {
+    if search.criteria.allowance.is_some() && search.best_cost().is_infinite() {
         let min = sized
             .iter()
             .map(|size| size.score.unavailability)
@@ -489,7 +489,7 @@ impl<'a> Space<'a> {
             score: Score {
                 misses: simulated.misses,
                 unavailability: simulated.shortfall,
-                cost: search.further.total_cost(assessed),
+                cost: search.criteria.total_cost(assessed),
             },
             simulated,
         };

@@ -1,7 +1,7 @@
 //! Judges the busiest hour of the planning year after a loss against a utilisation limit.
 
 use super::peak::BusiestHour;
-use super::verdict::{Examiner, MAX_CHOICES_TO_CONFIRM, Verdict};
+use super::verdict::{MAX_CHOICES_TO_CONFIRM, TargetChecker, Verdict};
 use super::{Measured, TargetKind};
 use crate::analysis::latency_target::LatencyTarget;
 use crate::analysis::load::survey_within;
@@ -12,11 +12,11 @@ use crate::experiment::load::{self, Query, Reach, Row};
 use crate::experiment::lost::Lost;
 use crate::runner::RunError;
 
-impl Examiner<'_> {
+impl TargetChecker<'_> {
     /// Judges the limit with `lost` nodes lost, or with the area lost that the goal names. In that
     /// case the latency objective of the service has to hold too.
     pub fn add_utilisation(&self, measured: &mut Measured, limit: f64, lost: usize) {
-        let (service, area) = (&self.targets.service, self.further.peak.area);
+        let (service, area) = (&self.targets.service, self.criteria.peak.area);
         let query = Query::at_once(lost, Some(limit), self.seed);
         let loss = area.unwrap_or(Lost::Nodes(lost));
         let survey = |choices| self.after_loss(&query, choices);
@@ -55,7 +55,7 @@ impl Examiner<'_> {
         let reach = Reach {
             choices,
             surge: planning_year::surge(scenario),
-            area: self.further.peak.area,
+            area: self.criteria.peak.area,
         };
         let mut survey = survey_within(self.design(), query, reach, self.stop).map_err(failed)?;
         let lost = query.most;

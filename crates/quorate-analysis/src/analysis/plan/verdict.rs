@@ -2,7 +2,7 @@
 //! target is met, missed or unknown, and unknown never counts as met. See `docs/explanation/methods.md` for the
 //! intervals.
 
-use super::{Further, Measured, TargetKind, Targets, Unknown};
+use super::{Measured, SearchCriteria, TargetKind, Targets, Unknown};
 use crate::analysis::latency_target::{self, Missed};
 use crate::analysis::load::year::YearLoad;
 use crate::analysis::objective;
@@ -51,16 +51,16 @@ impl Measured {
 }
 
 /// A design with its targets, and what the analyses beside its run need.
-pub(super) struct Examiner<'a> {
+pub(super) struct TargetChecker<'a> {
     pub targets: &'a Targets,
-    pub further: &'a Further<'a>,
+    pub criteria: &'a SearchCriteria<'a>,
     pub scenario: &'a Scenario,
     pub files: &'a dyn Files,
     pub seed: u64,
     pub stop: &'a AtomicBool,
 }
 
-impl Examiner<'_> {
+impl TargetChecker<'_> {
     pub fn design(&self) -> (&Scenario, &dyn Files) {
         (self.scenario, self.files)
     }
@@ -72,7 +72,7 @@ impl Examiner<'_> {
         run: &RunOutcome,
         judgement: Option<&Judgement>,
     ) -> Result<Measured, String> {
-        let (targets, further, scenario) = (self.targets, self.further, self.scenario);
+        let (targets, criteria, scenario) = (self.targets, self.criteria, self.scenario);
         let Some(service) = run.service(&targets.service) else {
             return Err(format!("it has no service `{}`", targets.service));
         };
@@ -99,7 +99,7 @@ impl Examiner<'_> {
             unknown: Vec::new(),
             forecast: judgement.and_then(|judged| judged.forecast.clone()),
             latency: Missed::of(service),
-            latency_p99_s: (further.peak.is_shown)
+            latency_p99_s: (criteria.peak.is_shown)
                 .then(|| latency_target::p99_s(service))
                 .flatten(),
             peak: Vec::new(),
@@ -120,7 +120,7 @@ impl Examiner<'_> {
         if let Some((limit, lost)) = targets.utilisation {
             self.add_utilisation(&mut measured, limit, lost);
         }
-        if let Some(risk) = further
+        if let Some(risk) = criteria
             .accepted_risks
             .and_then(|accepted| safety::new_risk(scenario, accepted))
         {
@@ -135,7 +135,7 @@ impl Examiner<'_> {
     }
 
     fn add_availability_and_latency(&self, measured: &mut Measured, judgement: Option<&Judgement>) {
-        let (target, is_latency_only) = (self.targets.availability, self.further.is_latency_only);
+        let (target, is_latency_only) = (self.targets.availability, self.criteria.is_latency_only);
         let kind = match measured.failed_share {
             Some(_) => TargetKind::RequestAvailability,
             None => TargetKind::Availability,
