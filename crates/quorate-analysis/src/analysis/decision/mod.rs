@@ -33,7 +33,7 @@ use downtime::{Downtimes, Paired};
 pub use remedy::Remedy;
 pub use result::{Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step};
 pub(crate) use rule::{MATERIAL_S, MATERIAL_SHARE};
-pub(crate) use saved::{SavedEntrant, decide_again};
+pub(crate) use saved::{SavedDesign, decide_again};
 use std::sync::atomic::AtomicBool;
 use targets::Required;
 pub use targets::{availability_status, limits_status};
@@ -62,26 +62,30 @@ pub struct Query<'a> {
     pub has_example_prices: bool,
 }
 
-/// Compares the results of these entrants. None if they have no service.
+/// Compares the results of these designs. None if they have no service.
 pub fn decide(
-    entrants: &[ComparedDesign<'_>],
+    candidates: &[ComparedDesign<'_>],
     outcomes: &[RunOutcome],
     query: &Query<'_>,
     stop: &AtomicBool,
 ) -> Option<Decision> {
-    let descriptions = Vec::from_iter(entrants.iter().map(|entrant| Some(entrant.description)));
+    let descriptions = Vec::from_iter(
+        candidates
+            .iter()
+            .map(|candidate| Some(candidate.description)),
+    );
     let paired = paired_runs(outcomes);
     let complete = |index: usize, figures: &mut DesignFigures| {
-        let (entrant, seed) = (&entrants[index], outcomes[index].seed);
-        figures.set_cost(&entrant.cost);
-        figures.add_load(entrant, &outcomes[index], stop);
-        let year = YearLoad::of((entrant.scenario, entrant.files), seed, stop);
+        let (candidate, seed) = (&candidates[index], outcomes[index].seed);
+        figures.set_cost(&candidate.cost);
+        figures.add_load(candidate, &outcomes[index], stop);
+        let year = YearLoad::of((candidate.scenario, candidate.files), seed, stop);
         figures.utilisation_in_planning_year = year.as_ref().and_then(|year| year.utilisation);
         figures.targets =
-            targets::in_planning_year(figures.targets, entrant.scenario, year.as_ref());
+            targets::in_planning_year(figures.targets, candidate.scenario, year.as_ref());
     };
     let tolerated = |index: usize, service: &str| {
-        let design = (entrants[index].scenario, entrants[index].files);
+        let design = (candidates[index].scenario, candidates[index].files);
         Some(
             outcomes[index]
                 .tolerance(service, design, stop)
@@ -96,16 +100,17 @@ pub fn decide(
         &complete,
         &tolerated,
     )?;
-    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(outcomes) {
-        figures.size = entrant.size;
-        figures.has_witness = entrant.has_witness;
-        figures.group_size.clone_from(&entrant.group_size);
+    for ((figures, candidate), outcome) in decision.designs.iter_mut().zip(candidates).zip(outcomes)
+    {
+        figures.size = candidate.size;
+        figures.has_witness = candidate.has_witness;
+        figures.group_size.clone_from(&candidate.group_size);
         if figures.is_ranked {
-            figures.add_node_loss(entrant, (outcome, &decision.service), stop);
+            figures.add_node_loss(candidate, (outcome, &decision.service), stop);
         }
     }
     let target = decision.featured().and_then(|(index, _)| {
-        entrants[index]
+        candidates[index]
             .scenario
             .targets
             .get(outcomes[index].own_name(&decision.service))
@@ -259,18 +264,18 @@ fn judged<'a>(
 impl DesignFigures {
     fn add_node_loss(
         &mut self,
-        entrant: &ComparedDesign<'_>,
+        candidate: &ComparedDesign<'_>,
         (outcome, service): (&RunOutcome, &str),
         stop: &AtomicBool,
     ) {
-        let scenario = entrant.scenario;
+        let scenario = candidate.scenario;
         let crashes = outcome
             .service(service)
             .and_then(|result| result.crashes.as_ref());
         if let Some(crashes) = crashes.filter(|_| scenario.has_nodes) {
             (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
         }
-        let tolerance = match outcome.tolerance(service, (scenario, entrant.files), stop) {
+        let tolerance = match outcome.tolerance(service, (scenario, candidate.files), stop) {
             Ok(Some(tolerance)) => tolerance,
             Ok(None) => return,
             Err(warnings) => return self.diagnostics.extend(warnings),
@@ -285,24 +290,24 @@ impl DesignFigures {
     }
 
     /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its share.
-    fn add_load(&mut self, entrant: &ComparedDesign<'_>, record: &RunOutcome, stop: &AtomicBool) {
-        match record.utilisation((entrant.scenario, entrant.files), stop) {
+    fn add_load(&mut self, candidate: &ComparedDesign<'_>, record: &RunOutcome, stop: &AtomicBool) {
+        match record.utilisation((candidate.scenario, candidate.files), stop) {
             Ok(Some(load)) => {
                 (self.utilisation, self.utilisation_one_lost) = (load.intact, load.one_lost);
                 self.busiest_tier = load.tier;
                 self.busiest_resource = load.resource;
                 let one_lost = load.one_lost.unwrap_or_default();
-                if exceeds(one_lost, 1.0) && entrant.scenario.follows_queues() {
+                if exceeds(one_lost, 1.0) && candidate.scenario.follows_queues() {
                     self.diagnostics
                         .push(Diagnostic::warning("decision-tolerance-ignores-load"));
                 }
                 // The record has these only if an overload was sampled.
-                let assumptions = entrant.scenario.overload_warnings(one_lost).into_iter();
+                let assumptions = candidate.scenario.overload_warnings(one_lost).into_iter();
                 self.diagnostics
                     .extend(assumptions.filter(|warning| !record.diagnostics.contains(warning)));
             }
             Ok(None) => {
-                let servers = Inventory::from(entrant.description).servers() as f64;
+                let servers = Inventory::from(candidate.description).servers() as f64;
                 self.load_factor_one_lost = (servers > 1.0).then(|| servers / (servers - 1.0));
             }
             Err(warnings) => self.diagnostics.extend(warnings),

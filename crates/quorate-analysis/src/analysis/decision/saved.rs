@@ -10,7 +10,7 @@ use crate::runner::description::Description;
 use crate::runner::inventory::Cost;
 
 /// What is known of a design besides its result.
-pub(crate) struct SavedEntrant<'a> {
+pub(crate) struct SavedDesign<'a> {
     pub description: Option<&'a Description>,
     /// Its figures in the comparison that it is from, and the service that they are about.
     pub figures: Option<(&'a DesignFigures, &'a str)>,
@@ -19,19 +19,19 @@ pub(crate) struct SavedEntrant<'a> {
 
 /// Like [`super::decide`]. `saved` is the earlier decision among exactly these designs, if any.
 pub(crate) fn decide_again(
-    entrants: &[SavedEntrant<'_>],
+    candidates: &[SavedDesign<'_>],
     outcomes: &[RunOutcome],
     (query, saved): (&Query<'_>, Option<&Decision>),
     paired: &Paired<'_>,
 ) -> Option<Decision> {
     let mut outcomes = outcomes.to_vec();
     saved.inspect(|saved| adopt_means(&mut outcomes, saved));
-    let descriptions = Vec::from_iter(entrants.iter().map(|entrant| entrant.description));
+    let descriptions = Vec::from_iter(candidates.iter().map(|candidate| candidate.description));
     let complete = |index: usize, figures: &mut DesignFigures| {
-        if let Some(cost) = &entrants[index].cost {
+        if let Some(cost) = &candidates[index].cost {
             figures.set_cost(cost);
         }
-        if let Some((earlier, _)) = entrants[index].figures {
+        if let Some((earlier, _)) = candidates[index].figures {
             figures.utilisation = earlier.utilisation;
             figures
                 .busiest_resource
@@ -44,7 +44,7 @@ pub(crate) fn decide_again(
         }
     };
     let tolerated = |index: usize, service: &str| {
-        let (earlier, _) = entrants[index].figures.filter(|(_, of)| *of == service)?;
+        let (earlier, _) = candidates[index].figures.filter(|(_, of)| *of == service)?;
         earlier.failures_tolerated
     };
     let mut decision = among(
@@ -54,18 +54,20 @@ pub(crate) fn decide_again(
         &complete,
         &tolerated,
     )?;
-    for ((figures, entrant), outcome) in decision.designs.iter_mut().zip(entrants).zip(&outcomes) {
+    for ((figures, candidate), outcome) in
+        decision.designs.iter_mut().zip(candidates).zip(&outcomes)
+    {
         let result = outcome.service(&decision.service);
         figures.failover_tier = result.and_then(|result| result.crashes.as_ref()?.tier.clone());
         figures.failover_s = result
             .and_then(|service| service.failover_time())
             .unwrap_or_default();
-        if let Some((earlier, _)) = saved.and(entrant.figures) {
+        if let Some((earlier, _)) = saved.and(candidate.figures) {
             figures.size = earlier.size;
             figures.has_witness = earlier.has_witness;
             figures.group_size.clone_from(&earlier.group_size);
         }
-        if let Some((earlier, _)) = entrant.figures.filter(|(_, of)| *of == decision.service) {
+        if let Some((earlier, _)) = candidate.figures.filter(|(_, of)| *of == decision.service) {
             figures.failures_tolerated = earlier.failures_tolerated;
             figures.failures_tolerated_in_sequence = earlier.failures_tolerated_in_sequence;
             figures.weakest_tier.clone_from(&earlier.weakest_tier);

@@ -1,7 +1,7 @@
 //! The designs of a report, and the decision among them.
 
 use super::{Composer, MAX_DESIGNS};
-use crate::analysis::decision::{self, Decision, DesignFigures, Query, SavedEntrant};
+use crate::analysis::decision::{self, Decision, DesignFigures, Query, SavedDesign};
 use crate::estimate::Estimate;
 use crate::report::page::results::Design;
 use crate::report::page::saved::Pair;
@@ -123,7 +123,7 @@ impl<'a> Designs<'a> {
         if let Some(saved) = priced {
             costs.currency.clone_from(&saved.currency);
         }
-        let entrant = |(index, design): (usize, &Design<'a>)| SavedEntrant {
+        let candidate = |(index, design): (usize, &Design<'a>)| SavedDesign {
             description: design.run.header.design.as_ref(),
             figures: design.figures(),
             cost: priced.map_or(design.cost(&costs), |saved| saved.designs[index].cost()),
@@ -137,10 +137,10 @@ impl<'a> Designs<'a> {
                 .map_or(!self.has_own_prices, |saved| saved.has_example_prices),
             costs: &costs,
         };
-        let entrants = Vec::from_iter(self.all.iter().enumerate().map(entrant));
+        let candidates = Vec::from_iter(self.all.iter().enumerate().map(candidate));
         let paired =
             |a, b, service: &str, by_requests| self.difference([a, b], service, by_requests);
-        decision::decide_again(&entrants, &self.outcomes, (&query, saved), &paired)
+        decision::decide_again(&candidates, &self.outcomes, (&query, saved), &paired)
     }
 
     /// All designs: the recommended one, then the others by their downtime, and static models last.
