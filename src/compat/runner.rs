@@ -16,8 +16,9 @@ pub mod analysis {
     }
     pub mod claims {
         pub use quorate_analysis::analysis::claims::{
-            About, Answer, Comparison, Design, Elsewhere, Example, Fact, Judged, LossFound,
-            Measured, Nearest, Scripts, Settings, Task, TimesFound, Truth, Verdict, judge,
+            About, Answer, Comparison, Design, Example, Fact, Judged,
+            LatentFaultDesigns as Elsewhere, LossFound, Measured, Nearest, Scripts, Settings, Task,
+            TimesFound, Truth, Verdict, judge,
         };
     }
     pub mod explain {

@@ -11,7 +11,7 @@ use super::{
 use book::{Book, Inputs};
 use examples::Reporter;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::claims::{self as analysis, Elsewhere, Settings, Task};
+use quorate_analysis::analysis::claims::{self as analysis, LatentFaultDesigns, Settings, Task};
 use quorate_analysis::report::escape::terminal;
 use quorate_core::scenario::claims::ClaimSpec;
 use quorate_core::scenario::nearest::suggestion;
@@ -143,7 +143,7 @@ fn check(
         (0..inputs.designs.len()).map(design).collect::<Vec<_>>()
     };
     let faults = inputs.latent_faults.iter().enumerate();
-    let elsewhere = faults.map(|(index, fault)| Elsewhere {
+    let elsewhere = faults.map(|(index, fault)| LatentFaultDesigns {
         words: fault.words.clone(),
         designs: designs(Some(index)),
         set: fault.set.clone(),

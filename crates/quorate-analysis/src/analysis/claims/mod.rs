@@ -84,7 +84,7 @@ pub struct Answer<'b> {
 }
 
 /// The designs of a book with a latent fault, such as a dead fence device.
-pub struct Elsewhere<'a> {
+pub struct LatentFaultDesigns<'a> {
     /// The circumstance in words.
     pub words: String,
     /// Every design of the book, in their order.
@@ -123,7 +123,7 @@ pub struct Task<'t, 'b> {
     /// Their designs.
     pub designs: &'t [Design<'t>],
     /// The same designs with each latent fault.
-    pub elsewhere: &'t [Elsewhere<'t>],
+    pub elsewhere: &'t [LatentFaultDesigns<'t>],
     /// The fault scripts that claims name.
     pub scripts: &'t Scripts,
     /// The sample sizes and the seed.

@@ -8,7 +8,7 @@ use super::changes::{Change, Moment};
 use super::dependencies::{Dependencies, causes};
 use super::finding::{Fact, Judged, Nearest, Truth, Verdict};
 use super::values::measures_in;
-use super::{Design, Elsewhere, Judge, Settings, Task};
+use super::{Design, Judge, LatentFaultDesigns, Settings, Task};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
 use crate::runner::part::Read;
@@ -291,7 +291,7 @@ fn degraded_overrides(scenario: &Scenario) -> Vec<(String, String)> {
 
 /// The perturbed designs of a book, each with its own cached evidence.
 pub struct Robustness<'a> {
-    elsewhere: &'a [Elsewhere<'a>],
+    elsewhere: &'a [LatentFaultDesigns<'a>],
     judges: Vec<Judge<'a>>,
     degraded: Judge<'a>,
     ordinary: Nanos,
@@ -323,7 +323,7 @@ impl<'a> Robustness<'a> {
         read: &[Read],
         progress: &'a dyn ProgressObserver,
     ) -> Robustness<'a> {
-        let elsewhere: &'a [Elsewhere<'a>] = task.elsewhere;
+        let elsewhere: &'a [LatentFaultDesigns<'a>] = task.elsewhere;
         let judges = elsewhere.iter();
         // A replication count from the user applies only to the claims themselves.
         let settings = Settings {
