@@ -237,7 +237,7 @@ pub use quorate_analysis::analysis::plan::peak::BusiestHour;
 pub use quorate_analysis::analysis::plan::{TargetKind, Unknown as UnknownTarget};
 pub use quorate_analysis::analysis::solve_for::demand::HighestDemand;
 pub use quorate_analysis::report::text::advise::{
-    AdviceReport, ChangeReport, Now as BaselineService, ServiceChange,
+    AdviceReport, BaselineService, ChangeReport, ServiceChange,
 };
 pub use quorate_analysis::report::text::claims::{
     CaseReport, ClaimReport, ClaimsReport, ExampleReport, MeasuredReport, NearestReport,

@@ -83,7 +83,7 @@ pub mod text {
     pub mod advise {
         pub use crate::compat::renderers::advise::*;
         pub use quorate_analysis::report::text::advise::{
-            AdviceReport, ChangeReport, Now, ServiceChange, csv,
+            AdviceReport, BaselineService as Now, ChangeReport, ServiceChange, csv,
         };
     }
     pub mod audit {

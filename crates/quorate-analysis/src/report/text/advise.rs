@@ -70,7 +70,7 @@ pub struct AdviceReport {
     /// The services of the design as it is.
     #[serde(serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
-    pub baseline: Vec<(String, Now)>,
+    pub baseline: Vec<(String, BaselineService)>,
     /// The changes, the largest saving first; then those that could not be tried.
     pub changes: Vec<ChangeReport>,
     /// The id of [`Self::recommended`], for programs that read JSON.
@@ -101,7 +101,7 @@ diagnosed!(AdviceReport, notes);
 
 /// A service of the design as it is.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Now {
+pub struct BaselineService {
     /// Minutes down in a year.
     pub downtime_minutes_per_year: Estimate,
     /// Downtime by root cause and by mechanism.
@@ -217,7 +217,7 @@ impl AdviceReport {
                 .services
                 .iter()
                 .map(|(name, service)| {
-                    let now = Now {
+                    let now = BaselineService {
                         downtime_minutes_per_year: service.unavailability.scaled(MINUTES),
                         causes: service.causes.clone(),
                         attribution: service.attribution.clone(),

@@ -8,7 +8,7 @@ use crate::analysis::decision::downtime_cost;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
-use crate::report::text::advise::{AdviceReport, ChangeReport, Now};
+use crate::report::text::advise::{AdviceReport, BaselineService, ChangeReport};
 use crate::report::text::forecast;
 use crate::report::text::numbers::{self, money};
 use crate::report::text::target::Meaning;
@@ -93,7 +93,7 @@ impl Advice<'_> {
         self.design.label(&self.report.service, self.language)
     }
 
-    fn now(&self) -> Option<&Now> {
+    fn now(&self) -> Option<&BaselineService> {
         let mut services = self.report.baseline.iter();
         let (_, now) = services.find(|(name, _)| *name == self.report.service)?;
         Some(now)
