@@ -1,7 +1,7 @@
 //! The warnings and notes of a capacity plan.
 
 use super::cluster::{Cluster, peak_per_s};
-use super::designs::{Designs, Knob};
+use super::designs::{Designs, ScalingOption};
 use super::ranges::if_finite;
 use super::result::{CapacityPlan, ExpansionKind, RetryStorm};
 use super::schedule::Step;
@@ -109,11 +109,11 @@ fn writes_as_reads(designs: &Designs<'_>, healthy: &Cluster) -> Result<Vec<Diagn
 /// A group that cannot be resized gets larger servers, although more might help.
 pub(super) fn of_resizing(designs: &Designs<'_>, steps: &[Step]) -> Vec<Diagnostic> {
     let refusal = |step: &Step| {
-        let Knob::Size(group) = step.knob else {
+        let ScalingOption::Size(group) = step.knob else {
             return None;
         };
-        let count = step.before.level(Knob::Nodes(group));
-        let larger = |more: u64| step.before.with(Knob::Nodes(group), count + more);
+        let count = step.before.level(ScalingOption::Nodes(group));
+        let larger = |more: u64| step.before.with(ScalingOption::Nodes(group), count + more);
         // A group may also be near the largest size that can be simulated.
         let mut additions = [1, 2, count.min(MAX_NODES as u64 - count + 1)].into_iter();
         let rejected = additions.find_map(|more| designs.resized(&larger(more)).err())?;
@@ -143,7 +143,7 @@ pub(super) fn of_choices(
     let tiers = Vec::from_iter(stages.map(|stage| healthy.groups_of(std::slice::from_ref(stage))));
     let (mut paired, mut same_price) = (BTreeSet::new(), BTreeSet::new());
     for step in steps {
-        let Knob::Nodes(group) = step.knob else {
+        let ScalingOption::Nodes(group) = step.knob else {
             continue;
         };
         let added = step.after.level(step.knob) - step.before.level(step.knob);

@@ -21,7 +21,7 @@ const MAX_SIZE: f64 = 1000.0;
 
 /// A scaling option: a setting that raises the capacity.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Knob {
+pub(super) enum ScalingOption {
     /// The `max` of autoscaling: a demand and its tier.
     Autoscale(usize, usize),
     /// The number of nodes in a group.
@@ -32,21 +32,21 @@ pub(super) enum Knob {
 
 /// The value of every knob.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Layout(BTreeMap<Knob, u64>);
+pub(super) struct Layout(BTreeMap<ScalingOption, u64>);
 
 impl Layout {
-    pub fn level(&self, knob: Knob) -> u64 {
+    pub fn level(&self, knob: ScalingOption) -> u64 {
         self.0.get(&knob).copied().unwrap_or(1)
     }
 
-    pub fn with(&self, knob: Knob, level: u64) -> Layout {
+    pub fn with(&self, knob: ScalingOption, level: u64) -> Layout {
         let mut layout = self.clone();
         layout.0.insert(knob, level);
         layout
     }
 
     /// The knobs whose level differs in `other`.
-    pub fn changes(&self, other: &Layout) -> Vec<Knob> {
+    pub fn changes(&self, other: &Layout) -> Vec<ScalingOption> {
         let knobs = other.0.keys().copied();
         (knobs.filter(|knob| self.level(*knob) != other.level(*knob))).collect()
     }
@@ -93,8 +93,9 @@ impl<'a> Designs<'a> {
 
     pub fn layout_today(&self) -> Layout {
         let groups = self.today.groups.iter().enumerate();
-        let counts = groups.map(|(index, group)| (Knob::Nodes(index), group.members.len() as u64));
-        let mut levels: BTreeMap<Knob, u64> = counts.collect();
+        let counts =
+            groups.map(|(index, group)| (ScalingOption::Nodes(index), group.members.len() as u64));
+        let mut levels: BTreeMap<ScalingOption, u64> = counts.collect();
         for (index, stream) in self.workload.streams.iter().enumerate() {
             for (tier, stage) in stream.stages.iter().enumerate() {
                 let max = stage
@@ -102,7 +103,7 @@ impl<'a> Designs<'a> {
                     .autoscale
                     .map(|scaling| u64::from(scaling.max));
                 let max = max.map(|max| max.max(stage.pool as u64));
-                levels.extend(max.map(|max| (Knob::Autoscale(index, tier), max)));
+                levels.extend(max.map(|max| (ScalingOption::Autoscale(index, tier), max)));
             }
         }
         Layout(levels)
@@ -110,7 +111,7 @@ impl<'a> Designs<'a> {
 
     fn counts(&self, layout: &Layout) -> Vec<u64> {
         let groups = 0..self.today.groups.len();
-        (groups.map(|group| layout.level(Knob::Nodes(group)))).collect()
+        (groups.map(|group| layout.level(ScalingOption::Nodes(group)))).collect()
     }
 
     /// The scenario with the group sizes of a layout, or why there is none.
@@ -161,7 +162,7 @@ impl<'a> Designs<'a> {
             for (tier, stage) in stream.stages.iter_mut().enumerate() {
                 stage.pool = losses.workload.streams[index].stages[tier].pool;
                 if let Some(autoscale) = &mut stage.serving.autoscale {
-                    autoscale.max = layout.level(Knob::Autoscale(index, tier)) as u32;
+                    autoscale.max = layout.level(ScalingOption::Autoscale(index, tier)) as u32;
                 }
             }
         }
@@ -187,23 +188,24 @@ impl<'a> Designs<'a> {
 
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {
         let first = self.today.groups[group].members.first();
-        first.map_or(1.0, |node| today.sizes[*node]) * layout.level(Knob::Size(group)) as f64
+        first.map_or(1.0, |node| today.sizes[*node])
+            * layout.level(ScalingOption::Size(group)) as f64
     }
 
     /// The higher levels that a knob can take, in ascending order.
-    pub fn levels(&self, layout: &Layout, knob: Knob) -> Result<Vec<u64>, RunError> {
+    pub fn levels(&self, layout: &Layout, knob: ScalingOption) -> Result<Vec<u64>, RunError> {
         let (now, max) = (layout.level(knob), MAX_NODES as u64);
         Ok(match knob {
-            Knob::Autoscale(..) => (now + 1..=max).collect(),
-            Knob::Nodes(group) => {
+            ScalingOption::Autoscale(..) => (now + 1..=max).collect(),
+            ScalingOption::Nodes(group) => {
                 let free = max.saturating_sub(self.counts(layout).iter().sum());
                 let parity = self.parity(layout, group)?;
                 let is_useful = |count: &u64| parity.is_none_or(|parity| count % 2 == parity);
                 (now + 1..=now + free).filter(is_useful).collect()
             }
             // A larger VM would need room that its hosts may not have.
-            Knob::Size(group) if self.hosts_of(group).is_some() => Vec::new(),
-            Knob::Size(group) => {
+            ScalingOption::Size(group) if self.hosts_of(group).is_some() => Vec::new(),
+            ScalingOption::Size(group) => {
                 let size = self.size(&self.layout_today(), group, &self.workload);
                 let max = MAX_ENLARGEMENT.min((MAX_SIZE / size) as u64);
                 let doublings = (1..).map(|doublings| now << doublings);
@@ -218,10 +220,10 @@ impl<'a> Designs<'a> {
             return Ok(*cached);
         }
         // The smallest clusters have rules of their own.
-        let first = layout.level(Knob::Nodes(group)).max(3);
+        let first = layout.level(ScalingOption::Nodes(group)).max(3);
         let mut tolerances = Vec::new();
         for count in first..first + 3 {
-            if let Ok(scenario) = self.resized(&layout.with(Knob::Nodes(group), count)) {
+            if let Ok(scenario) = self.resized(&layout.with(ScalingOption::Nodes(group), count)) {
                 tolerances.push(self.trial.tolerance(&scenario, group)?);
             }
         }
@@ -234,10 +236,10 @@ impl<'a> Designs<'a> {
     }
 
     /// The node group that a knob belongs to.
-    pub fn group(&self, knob: Knob) -> Result<usize, RunError> {
+    pub fn group(&self, knob: ScalingOption) -> Result<usize, RunError> {
         match knob {
-            Knob::Nodes(group) | Knob::Size(group) => Ok(group),
-            Knob::Autoscale(stream, tier) => {
+            ScalingOption::Nodes(group) | ScalingOption::Size(group) => Ok(group),
+            ScalingOption::Autoscale(stream, tier) => {
                 let cluster = self.cluster(&self.layout_today(), Lost::Nodes(0))?;
                 let stages = &self.workload.streams[stream].stages[tier..=tier];
                 Ok(cluster.groups_of(stages).first().copied().unwrap_or(0))
@@ -248,7 +250,7 @@ impl<'a> Designs<'a> {
     /// Describes the change of one knob.
     pub fn expansion(
         &self,
-        knob: Knob,
+        knob: ScalingOption,
         before: &Layout,
         after: &Layout,
     ) -> Result<Expansion, RunError> {
@@ -257,16 +259,16 @@ impl<'a> Designs<'a> {
         let (level, size) = (after.level(knob), self.size(after, index, &self.workload));
         let added = level - before.level(knob);
         let (kind, servers, total, set) = match knob {
-            Knob::Nodes(_) => {
+            ScalingOption::Nodes(_) => {
                 let set = format!("node.{group}.count={level}");
                 (ExpansionKind::AddServers, added, level, set)
             }
-            Knob::Size(_) => {
-                let count = after.level(Knob::Nodes(index));
+            ScalingOption::Size(_) => {
+                let count = after.level(ScalingOption::Nodes(index));
                 let set = format!("node.{group}.size={size}");
                 (ExpansionKind::LargerServers, count, count, set)
             }
-            Knob::Autoscale(stream, tier) => {
+            ScalingOption::Autoscale(stream, tier) => {
                 let service = self
                     .today
                     .behaviours()

@@ -23,7 +23,7 @@ use crate::scenario::Scenario;
 use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
 use cluster::{Ceiling, Cluster, Limit, limited, peak_per_s};
-use designs::{Designs, Knob, Layout};
+use designs::{Designs, Layout, ScalingOption};
 use ranges::{Spread, day_range, if_finite};
 use result::{
     CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
@@ -358,7 +358,7 @@ impl Planning<'_> {
         for (index, step) in steps.iter().enumerate() {
             let group = self.designs.group(step.knob)?;
             let lead_time_days = match step.knob {
-                Knob::Autoscale(..) => 0.0,
+                ScalingOption::Autoscale(..) => 0.0,
                 _ => self.query.lead_times_days[group],
             };
             let price = self.price(step);
@@ -393,15 +393,17 @@ impl Planning<'_> {
 
     /// The purchase price and the additional running costs, in proportion to the size of a server.
     fn price(&self, step: &Step) -> Option<(f64, f64)> {
-        let (Knob::Nodes(group) | Knob::Size(group)) = step.knob else {
+        let (ScalingOption::Nodes(group) | ScalingOption::Size(group)) = step.knob else {
             return None;
         };
         let mut prices = self.query.costs.prices.iter();
         let (_, price) = prices.find(|(name, _)| *name == self.items[group])?;
-        let servers = |all: &Layout| all.level(Knob::Nodes(group)) * all.level(Knob::Size(group));
+        let servers = |all: &Layout| {
+            all.level(ScalingOption::Nodes(group)) * all.level(ScalingOption::Size(group))
+        };
         let added = (servers(&step.after) - servers(&step.before)) as f64;
         let bought = match step.knob {
-            Knob::Size(_) => servers(&step.after) as f64,
+            ScalingOption::Size(_) => servers(&step.after) as f64,
             _ => added,
         };
         Some((bought * price.once, added * price.per_year))

@@ -4,7 +4,7 @@
 //! which systems scale with more nodes.
 
 use super::cluster::{Ceiling, Cluster, Limit};
-use super::designs::{Designs, Knob, Layout, MAX_ENLARGEMENT};
+use super::designs::{Designs, Layout, MAX_ENLARGEMENT, ScalingOption};
 use super::result::Bottleneck;
 use crate::analysis::capacity::trend::{Trend, fits};
 use crate::diagnostic::Diagnostic;
@@ -33,7 +33,7 @@ const MAX_EFFORT: usize = 1000;
 /// One change of one knob.
 pub(super) struct Step {
     pub day: f64,
-    pub knob: Knob,
+    pub knob: ScalingOption,
     pub before: Layout,
     pub after: Layout,
     /// What requires it; `None` if it keeps a service up.
@@ -127,7 +127,7 @@ impl Planner<'_> {
         groups.dedup();
         let (mut layout, mut ladders) = (today.clone(), Vec::new());
         for group in groups {
-            let (knob, mut levels) = (Knob::Nodes(group), Vec::new());
+            let (knob, mut levels) = (ScalingOption::Nodes(group), Vec::new());
             // A majority needs two more nodes for each that is lost.
             let enough = match self.lost {
                 Lost::Nodes(count) => today.level(knob) + 2 * count as u64,
@@ -176,10 +176,10 @@ impl Planner<'_> {
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
         groups.order_by_key(|other| *other != group);
         let mut knobs = autoscaled(&cluster, stream);
-        knobs.retain(|knob| *knob == Knob::Autoscale(stream, tier));
-        knobs.extend(groups.into_iter().map(Knob::Nodes));
+        knobs.retain(|knob| *knob == ScalingOption::Autoscale(stream, tier));
+        knobs.extend(groups.into_iter().map(ScalingOption::Nodes));
         match self.cheapest(from, &knobs, limit, to)? {
-            None => self.raise(from, Knob::Size(group), limit, to),
+            None => self.raise(from, ScalingOption::Size(group), limit, to),
             cheapest => Ok(cheapest),
         }
     }
@@ -192,12 +192,13 @@ impl Planner<'_> {
         let capacity = |group: &usize| cluster.capacity(Limit::Group(*group));
         groups.order_by(|a, b| capacity(a).total_cmp(&capacity(b)));
         let mut knobs = autoscaled(&cluster, stream);
-        knobs.extend(groups.iter().copied().map(Knob::Nodes));
+        knobs.extend(groups.iter().copied().map(ScalingOption::Nodes));
         if let Some(cheapest) = self.cheapest(from, &knobs, limit, to)? {
             return Ok(Some(cheapest));
         }
         // Give up if even the largest servers miss the objective when idle.
-        let largest = |all: Layout, group: &usize| all.with(Knob::Size(*group), MAX_ENLARGEMENT);
+        let largest =
+            |all: Layout, group: &usize| all.with(ScalingOption::Size(*group), MAX_ENLARGEMENT);
         let largest = groups.iter().fold(from.clone(), largest);
         if self.cluster(&largest)?.capacity(limit) == 0.0 {
             return Ok(None);
@@ -206,7 +207,10 @@ impl Planner<'_> {
         for _ in 0..MAX_NOTCHES {
             let mut best: Option<(f64, usize)> = None;
             for &group in &groups {
-                let doubled = layout.with(Knob::Size(group), 2 * layout.level(Knob::Size(group)));
+                let doubled = layout.with(
+                    ScalingOption::Size(group),
+                    2 * layout.level(ScalingOption::Size(group)),
+                );
                 let capacity = self.cluster(&doubled)?.capacity(limit);
                 if best.is_none_or(|(max, _)| capacity > max) {
                     best = Some((capacity, group));
@@ -232,15 +236,17 @@ impl Planner<'_> {
     fn cheapest(
         &self,
         from: &Layout,
-        knobs: &[Knob],
+        knobs: &[ScalingOption],
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
         let before = self.cluster(from)?.capacity(limit);
         let useful = target.max(self.trend.at(self.horizon_days));
         let gain = |after: f64| (after.min(useful) - before).max(f64::EPSILON);
-        let price = |knob: Knob| match knob {
-            Knob::Nodes(group) => self.prices[group] * from.level(Knob::Size(group)) as f64,
+        let price = |knob: ScalingOption| match knob {
+            ScalingOption::Nodes(group) => {
+                self.prices[group] * from.level(ScalingOption::Size(group)) as f64
+            }
             _ => 0.0,
         };
         let mut best: Option<(f64, Layout)> = None;
@@ -253,8 +259,9 @@ impl Planner<'_> {
                 continue;
             }
             if let Some(layout) = self.raise(from, knob, limit, target)? {
-                let added =
-                    |knob: Knob| price(knob) * (layout.level(knob) - from.level(knob)) as f64;
+                let added = |knob: ScalingOption| {
+                    price(knob) * (layout.level(knob) - from.level(knob)) as f64
+                };
                 let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
                 let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
                 if is_cheaper(cost) {
@@ -270,7 +277,7 @@ impl Planner<'_> {
     fn raise(
         &self,
         from: &Layout,
-        knob: Knob,
+        knob: ScalingOption,
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
@@ -282,7 +289,7 @@ impl Planner<'_> {
         };
         let helps = |index: usize, after: f64| {
             let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
-            matches!(knob, Knob::Size(_)) || after - before > needed
+            matches!(knob, ScalingOption::Size(_)) || after - before > needed
         };
         let Some(last) = levels.len().checked_sub(1) else {
             return Ok(None);
@@ -308,12 +315,12 @@ impl Planner<'_> {
     fn with_hosts(
         &self,
         from: &Layout,
-        knob: Knob,
+        knob: ScalingOption,
         level: u64,
     ) -> Result<Option<Layout>, RunError> {
         let layout = from.with(knob, level);
         let hosts = match knob {
-            Knob::Nodes(group) => self.designs.hosts_of(group).map(Knob::Nodes),
+            ScalingOption::Nodes(group) => self.designs.hosts_of(group).map(ScalingOption::Nodes),
             _ => None,
         };
         let Some(hosts) = hosts else {
@@ -368,10 +375,10 @@ impl Schedule {
     }
 }
 
-fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<Knob> {
+fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<ScalingOption> {
     let stages = cluster.workload.streams[stream].stages.iter().enumerate();
     let stages = stages.filter(|(_, stage)| stage.serving.autoscale.is_some());
-    (stages.map(|(tier, _)| Knob::Autoscale(stream, tier))).collect()
+    (stages.map(|(tier, _)| ScalingOption::Autoscale(stream, tier))).collect()
 }
 
 /// The first index from `low` for which a monotone condition holds, as it does for `high`.
