@@ -109,7 +109,7 @@ fn writes_as_reads(designs: &Designs<'_>, healthy: &Cluster) -> Result<Vec<Diagn
 /// A group that cannot be resized gets larger servers, although more might help.
 pub(super) fn of_resizing(designs: &Designs<'_>, steps: &[Step]) -> Vec<Diagnostic> {
     let refusal = |step: &Step| {
-        let ScalingOption::Size(group) = step.knob else {
+        let ScalingOption::Size(group) = step.option else {
             return None;
         };
         let count = step.before.level(ScalingOption::Nodes(group));
@@ -143,10 +143,10 @@ pub(super) fn of_choices(
     let tiers = Vec::from_iter(stages.map(|stage| healthy.groups_of(std::slice::from_ref(stage))));
     let (mut paired, mut same_price) = (BTreeSet::new(), BTreeSet::new());
     for step in steps {
-        let ScalingOption::Nodes(group) = step.knob else {
+        let ScalingOption::Nodes(group) = step.option else {
             continue;
         };
-        let added = step.after.level(step.knob) - step.before.level(step.knob);
+        let added = step.after.level(step.option) - step.before.level(step.option);
         if added > 1 && designs.parity(&step.before, group)?.is_some() {
             paired.insert(group);
         }

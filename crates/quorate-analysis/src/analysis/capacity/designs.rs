@@ -30,25 +30,25 @@ pub(super) enum ScalingOption {
     Size(usize),
 }
 
-/// The value of every knob.
+/// The value of every option.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Layout(BTreeMap<ScalingOption, u64>);
 
 impl Layout {
-    pub fn level(&self, knob: ScalingOption) -> u64 {
-        self.0.get(&knob).copied().unwrap_or(1)
+    pub fn level(&self, option: ScalingOption) -> u64 {
+        self.0.get(&option).copied().unwrap_or(1)
     }
 
-    pub fn with(&self, knob: ScalingOption, level: u64) -> Layout {
+    pub fn with(&self, option: ScalingOption, level: u64) -> Layout {
         let mut layout = self.clone();
-        layout.0.insert(knob, level);
+        layout.0.insert(option, level);
         layout
     }
 
-    /// The knobs whose level differs in `other`.
+    /// The options whose level differs in `other`.
     pub fn changes(&self, other: &Layout) -> Vec<ScalingOption> {
-        let knobs = other.0.keys().copied();
-        (knobs.filter(|knob| self.level(*knob) != other.level(*knob))).collect()
+        let options = other.0.keys().copied();
+        (options.filter(|option| self.level(*option) != other.level(*option))).collect()
     }
 }
 
@@ -192,10 +192,10 @@ impl<'a> Designs<'a> {
             * layout.level(ScalingOption::Size(group)) as f64
     }
 
-    /// The higher levels that a knob can take, in ascending order.
-    pub fn levels(&self, layout: &Layout, knob: ScalingOption) -> Result<Vec<u64>, RunError> {
-        let (now, max) = (layout.level(knob), MAX_NODES as u64);
-        Ok(match knob {
+    /// The higher levels that an option can take, in ascending order.
+    pub fn levels(&self, layout: &Layout, option: ScalingOption) -> Result<Vec<u64>, RunError> {
+        let (now, max) = (layout.level(option), MAX_NODES as u64);
+        Ok(match option {
             ScalingOption::Autoscale(..) => (now + 1..=max).collect(),
             ScalingOption::Nodes(group) => {
                 let free = max.saturating_sub(self.counts(layout).iter().sum());
@@ -235,9 +235,9 @@ impl<'a> Designs<'a> {
         Ok(parity)
     }
 
-    /// The node group that a knob belongs to.
-    pub fn group(&self, knob: ScalingOption) -> Result<usize, RunError> {
-        match knob {
+    /// The node group that an option belongs to.
+    pub fn group(&self, option: ScalingOption) -> Result<usize, RunError> {
+        match option {
             ScalingOption::Nodes(group) | ScalingOption::Size(group) => Ok(group),
             ScalingOption::Autoscale(stream, tier) => {
                 let cluster = self.cluster(&self.layout_today(), Lost::Nodes(0))?;
@@ -247,18 +247,18 @@ impl<'a> Designs<'a> {
         }
     }
 
-    /// Describes the change of one knob.
+    /// Describes the change of one option.
     pub fn expansion(
         &self,
-        knob: ScalingOption,
+        option: ScalingOption,
         before: &Layout,
         after: &Layout,
     ) -> Result<Expansion, RunError> {
-        let index = self.group(knob)?;
+        let index = self.group(option)?;
         let group = self.today.groups[index].name.clone();
-        let (level, size) = (after.level(knob), self.size(after, index, &self.workload));
-        let added = level - before.level(knob);
-        let (kind, servers, total, set) = match knob {
+        let (level, size) = (after.level(option), self.size(after, index, &self.workload));
+        let added = level - before.level(option);
+        let (kind, servers, total, set) = match option {
             ScalingOption::Nodes(_) => {
                 let set = format!("node.{group}.count={level}");
                 (ExpansionKind::AddServers, added, level, set)

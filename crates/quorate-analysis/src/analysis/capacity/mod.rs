@@ -273,7 +273,7 @@ impl Planning<'_> {
         let flat = self.trend.without_growth();
         let needs = self.planner(lost, &flat).schedule()?;
         let expansion =
-            |step: &Step| (self.designs).expansion(step.knob, &step.before, &step.after);
+            |step: &Step| (self.designs).expansion(step.option, &step.before, &step.after);
         let steps = needs.steps.iter().map(expansion);
         let mut row = Headroom {
             lost,
@@ -356,8 +356,8 @@ impl Planning<'_> {
     ) -> Result<Vec<Purchase>, RunError> {
         let (mut purchases, mut cumulative_cost) = (Vec::new(), 0.0);
         for (index, step) in steps.iter().enumerate() {
-            let group = self.designs.group(step.knob)?;
-            let lead_time_days = match step.knob {
+            let group = self.designs.group(step.option)?;
+            let lead_time_days = match step.option {
                 ScalingOption::Autoscale(..) => 0.0,
                 _ => self.query.lead_times_days[group],
             };
@@ -375,7 +375,7 @@ impl Planning<'_> {
                 None => vec![0.0],
             });
             purchases.push(Purchase {
-                expansion: (self.designs).expansion(step.knob, &step.before, &step.after)?,
+                expansion: (self.designs).expansion(step.option, &step.before, &step.after)?,
                 bottleneck: step.cause.as_ref().map(|cause| cause.1.clone()),
                 needed_days: step.day,
                 needed_range_days: days.clone().map(|days| day_range(days, 0.0)),
@@ -393,7 +393,7 @@ impl Planning<'_> {
 
     /// The purchase price and the additional running costs, in proportion to the size of a server.
     fn price(&self, step: &Step) -> Option<(f64, f64)> {
-        let (ScalingOption::Nodes(group) | ScalingOption::Size(group)) = step.knob else {
+        let (ScalingOption::Nodes(group) | ScalingOption::Size(group)) = step.option else {
             return None;
         };
         let mut prices = self.query.costs.prices.iter();
@@ -402,7 +402,7 @@ impl Planning<'_> {
             all.level(ScalingOption::Nodes(group)) * all.level(ScalingOption::Size(group))
         };
         let added = (servers(&step.after) - servers(&step.before)) as f64;
-        let bought = match step.knob {
+        let bought = match step.option {
             ScalingOption::Size(_) => servers(&step.after) as f64,
             _ => added,
         };

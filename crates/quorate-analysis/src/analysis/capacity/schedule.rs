@@ -30,10 +30,10 @@ const MAX_STEPS: usize = 200;
 /// Combinations of group sizes whose losses are simulated.
 const MAX_EFFORT: usize = 1000;
 
-/// One change of one knob.
+/// One change of one option.
 pub(super) struct Step {
     pub day: f64,
-    pub knob: ScalingOption,
+    pub option: ScalingOption,
     pub before: Layout,
     pub after: Layout,
     /// What requires it; `None` if it keeps a service up.
@@ -127,19 +127,19 @@ impl Planner<'_> {
         groups.dedup();
         let (mut layout, mut ladders) = (today.clone(), Vec::new());
         for group in groups {
-            let (knob, mut levels) = (ScalingOption::Nodes(group), Vec::new());
+            let (option, mut levels) = (ScalingOption::Nodes(group), Vec::new());
             // A majority needs two more nodes for each that is lost.
             let enough = match self.lost {
-                Lost::Nodes(count) => today.level(knob) + 2 * count as u64,
-                _ => 2 * today.level(knob) + self.plateau(),
+                Lost::Nodes(count) => today.level(option) + 2 * count as u64,
+                _ => 2 * today.level(option) + self.plateau(),
             };
-            levels.push(today.level(knob));
-            levels.extend(self.designs.levels(today, knob)?);
+            levels.push(today.level(option));
+            levels.extend(self.designs.levels(today, option)?);
             levels.truncate(levels.partition_point(|level| *level < enough) + 1);
-            let larger = layout.with(knob, levels[levels.len() - 1]);
+            let larger = layout.with(option, levels[levels.len() - 1]);
             if self.designs.resized(&larger).is_ok() {
                 layout = larger;
-                ladders.push((knob, levels));
+                ladders.push((option, levels));
             }
         }
         let is_up = |layout: &Layout| {
@@ -148,11 +148,11 @@ impl Planner<'_> {
         if !is_up(&layout)? {
             return Ok(None);
         }
-        for (knob, levels) in ladders {
+        for (option, levels) in ladders {
             let lowest = first_of(0, levels.len() - 1, |i| {
-                is_up(&layout.with(knob, levels[i]))
+                is_up(&layout.with(option, levels[i]))
             })?;
-            layout = layout.with(knob, levels[lowest]);
+            layout = layout.with(option, levels[lowest]);
         }
         Ok(Some(layout))
     }
@@ -175,10 +175,10 @@ impl Planner<'_> {
         let (stream, tier) = cluster.main_tier(limit, &ceiling);
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages[tier..=tier]);
         groups.order_by_key(|other| *other != group);
-        let mut knobs = autoscaled(&cluster, stream);
-        knobs.retain(|knob| *knob == ScalingOption::Autoscale(stream, tier));
-        knobs.extend(groups.into_iter().map(ScalingOption::Nodes));
-        match self.cheapest(from, &knobs, limit, to)? {
+        let mut options = autoscaled(&cluster, stream);
+        options.retain(|option| *option == ScalingOption::Autoscale(stream, tier));
+        options.extend(groups.into_iter().map(ScalingOption::Nodes));
+        match self.cheapest(from, &options, limit, to)? {
             None => self.raise(from, ScalingOption::Size(group), limit, to),
             cheapest => Ok(cheapest),
         }
@@ -191,9 +191,9 @@ impl Planner<'_> {
         let mut groups = cluster.groups_of(&cluster.workload.streams[stream].stages);
         let capacity = |group: &usize| cluster.capacity(Limit::Group(*group));
         groups.order_by(|a, b| capacity(a).total_cmp(&capacity(b)));
-        let mut knobs = autoscaled(&cluster, stream);
-        knobs.extend(groups.iter().copied().map(ScalingOption::Nodes));
-        if let Some(cheapest) = self.cheapest(from, &knobs, limit, to)? {
+        let mut options = autoscaled(&cluster, stream);
+        options.extend(groups.iter().copied().map(ScalingOption::Nodes));
+        if let Some(cheapest) = self.cheapest(from, &options, limit, to)? {
             return Ok(Some(cheapest));
         }
         // Give up if even the largest servers miss the objective when idle.
@@ -231,36 +231,36 @@ impl Planner<'_> {
         Ok(None)
     }
 
-    /// Raises the knob that lifts a limit at the lowest cost per added capacity; the first wins a
+    /// Raises the option that lifts a limit at the lowest cost per added capacity; the first wins a
     /// tie. Capacity beyond the demand at the end of the horizon does not count.
     fn cheapest(
         &self,
         from: &Layout,
-        knobs: &[ScalingOption],
+        options: &[ScalingOption],
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
         let before = self.cluster(from)?.capacity(limit);
         let useful = target.max(self.trend.at(self.horizon_days));
         let gain = |after: f64| (after.min(useful) - before).max(f64::EPSILON);
-        let price = |knob: ScalingOption| match knob {
+        let price = |option: ScalingOption| match option {
             ScalingOption::Nodes(group) => {
                 self.prices[group] * from.level(ScalingOption::Size(group)) as f64
             }
             _ => 0.0,
         };
         let mut best: Option<(f64, Layout)> = None;
-        for &knob in knobs.iter().take(MAX_CANDIDATES) {
+        for &option in options.iter().take(MAX_CANDIDATES) {
             let is_cheaper = |cost: f64| {
                 best.as_ref()
                     .is_none_or(|(lowest, _)| cost < *lowest * (1.0 - MIN_SAVING))
             };
-            if !is_cheaper(price(knob) / gain(useful)) {
+            if !is_cheaper(price(option) / gain(useful)) {
                 continue;
             }
-            if let Some(layout) = self.raise(from, knob, limit, target)? {
-                let added = |knob: ScalingOption| {
-                    price(knob) * (layout.level(knob) - from.level(knob)) as f64
+            if let Some(layout) = self.raise(from, option, limit, target)? {
+                let added = |option: ScalingOption| {
+                    price(option) * (layout.level(option) - from.level(option)) as f64
                 };
                 let cost: f64 = from.changes(&layout).into_iter().map(added).sum();
                 let cost = cost / gain(self.cluster(&layout)?.capacity(limit));
@@ -272,24 +272,24 @@ impl Planner<'_> {
         Ok(best.map(|(_, layout)| layout))
     }
 
-    /// The lowest level of one knob that lifts a limit to `target`, by exponential search. `None`
+    /// The lowest level of one option that lifts a limit to `target`, by exponential search. `None`
     /// if there is none, or if the servers that it takes bring too little.
     fn raise(
         &self,
         from: &Layout,
-        knob: ScalingOption,
+        option: ScalingOption,
         limit: Limit,
         target: f64,
     ) -> Result<Option<Layout>, RunError> {
-        let levels = self.designs.levels(from, knob)?;
-        let (now, before) = (from.level(knob), self.cluster(from)?.capacity(limit));
+        let levels = self.designs.levels(from, option)?;
+        let (now, before) = (from.level(option), self.cluster(from)?.capacity(limit));
         let capacity = |index: usize| -> Result<Option<f64>, RunError> {
-            let layout = self.with_hosts(from, knob, levels[index])?;
+            let layout = self.with_hosts(from, option, levels[index])?;
             (layout.map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))).transpose()
         };
         let helps = |index: usize, after: f64| {
             let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
-            matches!(knob, ScalingOption::Size(_)) || after - before > needed
+            matches!(option, ScalingOption::Size(_)) || after - before > needed
         };
         let Some(last) = levels.len().checked_sub(1) else {
             return Ok(None);
@@ -305,21 +305,21 @@ impl Planner<'_> {
         let ends = |index| Ok(capacity(index)?.is_none_or(|after| fits(target, after)));
         let index = first_of(low, high, ends)?;
         match capacity(index)?.is_some_and(|after| helps(index, after)) {
-            true => self.with_hosts(from, knob, levels[index]),
+            true => self.with_hosts(from, option, levels[index]),
             false => Ok(None),
         }
     }
 
-    /// A layout with one knob at this level, and with the fewest hosts that its VMs need. `None`
+    /// A layout with one option at this level, and with the fewest hosts that its VMs need. `None`
     /// if it is not valid.
     fn with_hosts(
         &self,
         from: &Layout,
-        knob: ScalingOption,
+        option: ScalingOption,
         level: u64,
     ) -> Result<Option<Layout>, RunError> {
-        let layout = from.with(knob, level);
-        let hosts = match knob {
+        let layout = from.with(option, level);
+        let hosts = match option {
             ScalingOption::Nodes(group) => self.designs.hosts_of(group).map(ScalingOption::Nodes),
             _ => None,
         };
@@ -330,7 +330,7 @@ impl Planner<'_> {
         let fits = |count: usize| self.designs.has_room(&with(count), self.lost);
         // No added VM needs more than a host of its own, and one more may be the spare.
         let now = from.level(hosts) as usize;
-        let max = now + (level - from.level(knob)) as usize + 1;
+        let max = now + (level - from.level(option)) as usize + 1;
         let (mut low, mut high) = (now, now);
         while !fits(high) {
             if high == max {
@@ -343,7 +343,7 @@ impl Planner<'_> {
 }
 
 impl Schedule {
-    /// Moves `layout` to `next`. Changes of one knob on the same day become one step.
+    /// Moves `layout` to `next`. Changes of one option on the same day become one step.
     fn add(
         &mut self,
         day: f64,
@@ -351,14 +351,14 @@ impl Schedule {
         next: Layout,
         cause: Option<(Limit, Bottleneck)>,
     ) {
-        for knob in layout.changes(&next) {
-            let (level, before) = (next.level(knob), layout.clone());
-            *layout = layout.with(knob, level);
-            let is_same = |step: &Step| step.day == day && step.knob == knob;
+        for option in layout.changes(&next) {
+            let (level, before) = (next.level(option), layout.clone());
+            *layout = layout.with(option, level);
+            let is_same = |step: &Step| step.day == day && step.option == option;
             let Some(first) = self.steps.iter().position(is_same) else {
                 self.steps.push(Step {
                     day,
-                    knob,
+                    option,
                     before,
                     after: layout.clone(),
                     cause: cause.clone(),
@@ -366,9 +366,9 @@ impl Schedule {
                 continue;
             };
             for (later, step) in self.steps[first..].iter_mut().enumerate() {
-                step.after = step.after.with(knob, level);
+                step.after = step.after.with(option, level);
                 if later > 0 {
-                    step.before = step.before.with(knob, level);
+                    step.before = step.before.with(option, level);
                 }
             }
         }
