@@ -141,3 +141,12 @@ pub mod table {
         Document::of(comparison, Wording::NEUTRAL).terminal()
     }
 }
+
+pub mod audit {
+    use super::*;
+
+    /// Compiler-style text, by cost. Repeats of a finding are grouped.
+    pub fn human(report: &crate::render::audit::AuditReport) -> String {
+        Document::of(report, Wording::NEUTRAL).terminal()
+    }
+}

@@ -88,8 +88,9 @@ pub mod text {
     }
     pub mod audit {
         pub use crate::compat::renamed::report_text_audit::*;
+        pub use crate::compat::renderers::audit::*;
         pub use crate::render::audit::{AuditReport, Cost, FindingReport, ImportReport, csv};
-        pub use crate::render::audit_details::{human, markdown};
+        pub use crate::render::audit_details::markdown;
     }
     pub mod claims {
         pub use crate::compat::renderers::claims::*;

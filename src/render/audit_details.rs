@@ -10,11 +10,6 @@ use std::collections::BTreeSet;
 /// Further locations of one finding that are listed; the others are counted.
 const MAX_LOCATIONS: usize = 4;
 
-/// Compiler-style text, by cost. Repeats of a finding are grouped.
-pub fn human(report: &AuditReport) -> String {
-    Document::of(report, Wording::NEUTRAL).terminal()
-}
-
 impl Details for AuditReport {
     fn add_to(&self, document: &mut Document) {
         let groups = grouped(self);

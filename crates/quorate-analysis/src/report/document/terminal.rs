@@ -15,7 +15,7 @@ impl Document {
         let block = |block: &Block| match block {
             Block::Heading(text) | Block::Paragraph(text) | Block::Note(text) => paragraph(text, 0),
             Block::ListItem(text) => paragraph(&format!("- {text}"), 0),
-            Block::Indented(depth, text) => paragraph(text, 2 * depth),
+            Block::Indented(depth, text) => outline_entry(text, 2 * depth),
             Block::Table(table) => self.terminal_table(table),
             Block::Records(table) => table
                 .rows
@@ -80,6 +80,19 @@ fn paragraph(text: &str, indent: usize) -> String {
         "{:indent$}{}\n",
         "",
         wrapped(&escape::terminal(text), indent, indent + 2)
+    )
+}
+
+/// A text after a padded label continues in its own column.
+fn outline_entry(text: &str, indent: usize) -> String {
+    let text = escape::terminal(text);
+    let label = text
+        .rfind("  ")
+        .map_or(0, |end| display_width(&text[..end]));
+    format!(
+        "{:indent$}{}\n",
+        "",
+        wrapped(&text, indent, indent + label + 2)
     )
 }
 
@@ -184,6 +197,15 @@ fn word_widths(line: &str) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn an_outline_entry_continues_after_its_label() {
+        let long = "x".repeat(90);
+        assert_eq!(
+            outline_entry(&format!("db    {long} etcd"), 2),
+            format!("  db    {long}\n        etcd\n")
+        );
+    }
 
     #[test]
     fn words_stay_whole_at_every_width() {

@@ -151,7 +151,15 @@ mod tests {
     fn command(kind: &str, result: &Value) -> String {
         let headers = result.get("designs").cloned().unwrap_or(json!([result]));
         let headers: Vec<Header> = serde_json::from_value(headers).expect("results");
-        super::command(kind, &Vec::from_iter(&headers), &Body::Other)
+        super::command(
+            kind,
+            &Vec::from_iter(&headers),
+            &Body::Runs {
+                runs: Vec::new(),
+                pairs: Vec::new(),
+                decision: None,
+            },
+        )
     }
 
     #[test]

@@ -5,8 +5,9 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::document::{Cell, Document, cells};
+use crate::report::grouping::distinct;
 use crate::report::text::forecast::Spread;
-use crate::report::text::numbers::{self, intervals};
+use crate::report::text::numbers;
 use crate::runner::outcome::ServiceOutcome;
 use serde::Serialize;
 
@@ -85,10 +86,13 @@ pub(super) fn tables(designs: &[Design<'_>], wording: Wording) -> Document {
         message("report-all-requests"),
         designs,
         &|service| {
-            service
-                .load
-                .is_some()
-                .then(|| intervals::availability(&service.expected_share(true)).into())
+            service.load.as_ref()?;
+            let failed = service.expected_share(true);
+            let interval = Spread::from([failed.low, failed.estimate, failed.high]);
+            Some(Cell::Figure(
+                numbers::availability(&failed),
+                interval.availability(wording.language()),
+            ))
         },
     );
     document
@@ -101,15 +105,10 @@ fn add_table(
     designs: &[Design<'_>],
     figure: &dyn Fn(&ServiceOutcome) -> Option<Cell>,
 ) {
-    let mut names = Vec::new();
-    for (name, service) in designs
+    let services = designs
         .iter()
-        .flat_map(|design| &design.run.outcome.services)
-    {
-        if !names.contains(&name) && figure(service).is_some() {
-            names.push(name);
-        }
-    }
+        .flat_map(|design| &design.run.outcome.services);
+    let names = distinct(services.filter_map(|(name, service)| figure(service).map(|_| name)));
     let mut header = cells![message("heading-service")];
     header.extend(designs.iter().map(|design| Cell::from(&design.name)));
     let rows = names.into_iter().map(|name| {

@@ -523,8 +523,9 @@ mod tests {
 
     #[test]
     fn a_vm_has_no_settings_from_the_profile() {
+        let hosts = TEXT.replace("enabled = true", "on = 'server'");
         let text =
-            format!("{TEXT}\n[[node]]\nname = 'vm'\nhosts = 'server'\nrestart_after = '2min'");
+            format!("{hosts}\n[[node]]\nname = 'vm'\nhosts = 'server'\nrestart_after = '2min'");
         let context = ReadContext {
             files: &NoFiles,
             catalogue: &[],
