@@ -117,17 +117,13 @@ pub(super) fn value(option: &str) -> Option<&'static str> {
 
 /// Replaces the settings of a result by the files and options as they were typed.
 pub(super) fn record(settings: &mut Settings) {
-    if let Some(typed) = self::settings() {
-        *settings = typed;
+    if let Some(invocation) = current() {
+        *settings = invocation.settings();
     }
 }
 
-/// The files and the typed options on which a result can depend.
-pub(super) fn settings() -> Option<Settings> {
-    current().map(Invocation::settings)
-}
-
 impl Invocation {
+    /// The files and the typed options on which a result can depend.
     fn settings(&self) -> Settings {
         let mut settings = self.typed.clone();
         settings.retain(|name, _| !WITHOUT_EFFECT.contains(&name.as_str()));

@@ -63,15 +63,15 @@ fn with_lists(mut settings: Settings, headers: &[&Header]) -> Settings {
 /// The command that looks for improvements of the design of a run.
 pub fn advise_command(run: &Header) -> String {
     let mut settings = run.settings.clone().unwrap_or_default();
-    settings.retain(|name, _| [FILES, "set", "profile"].contains(&name.as_str()));
-    let file = format!("{}.toml", run.scenario.as_deref().unwrap_or_default());
-    settings.entry(FILES).or_insert(json!([file]));
+    settings.retain(|name, _| ["set", "profile"].contains(&name.as_str()));
     settings.insert("out".to_owned(), json!("advice"));
-    let header = Header {
-        settings: Some(settings.clone()),
-        ..Header::default()
-    };
-    command_line("advise", &recorded(&settings, &[&header]))
+    let mut arguments = Vec::from_iter(run.option(FILES).into_iter().map(file));
+    if arguments.is_empty() {
+        let name = run.scenario.as_deref().unwrap_or_default();
+        arguments.push(file(&format!("{name}.toml")));
+    }
+    arguments.extend(options(&settings));
+    command_line("advise", &arguments)
 }
 
 fn text(value: &Value) -> String {
