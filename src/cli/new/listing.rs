@@ -37,20 +37,20 @@ fn designs_of(family: &str) -> Vec<&'static str> {
 
 fn add_overview(document: &mut Document) {
     let catalogue = api::templates();
-    let row = |name: &str, about: &str| format!("{name:18} {about}");
+    let label = |name: &str| format!("{name:18} ");
     let example = "quorate new galera --nodes 3 --mtbf 2y --mttr 4h";
     document.heading(message("listing-templates").value("example", example));
     for template in &catalogue.templates {
-        document.indented(1, row(template.name, template.about));
+        document.labelled(label(template.name), template.about);
     }
     document.heading(message("listing-parts"));
     for tier in catalogue.parts.chunk_by(|a, b| a.tier == b.tier) {
         let names = Vec::from_iter(tier.iter().map(|part| part.name));
-        document.indented(1, row(&tier[0].tier, &names.join(", ")));
+        document.labelled(label(&tier[0].tier), names.join(", "));
     }
     document.heading(message("listing-families"));
     for (family, title) in library::families() {
-        document.indented(1, row(family, title));
+        document.labelled(label(family), title);
     }
     document.line(message("listing-family"));
 }

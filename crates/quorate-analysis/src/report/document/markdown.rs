@@ -9,13 +9,14 @@ impl Document {
             Block::Heading(text) => format!("### {}\n", markdown_cell(text)),
             Block::Paragraph(text) | Block::Note(text) => paragraph(text),
             Block::ListItem(text) => format!("- {}", paragraph(text)),
-            Block::Indented(depth, text) => {
-                format!("{}- {}", "  ".repeat(depth - 1), paragraph(text))
+            Block::Indented { depth, label, text } => {
+                let item = paragraph(&format!("{label}{text}"));
+                format!("{}- {item}", "  ".repeat(depth - 1))
             }
             Block::Table(table) | Block::Records(table) => self.markdown_table(table),
             Block::Verbatim(text) => code_block(&without_controls(text)),
         };
-        let is_item = |block: &Block| matches!(block, Block::ListItem(_) | Block::Indented(..));
+        let is_item = |block: &Block| matches!(block, Block::ListItem(_) | Block::Indented { .. });
         let groups = self.blocks.chunk_by(|a, b| is_item(a) && is_item(b));
         groups
             .map(|group| group.iter().map(block).collect())

@@ -52,8 +52,12 @@ enum Block {
     /// A report collects these on its last page.
     Note(String),
     ListItem(String),
-    /// A line of an outline, at a depth from 1.
-    Indented(usize, String),
+    /// A line of an outline, at a depth from 1. A terminal wraps the text beside the label, which may be empty.
+    Indented {
+        depth: usize,
+        label: String,
+        text: String,
+    },
     Table(Table),
     /// A table whose last cells are too long for columns in a terminal.
     Records(Table),
@@ -127,8 +131,19 @@ impl Document {
     pub fn indented(&mut self, depth: usize, text: impl Into<Cell>) {
         let text = text.into().text(self.wording);
         if !text.is_empty() {
-            self.blocks.push(Block::Indented(depth, text));
+            let label = String::new();
+            self.blocks.push(Block::Indented { depth, label, text });
         }
+    }
+
+    /// Adds a line of an outline in two columns. The caller pads all labels to one width.
+    pub fn labelled(&mut self, label: String, text: impl Into<Cell>) {
+        let text = text.into().text(self.wording);
+        self.blocks.push(Block::Indented {
+            depth: 1,
+            label,
+            text,
+        });
     }
 
     pub fn notes(&mut self, all: impl IntoIterator<Item = impl serde::Serialize>) {
@@ -234,6 +249,19 @@ mod tests {
             [cells![name, ("5 s".to_owned(), "4..6".to_owned())]],
         );
         document
+    }
+
+    #[test]
+    fn only_a_label_moves_the_wrapped_lines_of_an_outline() {
+        let text = format!("two  spaces {}", "word ".repeat(30));
+        let mut document = Document::new(Wording::NEUTRAL);
+        document.indented(1, text.as_str());
+        document.labelled("label   ".to_owned(), text.as_str());
+        let printed = document.terminal();
+        let indents = printed
+            .lines()
+            .map(|line| line.len() - line.trim_start().len());
+        assert_eq!(Vec::from_iter(indents), [2, 4, 2, 10]);
     }
 
     #[test]

@@ -8,8 +8,9 @@ impl Document {
         let row = |cells: &Vec<Cell>| Vec::from_iter(cells.iter().map(|cell| self.page_cell(cell)));
         let blocks = self.blocks.iter().filter_map(|block| match block {
             Block::Heading(text) => Some(json!({ "heading": text })),
-            Block::Paragraph(text) | Block::ListItem(text) | Block::Indented(_, text) => {
-                Some(json!({ "paragraph": text }))
+            Block::Paragraph(text) | Block::ListItem(text) => Some(json!({ "paragraph": text })),
+            Block::Indented { label, text, .. } => {
+                Some(json!({ "paragraph": format!("{label}{text}") }))
             }
             Block::Verbatim(text) => Some(json!({ "verbatim": text })),
             Block::Note(_) => None,

@@ -15,7 +15,7 @@ impl Document {
         let block = |block: &Block| match block {
             Block::Heading(text) | Block::Paragraph(text) | Block::Note(text) => paragraph(text, 0),
             Block::ListItem(text) => paragraph(&format!("- {text}"), 0),
-            Block::Indented(depth, text) => outline_entry(text, 2 * depth),
+            Block::Indented { depth, label, text } => labelled_paragraph(label, text, 2 * depth),
             Block::Table(table) => self.terminal_table(table),
             Block::Records(table) => table
                 .rows
@@ -76,23 +76,17 @@ impl Document {
 }
 
 fn paragraph(text: &str, indent: usize) -> String {
-    format!(
-        "{:indent$}{}\n",
-        "",
-        wrapped(&escape::terminal(text), indent, indent + 2)
-    )
+    labelled_paragraph("", text, indent)
 }
 
-/// A text after a padded label continues in its own column.
-fn outline_entry(text: &str, indent: usize) -> String {
-    let text = escape::terminal(text);
-    let label = text
-        .rfind("  ")
-        .map_or(0, |end| display_width(&text[..end]));
+/// Later lines begin where the label ends, and at least two columns deeper than the first.
+fn labelled_paragraph(label: &str, text: &str, indent: usize) -> String {
+    let line = format!("{label}{text}");
+    let hanging = indent + display_width(label).max(2);
     format!(
         "{:indent$}{}\n",
         "",
-        wrapped(&text, indent, indent + label + 2)
+        wrapped(&escape::terminal(&line), indent, hanging)
     )
 }
 

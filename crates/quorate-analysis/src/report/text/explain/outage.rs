@@ -44,13 +44,11 @@ impl Details for OutageReport {
         }
         for step in &outage.waited_for {
             let (lasted, what) = (numbers::length(step.lasted_s), wait(step, language));
-            document.indented(
-                1,
-                match language {
-                    Language::English => format!("{lasted:>13}  {}: {what}", step.rule.part),
-                    _ => format!("{lasted:>13}  {what}"),
-                },
-            );
+            let text = match language {
+                Language::English => format!("{}: {what}", step.rule.part),
+                _ => what.to_string(),
+            };
+            document.labelled(format!("{lasted:>13}  "), text);
         }
     }
 }
