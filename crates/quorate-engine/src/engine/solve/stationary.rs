@@ -535,6 +535,40 @@ mod tests {
         }
     }
 
+    /// A closed class for each failure rate: 11 independent machines, too many states for dense elimination.
+    fn error_of_classes(failure_rates: &[f64]) -> f64 {
+        const MACHINES: u32 = 11;
+        let mut chain = Chain::default();
+        for &failure_rate in failure_rates {
+            let first = chain.len() as u32;
+            chain.start.push((first, 1.0 / failure_rates.len() as f64));
+            for state in 0..1u32 << MACHINES {
+                let rate = |machine: u32| {
+                    if state >> machine & 1 == 0 {
+                        failure_rate
+                    } else {
+                        1.0
+                    }
+                };
+                let total: f64 = (0..MACHINES).map(rate).sum();
+                let step = |machine: u32| (first + (state ^ 1 << machine), rate(machine) / total);
+                chain.push_row(1.0 / total, (0..MACHINES).map(step));
+            }
+        }
+        long_run(&chain).error
+    }
+
+    #[test]
+    fn the_error_is_that_of_the_least_accurate_class() {
+        let (rare, frequent) = (error_of_classes(&[0.01]), error_of_classes(&[0.1]));
+        assert!(
+            rare > 0.0 && frequent > 0.0 && rare != frequent,
+            "{rare:e} {frequent:e}"
+        );
+        assert_eq!(error_of_classes(&[0.01, 0.1]), rare.max(frequent));
+        assert_eq!(error_of_classes(&[0.1, 0.01]), rare.max(frequent));
+    }
+
     #[test]
     fn time_to_absorption_is_visits_times_sojourn() {
         // Half of the initial probability is already absorbed.
