@@ -222,11 +222,11 @@ def sweep(
     found, _ = ask("sweep", progress, scenario=written(scenario), options=options)
     points = [
         Point(
-            {path: original[path][one["set"][path]] for path in swept},
-            Run(one["run"]),
-            one["cells"],
+            {path: original[path][point["set"][path]] for path in swept},
+            Run(point["run"] | {"curves": extras["curves"]}),
+            extras["cells"],
         )
-        for one in found["points"]
+        for point, extras in zip(found["points"], found["extras"], strict=True)
     ]
     return Sweep(
         points,

@@ -325,7 +325,8 @@ class Comparison(Result, Named[Run], Table):
     """
 
     def __init__(self, raw: dict[str, Any], text: str) -> None:
-        runs = [Run(one) for one in raw["designs"]]
+        designs = zip(raw["designs"], raw.pop("curves"), strict=True)
+        runs = [Run(design | {"curves": curves}) for design, curves in designs]
         self.runs = {run.scenario: run for run in runs}
         """The runs, in the order in which the designs were given."""
         super().__init__(raw, text)

@@ -21,6 +21,19 @@ impl Answer {
         let json = json.map_err(|error| api::Error::Failed(error.to_string()))?;
         Ok(Answer { json, text })
     }
+
+    fn with_extras(result: &impl Serialize, extras: Value, text: String) -> Result<Answer, Error> {
+        Answer::new(&Extended { result, extras }, text)
+    }
+}
+
+/// A result, and beside its keys those that only Python needs.
+#[derive(Serialize)]
+struct Extended<'a, T> {
+    #[serde(flatten)]
+    result: &'a T,
+    #[serde(flatten)]
+    extras: Value,
 }
 
 /// Answers a question with `result` and `text`, or with `error`; `warnings` is there in both cases.
@@ -56,9 +69,8 @@ impl Call<'_> {
             Question::Run(asked) => {
                 let run = self.call(api::run, &asked)?;
                 self.warn_of_input(&run.outcome.diagnostics);
-                let mut json = json!(run);
-                json["curves"] = curves(&run.outcome);
-                Answer::new(&json, run.to_string())
+                let extras = json!({ "curves": curves(&run.outcome) });
+                Answer::with_extras(&run, extras, run.to_string())
             }
             Question::Compare { designs, options } => {
                 let designs = designs.iter().map(|design| self.load(design));
@@ -95,24 +107,20 @@ impl Call<'_> {
                 options,
             } => {
                 let design = design.load_for_gate(progress)?;
-                let baseline = (baseline.map(|one| one.load_for_gate(progress))).transpose()?;
+                let baseline = (baseline.map(|input| input.load_for_gate(progress))).transpose()?;
                 let result = api::gate(&design, baseline.as_ref(), &options, progress)?;
                 self.warn(&result.diagnostics);
-                let mut json = json!(result);
-                json["markdown"] = json!(result.markdown(api::Wording::NEUTRAL));
-                json["junit"] = json!(result.junit(api::Wording::NEUTRAL));
-                Answer::new(&json, result.to_string())
+                let extras = json!({
+                    "markdown": result.markdown(api::Wording::NEUTRAL),
+                    "junit": result.junit(api::Wording::NEUTRAL),
+                });
+                Answer::with_extras(&result, extras, result.to_string())
             }
             Question::Sweep { scenario, options } => {
                 let sweep = api::sweep(&scenario.source("scenario")?, &options, progress)?;
                 self.warn_of_input(&sweep.diagnostics);
-                let mut json = json!(sweep);
-                for (index, point) in sweep.points.iter().enumerate() {
-                    json["points"][index]["run"]["curves"] = json!(point.run.as_ref().map(curves));
-                    json["points"][index]["cells"] =
-                        point.rows.iter().map(api::Row::extras_as_json).collect();
-                }
-                Answer::new(&json, String::new())
+                let of_points = Vec::from_iter(sweep.points.iter().map(point_extras));
+                Answer::with_extras(&sweep, json!({ "extras": of_points }), String::new())
             }
             Question::Study { study, options } => {
                 let source = study.source("study")?;
@@ -142,13 +150,14 @@ impl Call<'_> {
                 let (design, script) = (self.load(&design)?, faults.source("fault script")?);
                 let replay = api::replay(&design, &script, &options, progress)?;
                 self.warn_of_input(&replay.diagnostics);
-                let mut json = json!(replay);
-                json["scenario"] = json!(replay.scenario);
-                json["script"] = json!(replay.script);
-                json["seed"] = json!(replay.seed);
-                json["nodes"] = json!(replay.nodes);
-                json["settings"] = json!(replay.settings);
-                Answer::new(&json, replay.to_string())
+                let extras = json!({
+                    "scenario": replay.scenario,
+                    "script": replay.script,
+                    "seed": replay.seed,
+                    "nodes": replay.nodes,
+                    "settings": replay.settings,
+                });
+                Answer::with_extras(&replay, extras, replay.to_string())
             }
             Question::ReplayMeasured {
                 design,
@@ -169,7 +178,10 @@ impl Call<'_> {
             Question::Explain(asked) => {
                 let result = self.call(api::explain, &asked)?;
                 self.warn_of_input(&result.diagnostics);
-                self.warn((result.diagnostics.iter()).filter(|one| one.is("no-cut-sequences")));
+                self.warn(
+                    (result.diagnostics.iter())
+                        .filter(|diagnostic| diagnostic.is("no-cut-sequences")),
+                );
                 Answer::new(&result, result.to_string())
             }
             Question::Outage(asked) => {
@@ -257,12 +269,9 @@ impl Call<'_> {
     ) -> Result<Answer, Error> {
         let compared = api::compare(designs, options, self.progress)?;
         self.warn_of_input(compared.diagnostics());
-        let mut json = json!(compared);
-        json["settings"] = json!(compared.settings);
-        for (index, outcome) in compared.comparison.designs.iter().enumerate() {
-            json["designs"][index]["curves"] = curves(outcome);
-        }
-        Answer::new(&json, compared.to_string())
+        let curves = Vec::from_iter(compared.comparison.designs.iter().map(curves));
+        let extras = json!({ "settings": compared.settings, "curves": curves });
+        Answer::with_extras(&compared, extras, compared.to_string())
     }
 
     fn call<Options, Output>(
@@ -300,9 +309,9 @@ impl Call<'_> {
     }
 
     fn warn<'d>(&mut self, diagnostics: impl IntoIterator<Item = &'d Diagnostic>) {
-        for one in diagnostics {
-            if one.severity != Severity::Note && !self.warnings.contains(one) {
-                self.warnings.push(one.clone());
+        for diagnostic in diagnostics {
+            if diagnostic.severity != Severity::Note && !self.warnings.contains(diagnostic) {
+                self.warnings.push(diagnostic.clone());
             }
         }
     }
@@ -310,7 +319,11 @@ impl Call<'_> {
     /// Leaves out statistical caveats, which the result lists: nearly every short run has one, and
     /// existing programs run with warnings as errors.
     fn warn_of_input<'d>(&mut self, diagnostics: impl IntoIterator<Item = &'d Diagnostic>) {
-        self.warn(diagnostics.into_iter().filter(|one| one.is_about_input()));
+        self.warn(
+            diagnostics
+                .into_iter()
+                .filter(|diagnostic| diagnostic.is_about_input()),
+        );
     }
 }
 
@@ -327,4 +340,10 @@ fn curves(outcome: &RunOutcome) -> Value {
         (name.clone(), curves)
     });
     curves.collect()
+}
+
+/// The curves of a sweep's point, and the optional columns of its rows.
+fn point_extras(point: &api::SweepPoint) -> Value {
+    let cells = Vec::from_iter(point.rows.iter().map(api::Row::extras_as_json));
+    json!({ "curves": point.run.as_ref().map(curves), "cells": cells })
 }
