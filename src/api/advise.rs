@@ -70,7 +70,8 @@ pub fn advise(
         design.service_index(name)?;
     }
     let (costs, price_warnings) = checked_price_list(
-        (options.cost.as_deref(), options.currency.as_deref()),
+        options.cost.as_deref(),
+        options.currency.as_deref(),
         std::slice::from_ref(design),
         progress,
     )?;

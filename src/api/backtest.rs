@@ -65,9 +65,7 @@ pub fn backtest(
     progress: &dyn Progress,
 ) -> Result<Backtest, Error> {
     options.validate()?;
-    for name in &options.service {
-        design.service_index(name)?;
-    }
+    design.check_services(&options.service)?;
     let mut history = records::history(records, &options.record)?;
     let mut diagnostics = std::mem::take(&mut history.diagnostics);
     let (zone, mut fitted) = (options.record.zone()?, None);

@@ -9,7 +9,6 @@ use quorate_analysis::analysis::capacity::trend::{MAX_YEARS, days};
 use quorate_analysis::analysis::capacity::{self as analysis, Query};
 use quorate_core::scenario::nearest::suggestion;
 use quorate_core::scenario::{Scenario, units};
-use quorate_engine::engine::loss::Loss;
 use quorate_runner::experiment::node_loss;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::failover;
@@ -115,16 +114,14 @@ pub fn capacity(
     options.validate()?;
     let scenario = design.scenario();
     let (costs, price_warnings) = checked_price_list(
-        (options.cost.as_deref(), None),
+        options.cost.as_deref(),
+        None,
         std::slice::from_ref(design),
         progress,
     )?;
     let query = Query {
         lost: options.lost,
-        how: match options.how {
-            LossOrder::AtOnce => Loss::AtOnce,
-            LossOrder::InSequence => Loss::InSequence,
-        },
+        how: options.how.loss(),
         years: options.years,
         limit: options.limit.unwrap_or(scenario.load.limit),
         seed: options.seed.unwrap_or(scenario.run.seed),

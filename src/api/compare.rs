@@ -168,7 +168,8 @@ pub fn compare(
         find_service(name, &Vec::from_iter(&scenarios))?;
     }
     let (costs, price_warnings) = checked_price_list(
-        (options.cost.as_deref(), options.currency.as_deref()),
+        options.cost.as_deref(),
+        options.currency.as_deref(),
         designs,
         progress,
     )?;

@@ -146,6 +146,14 @@ impl Design {
         find_service(name, &[self.scenario()])
     }
 
+    /// Refuses the first name that is not that of a service.
+    pub(super) fn check_services(&self, names: &[String]) -> Result<(), Error> {
+        for name in names {
+            self.service_index(name)?;
+        }
+        Ok(())
+    }
+
     /// Findings from reading it: values that the real software refuses, inputs without effect, and
     /// the placement of resized groups. Their codes begin with `design-`.
     pub fn diagnostics(&self) -> &[Diagnostic] {

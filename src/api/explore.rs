@@ -95,9 +95,7 @@ pub fn explore(
     progress: &dyn Progress,
 ) -> Result<Exploration, Error> {
     options.validate()?;
-    for name in &options.service {
-        design.service_index(name)?;
-    }
+    design.check_services(&options.service)?;
     let (scenario, files) = (design.scenario(), design.files());
     let query = options.query(design);
     let mut exploration = search(scenario, files, &query, progress, options.budget)?;

@@ -206,12 +206,12 @@ pub fn gate(
         states: (!is_fixed && simulation.engine == EngineName::Auto)
             .then(|| simulation.states.unwrap_or(cases::DESIGN_STATES)),
     };
+    // A gate uses `max_replications` without `rel_err`, which would be reported as unused.
     let unlimited = SimulationOptions {
         max_replications: None,
         ..*simulation
     };
     let about_design = design.design.diagnostics_checked(&unlimited, progress);
-    let (checked, other) = (&design.design, baseline.map(|input| &input.design));
     let designs =
         Vec::from_iter(inputs().map(|input| (input.design.scenario(), input.design.files() as _)));
     let mut report = analysis::run(
@@ -229,9 +229,10 @@ pub fn gate(
             .cloned(),
     );
     report.diagnose(about_design);
-    report.settings = settings::of(checked, options);
-    if let Some(other) = other {
-        (report.settings).insert("against".to_owned(), other.source().name().into());
+    report.settings = settings::of(&design.design, options);
+    if let Some(baseline) = baseline {
+        let name = baseline.design.source().name();
+        (report.settings).insert("against".to_owned(), name.into());
     }
     Ok(report)
 }

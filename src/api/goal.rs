@@ -96,11 +96,12 @@ impl Stated<'_> {
         let mut candidates = Vec::from_iter(services.iter().copied().filter(applies));
         if candidates.is_empty() {
             // Without another goal this ends in an error, which needs no pilot run.
-            candidates.extend(services.iter().take(if self.has_other_goal {
-                usize::MAX
+            let count = if self.has_other_goal {
+                services.len()
             } else {
                 1
-            }));
+            };
+            candidates.extend(services.iter().take(count));
         }
         let evaluator = design.evaluator(self.simulation, Purpose::Baseline)?;
         let ranking = || evaluator.ranking((scenario, design.files()), &Silent(progress));
@@ -145,7 +146,7 @@ pub(super) fn with_latency(
     }
     paths.iter().try_fold(design.clone(), |design, path| {
         let invalid = Diagnostic::error("latency-option-invalid");
-        with_option(&design, (path, objective), invalid, progress)
+        with_option(&design, path, objective, invalid, progress)
     })
 }
 
@@ -163,14 +164,15 @@ pub(super) fn after(
         return Err(Error::invalid(Diagnostic::error("after-without-growth")));
     }
     let invalid = Diagnostic::error("after-option-invalid");
-    with_option(design, ("load.after", &time), invalid, progress)
+    with_option(design, "load.after", &time, invalid, progress)
 }
 
 /// Applies an option that is short for an override. `invalid` is the error if the scenario refuses
 /// it; `progress` receives the diagnostics that it adds.
 pub(super) fn with_option(
     design: &Design,
-    (path, value): (&str, &str),
+    path: &str,
+    value: &str,
     invalid: Diagnostic,
     progress: &dyn Progress,
 ) -> Result<Design, Error> {

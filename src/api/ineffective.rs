@@ -53,6 +53,7 @@ pub(super) fn of_all(
 ) -> Vec<Vec<Diagnostic>> {
     let check = |design: &Design| design.diagnostics_checked(simulation, &Silent(progress));
     let by_design = Vec::from_iter(designs.iter().map(check));
+    // An override changes a design that has it and got no warning about it.
     let changes = |design: usize, warning: &Diagnostic| {
         let written = warning.values.get("override");
         let mut set = designs[design].options().set.iter();
@@ -80,6 +81,7 @@ fn unused_options(simulation: &SimulationOptions) -> impl Iterator<Item = Diagno
     limit.into_iter().chain(states)
 }
 
+/// A warning for each override without effect, and for each of `[run]` that an option outranks.
 fn warnings(
     design: &Design,
     request: Request,
@@ -89,6 +91,7 @@ fn warnings(
     let requested = config_of(design);
     let overrides = &design.options().set;
     let mut warnings = Vec::new();
+    // The overrides that have shown no effect so far, each with the design that lacks it.
     let mut suspects = Vec::new();
     for (index, (path, value)) in overrides.iter().enumerate() {
         // One of several compared values may well be the scenario's own.
@@ -124,6 +127,7 @@ fn warnings(
         max_events: requested.max_events.min(MAX_EVENTS),
         ..requested
     };
+    // The pilot runs, then as many refined runs as the event budget allows.
     for refines in [false, true] {
         if suspects.is_empty() {
             return Ok(warnings);

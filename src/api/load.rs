@@ -36,6 +36,15 @@ pub enum LossOrder {
     InSequence,
 }
 
+impl LossOrder {
+    pub(super) fn loss(self) -> Loss {
+        match self {
+            LossOrder::AtOnce => Loss::AtOnce,
+            LossOrder::InSequence => Loss::InSequence,
+        }
+    }
+}
+
 /// Options of [`load`].
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
@@ -85,22 +94,18 @@ pub fn load(
             nodes @ ..=SMALL_CLUSTER => nodes,
             _ => DEFAULT_MAX_LOST,
         }),
-        how: match options.how {
-            LossOrder::AtOnce => Loss::AtOnce,
-            LossOrder::InSequence => Loss::InSequence,
-        },
+        how: options.how.loss(),
         limit: options.limit,
         seed: options.seed.unwrap_or(scenario.run.seed),
     };
     let mut capacity = survey_unless(scenario, design.files(), &query, progress.stop())?;
     capacity.diagnostics = design.diagnostics().to_vec();
     for (shares, is_memory) in scenario.vms.allocated().into_iter().zip([true, false]) {
-        capacity
-            .diagnostics
-            .extend(shares.map(|[all_up, one_lost]| {
-                let note = Diagnostic::note("load-vm-allocation").value("is_memory", is_memory);
-                note.value("all_up", all_up).value("one_lost", one_lost)
-            }));
+        if let Some([all_up, one_lost]) = shares {
+            let note = Diagnostic::note("load-vm-allocation").value("is_memory", is_memory);
+            let note = note.value("all_up", all_up).value("one_lost", one_lost);
+            capacity.diagnostics.push(note);
+        }
     }
     let autoscaled = scenario.autoscaled_services();
     if !autoscaled.is_empty() {

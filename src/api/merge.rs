@@ -1,7 +1,7 @@
 //! [`merge`]: joins the shards of a study.
 
 use super::points::{self, Collector, PointSink, Sweep};
-use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, SimulationOptions, settings};
+use super::{Diagnostic, Error, Manifest, Progress, SimulationOptions, settings};
 use crate::study::batch::Batch;
 use crate::study::opened::Opened;
 use crate::study::store::{self, Purpose};
@@ -94,9 +94,7 @@ pub fn merge_into(
     if !missing.is_empty() {
         host.tell(&missing_points(&batch, &missing));
     }
-    let names: Vec<_> = parts.iter().map(|part| part.to_string_lossy()).collect();
-    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
-    let settings = settings::of_sources(&names, &DesignOptions::default(), options);
+    let settings = settings::of_paths(parts, options);
     Ok(Sweep {
         figures,
         ..host.into_sweep(&batch, &store, interrupted, settings)

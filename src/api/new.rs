@@ -2,6 +2,7 @@
 
 use super::draft::Draft;
 use super::options::{check_range, conflict};
+use super::quantity::with_help;
 use super::{Diagnostic, Error};
 use quorate_core::data::parts::{self, Part};
 pub(crate) use quorate_core::scenario::library::NO_PROFILE;
@@ -159,21 +160,12 @@ fn completed(text: String, options: &NewOptions) -> Result<String, Error> {
         draft.apply(size::standalone(&before)).map_err(refused)?;
     }
     if let Some(price) = &options.price {
-        let invalid = |why: String| {
-            Error::invalid(
-                Diagnostic::error("template-value-invalid")
-                    .value("option", "price")
-                    .value("why", why),
-            )
-        };
-        before.at(MANAGED).ok_or_else(|| {
-            invalid(
-                "only a managed service has a price of its own; servers are in the price list"
-                    .to_owned(),
-            )
-        })?;
-        units::per_hour(price)
-            .map_err(|error| invalid(format!("{}; {}", error.message, error.help)))?;
+        if before.at(MANAGED).is_none() {
+            let why =
+                "only a managed service has a price of its own; servers are in the price list";
+            return Err(invalid_value("price", why));
+        }
+        units::per_hour(price).map_err(|error| invalid_value("price", &with_help(error)))?;
         draft
             .set(&format!("{MANAGED}.price"), price.into())
             .map_err(refused)?;
@@ -288,10 +280,8 @@ impl NewOptions {
         }
         let read =
             |option: &str, given: &Option<String>, parse: fn(&str) -> Result<String, String>| {
-                given.as_deref().map(parse).transpose().map_err(|why| {
-                    let diagnostic = Diagnostic::error("template-value-invalid");
-                    Error::invalid(diagnostic.value("option", option).value("why", why))
-                })
+                let parsed = given.as_deref().map(parse).transpose();
+                parsed.map_err(|why| invalid_value(option, &why))
             };
         #[cfg(feature = "files")]
         super::import::sources::check_profile(self.profile())?;
@@ -310,6 +300,11 @@ impl NewOptions {
             sites,
         })
     }
+}
+
+fn invalid_value(option: &str, why: &str) -> Error {
+    let diagnostic = Diagnostic::error("template-value-invalid");
+    Error::invalid(diagnostic.value("option", option).value("why", why))
 }
 
 fn unknown(name: &str) -> Error {
@@ -334,8 +329,7 @@ fn relocate(name: &str, text: &str) -> String {
 /// Checks a mean time, and returns it as it is written into the scenario.
 pub(crate) fn mean_time(text: &str) -> Result<String, String> {
     let text = &amount::ungrouped(text.trim());
-    let seconds =
-        units::duration_s(text).map_err(|error| format!("{}; {}", error.message, error.help))?;
+    let seconds = units::duration_s(text).map_err(with_help)?;
     match seconds > 0.0 {
         true => Ok(text.trim().to_owned()),
         false => Err("a mean time must be greater than zero".to_owned()),

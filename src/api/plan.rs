@@ -216,7 +216,8 @@ pub fn plan(
         utilisation,
     };
     let (costs, price_warnings) = checked_price_list(
-        (options.cost.as_deref(), options.currency.as_deref()),
+        options.cost.as_deref(),
+        options.currency.as_deref(),
         std::slice::from_ref(design),
         progress,
     )?;
@@ -462,5 +463,5 @@ fn with_demand(
         return Ok(grown);
     };
     let invalid = Diagnostic::error("plan-invalid-load");
-    goal::with_option(&grown, ("load.scale", factor), invalid, progress)
+    goal::with_option(&grown, "load.scale", factor, invalid, progress)
 }

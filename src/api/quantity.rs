@@ -17,8 +17,7 @@ impl Written {
     fn read<E: Error>(self, parse: fn(&str) -> Result<f64, UnitError>) -> Result<f64, E> {
         match self {
             Written::Number(number) => Ok(number),
-            Written::Text(text) => parse(&text)
-                .map_err(|error| E::custom(format!("{}; {}", error.message, error.help))),
+            Written::Text(text) => parse(&text).map_err(|error| E::custom(with_help(error))),
         }
     }
 
@@ -28,6 +27,11 @@ impl Written {
             seconds => Err(E::custom(format!("{seconds} s is a negative duration"))),
         }
     }
+}
+
+/// What is wrong with a quantity and what to write instead, on one line.
+pub(crate) fn with_help(error: UnitError) -> String {
+    format!("{}; {}", error.message, error.help)
 }
 
 /// A duration in a fitting unit, or in seconds where that would round it.

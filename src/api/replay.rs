@@ -56,9 +56,7 @@ pub fn replay(
     progress: &dyn Progress,
 ) -> Result<Replay, Error> {
     options.validate()?;
-    for name in &options.service {
-        design.service_index(name)?;
-    }
+    design.check_services(&options.service)?;
     let faults = faults::script(script.name(), script.text())?;
     let mut scenario = design.scenario().clone();
     scenario.traffic.is_always_followed = true;

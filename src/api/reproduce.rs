@@ -2,7 +2,7 @@
 
 use super::merge::{CommandReader, reopen};
 use super::points::{Collector, SweepPoint};
-use super::{DesignOptions, Diagnostic, Error, Manifest, Progress, Settings, SweepTable, settings};
+use super::{Diagnostic, Error, Manifest, Progress, Settings, SweepTable, settings};
 use crate::study::{Host, history};
 use quorate_analysis::analysis::assumptions::Assumed;
 use serde::{Deserialize, Serialize};
@@ -105,27 +105,22 @@ pub fn reproduce(
     let index = indices[options.position(indices.len())?];
     let point = batch.point(index, &host)?;
     let stored = store.rows(index)?;
-    let (agrees, verdict) = match store.has(index) {
-        false => (None, Diagnostic::note("reproduce-not-saved")),
-        true if stored.len() == point.rows.len()
-            && point
-                .rows
-                .iter()
-                .zip(&stored)
-                .all(|(row, stored)| row.reproduces(stored)) =>
-        {
-            (Some(true), Diagnostic::note("reproduce-agrees"))
-        }
-        true => (Some(false), Diagnostic::warning("reproduce-differs")),
+    let agrees = store.has(index).then(|| {
+        let mut pairs = point.rows.iter().zip(&stored);
+        stored.len() == point.rows.len() && pairs.all(|(new, old)| new.reproduces(old))
+    });
+    let verdict = match agrees {
+        None => Diagnostic::note("reproduce-not-saved"),
+        Some(true) => Diagnostic::note("reproduce-agrees"),
+        Some(false) => Diagnostic::warning("reproduce-differs"),
     };
     let mut diagnostics = host.into_diagnostics();
     diagnostics.push(verdict);
-    let name = saved.to_string_lossy();
     Ok(Reproduction {
         point: SweepPoint::new(&batch, index, &point),
         agrees,
         diagnostics,
-        settings: settings::of_sources(&[&name], &DesignOptions::default(), options),
+        settings: settings::of_paths(&[saved], options),
         assumed: batch.assumed_at(index)?,
         table: batch.table(&[index], point.rows, 1),
     })

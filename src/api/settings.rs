@@ -13,6 +13,17 @@ pub(crate) fn of<O: Serialize + Default>(design: &Design, options: &O) -> Settin
     of_sources(&[design.source().name()], design.options(), options)
 }
 
+/// The settings of a result about files or folders that take no overrides.
+#[cfg(any(feature = "files", feature = "studies"))]
+pub(crate) fn of_paths<O: Serialize + Default>(
+    paths: &[impl AsRef<std::path::Path>],
+    options: &O,
+) -> Settings {
+    let names = Vec::from_iter(paths.iter().map(|path| path.as_ref().to_string_lossy()));
+    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
+    of_sources(&names, &DesignOptions::default(), options)
+}
+
 /// The sources, the overrides, and each option that differs from its default. Keys are spelled as
 /// in the command line's record, so that a report page can show the command for either.
 pub(crate) fn of_sources<O: Serialize + Default>(

@@ -57,9 +57,7 @@ pub fn slo(
     progress: &dyn Progress,
 ) -> Result<SloReport, Error> {
     options.validate()?;
-    for name in &options.service {
-        design.service_index(name)?;
-    }
+    design.check_services(&options.service)?;
     let mut services = design.services();
     services.retain(|name| {
         options.service.is_empty() || options.service.iter().any(|wanted| wanted == name)

@@ -85,7 +85,8 @@ pub(crate) fn price_list(path: Option<&Path>) -> Result<Costs, Error> {
 
 /// The price list for these designs, and the warnings about it.
 pub(super) fn checked_price_list(
-    (path, currency): (Option<&Path>, Option<&str>),
+    path: Option<&Path>,
+    currency: Option<&str>,
     designs: &[Design],
     progress: &dyn Progress,
 ) -> Result<(Costs, Vec<Diagnostic>), Error> {

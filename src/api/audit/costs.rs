@@ -44,14 +44,10 @@ impl Costs {
             .services
             .iter()
             .any(|(_, service)| service.unavailability.estimate > AVERAGING_THRESHOLD);
-        if is_often_down
-            || advice
-                .tried
-                .iter()
-                .filter_map(largest_saving)
-                .any(|saving| saving.saved_minutes.low > 0.0)
-        {
-            let averaged = average(&mut advice, (design, &fixes), &evaluator, progress);
+        let mut savings = advice.tried.iter().filter_map(largest_saving);
+        let has_significant_saving = savings.any(|saving| saving.saved_minutes.low > 0.0);
+        if is_often_down || has_significant_saving {
+            let averaged = average(&mut advice, design, &fixes, &evaluator, progress);
             advice.interrupted |=
                 unless_interrupted(averaged)?.is_none() || advice.baseline.interrupted;
         }
@@ -110,10 +106,12 @@ fn largest_saving(tried: &Tried) -> Option<&Saving> {
 /// Replaces the significant savings by their means over the ranges, as `advise` has them.
 fn average(
     advice: &mut Advice,
-    (design, fixes): (evaluator::Design<'_>, &[Candidate]),
+    design: evaluator::Design<'_>,
+    fixes: &[Candidate],
     evaluator: &Evaluator,
     progress: &dyn Progress,
 ) -> Result<(), RunError> {
+    let (_, files) = design;
     let record = &mut advice.baseline;
     evaluator.add_forecasts(record, design, progress)?;
     for tried in &mut advice.tried {
@@ -126,7 +124,7 @@ fn average(
                 .find(|fix| fix.id == tried.id)
                 .map(|fix| &fix.scenario)
             && let Some(after) = evaluator.forecast_variant(
-                (fixed, design.1),
+                (fixed, files),
                 &saving.service,
                 (before, None),
                 progress,

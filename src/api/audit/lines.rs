@@ -35,7 +35,10 @@ impl Lines<'_> {
     }
 }
 
+/// Prefers the line that defines a node, then one that places a service, then any setting of a table.
+/// The last resort is the first setting that was imported, or the first file.
 fn in_files(site: &ClusterConfig, tables: &[String]) -> Option<Place> {
+    // Each imported item, with the scenario path that it became.
     let mut used: Vec<(&str, &Item)> = Vec::new();
     for file in site.files() {
         (file.root).walk(&mut |_, item| used.extend(item.used_as().map(|path| (path, item))));
@@ -43,6 +46,7 @@ fn in_files(site: &ClusterConfig, tables: &[String]) -> Option<Place> {
     let of_table = |table: &String| {
         let prefix = format!("{table}.");
         let settings = (used.iter()).filter(|(path, _)| path == table || path.starts_with(&prefix));
+        // Prefer the setting that lists the members.
         let setting =
             settings.min_by_key(|(path, _)| (!path.ends_with(".on"), !path.ends_with(".servers")));
         let (_, name) = table.split_once('.')?;

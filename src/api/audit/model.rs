@@ -59,7 +59,13 @@ impl<'a> ModelAudit<'a> {
     /// Drops each machine that matters only for one process, if a rule has reported that process.
     pub fn omit_reported(&mut self, is_reported: impl Fn(&str) -> bool) {
         let processes = &self.scenario.processes;
-        self.groups.retain(|group| !matches!(group[0].processes[..], [only] if group.len() == 1 && matches!(group[0].loss, Loss::Machine(_)) && is_reported(&processes[only].name)));
+        self.groups.retain(|group| {
+            let [point] = &group[..] else { return true };
+            match (point.loss, &point.processes[..]) {
+                (Loss::Machine(_), &[only]) => !is_reported(&processes[only].name),
+                _ => true,
+            }
+        });
     }
 
     /// Whether the loss of a host with several instances stops a service.
@@ -87,12 +93,10 @@ impl<'a> ModelAudit<'a> {
                     _ => return None,
                 };
                 // A container fails only with its host, so this would measure nothing.
-                if matches!(
-                    std::mem::replace(failure, Distribution::Never),
-                    Distribution::Never
-                ) {
+                if matches!(failure, Distribution::Never) {
                     return None;
                 }
+                *failure = Distribution::Never;
             }
             Some(Candidate {
                 id: self.fix_id(group),
@@ -126,46 +130,7 @@ impl<'a> ModelAudit<'a> {
     pub fn findings(&self, lines: &Lines<'_>, costs: &Costs) -> Vec<FindingReport> {
         let of_groups = self.groups.iter().filter_map(|group| {
             let point = &group[0];
-            let (rule, problem, fix) = match point.loss {
-                Loss::Nothing => (
-                    &rules::AVAILABILITY,
-                    message("audit-never-up"),
-                    message("audit-fix-availability"),
-                ),
-                Loss::Host(_) => (
-                    &rules::MACHINE,
-                    message("audit-single-host"),
-                    message("audit-fix-host"),
-                ),
-                Loss::Site(_) => (
-                    &rules::MACHINE,
-                    message("audit-single-site"),
-                    message("audit-fix-site"),
-                ),
-                Loss::Storage(_) => (
-                    &rules::MACHINE,
-                    message("audit-single-storage"),
-                    message("audit-fix-storage"),
-                ),
-                Loss::Machine(_) => (
-                    &rules::MACHINE,
-                    message("audit-single-machine"),
-                    message("audit-fix-machine"),
-                ),
-                Loss::Process { process, .. } => {
-                    let name = &self.scenario.processes[process].name;
-                    (
-                        &rules::PROCESS,
-                        message("audit-single-process").value("process", name),
-                        message("audit-fix-process"),
-                    )
-                }
-                Loss::Path(..) => (
-                    &rules::PATH,
-                    message("audit-single-path"),
-                    message("audit-fix-path"),
-                ),
-            };
+            let (rule, problem, fix) = self.rule_for(point.loss);
             let problem = (problem.services(&point.services))
                 .value("names", self.names(group))
                 .value("reason", &point.reason);
@@ -182,6 +147,50 @@ impl<'a> ModelAudit<'a> {
         of_groups
             .chain(self.low_availability(lines, costs))
             .collect()
+    }
+
+    /// The rule that a loss breaks, with the messages for the problem and its fix.
+    fn rule_for(&self, loss: Loss) -> (&'static ModelRule, Diagnostic, Diagnostic) {
+        match loss {
+            Loss::Nothing => (
+                &rules::AVAILABILITY,
+                message("audit-never-up"),
+                message("audit-fix-availability"),
+            ),
+            Loss::Host(_) => (
+                &rules::MACHINE,
+                message("audit-single-host"),
+                message("audit-fix-host"),
+            ),
+            Loss::Site(_) => (
+                &rules::MACHINE,
+                message("audit-single-site"),
+                message("audit-fix-site"),
+            ),
+            Loss::Storage(_) => (
+                &rules::MACHINE,
+                message("audit-single-storage"),
+                message("audit-fix-storage"),
+            ),
+            Loss::Machine(_) => (
+                &rules::MACHINE,
+                message("audit-single-machine"),
+                message("audit-fix-machine"),
+            ),
+            Loss::Process { process, .. } => {
+                let name = &self.scenario.processes[process].name;
+                (
+                    &rules::PROCESS,
+                    message("audit-single-process").value("process", name),
+                    message("audit-fix-process"),
+                )
+            }
+            Loss::Path(..) => (
+                &rules::PATH,
+                message("audit-single-path"),
+                message("audit-fix-path"),
+            ),
+        }
     }
 
     fn low_availability(&self, lines: &Lines<'_>, costs: &Costs) -> Vec<FindingReport> {

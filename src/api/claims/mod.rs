@@ -5,9 +5,7 @@ mod examples;
 
 use super::observer::WithRows;
 use super::options::{check_range, check_replications};
-use super::{
-    ClaimReport, ClaimsReport, DesignOptions, Diagnostic, Error, Preset, Progress, settings,
-};
+use super::{ClaimReport, ClaimsReport, Diagnostic, Error, Preset, Progress, settings};
 use book::{Book, Inputs};
 use examples::Reporter;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
@@ -98,12 +96,10 @@ pub fn claims(
     if interrupted && claims.is_empty() {
         return Err(Error::Interrupted);
     }
-    let names: Vec<_> = paths.iter().map(|path| path.to_string_lossy()).collect();
-    let names: Vec<&str> = names.iter().map(AsRef::as_ref).collect();
     Ok(ClaimsReport {
         diagnostics,
         assumed: Assumed::merged(&assumed),
-        settings: settings::of_sources(&names, &DesignOptions::default(), options),
+        settings: settings::of_paths(&paths, options),
         ..ClaimsReport::new(claims, interrupted)
     })
 }

@@ -29,12 +29,9 @@ pub(super) fn warn_of_spared_causes(
     for ((outcome, (_, assumptions)), scenario) in outcomes.iter_mut().zip(assumed).zip(scenarios) {
         // A provider's availability covers all causes.
         if !scenario.has_nodes {
-            outcome.diagnose(
-                scenarios
-                    .iter()
-                    .any(|other| other.has_nodes)
-                    .then(|| Diagnostic::warning("compare-availability-stated")),
-            );
+            if scenarios.iter().any(|other| other.has_nodes) {
+                outcome.diagnose([Diagnostic::warning("compare-availability-stated")]);
+            }
             continue;
         }
         // A single site has no inter-site link, so it does not omit that link's partitions.

@@ -63,13 +63,7 @@ impl ConfigurationFiles {
 
     /// The record of these files and of the options in a result.
     pub(crate) fn settings<O: Serialize + Default>(&self, options: &O) -> Settings {
-        let paths: Vec<_> = self
-            .paths
-            .iter()
-            .map(|path| path.to_string_lossy())
-            .collect();
-        let paths: Vec<&str> = paths.iter().map(AsRef::as_ref).collect();
-        let mut settings = settings::of_sources(&paths, &Default::default(), options);
+        let mut settings = settings::of_paths(&self.paths, options);
         if !self.hosts.is_empty() {
             let hosts = self.hosts.iter();
             let hosts = hosts.map(|(name, path)| format!("{name}={}", path.display()));
