@@ -61,8 +61,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
     arguments.services.check_designs(&[&design])?;
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::advise(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
@@ -93,14 +92,9 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
 fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
     let best = report.recommended();
     if let Some(best) = best.filter(|best| changes::is_remedy(&best.id)) {
-        let profile = arguments.change.profile.iter();
         let run = Next::new("run").path(&arguments.scenario);
-        let run = profile.fold(run, |run, profile| run.option("profile", profile));
-        let run = best
-            .set
-            .iter()
-            .fold(run, |run, pair| run.option("set", pair));
-        return run.keeping(&["lang"]);
+        let run = run.options("profile", &arguments.change.profile);
+        return run.options("set", &best.set).keeping(&["lang"]);
     }
     let about = |command| {
         let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);

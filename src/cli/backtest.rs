@@ -75,8 +75,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load_without_notes(&arguments.scenario)?;
     let records = record_options::read(&arguments.records)?;
-    let folder = arguments.output.out.as_deref();
-    let output = folder.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut result = api::backtest(&design, &records, &options, &progress)?;
     invocation::record(&mut result.settings);
@@ -95,8 +94,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
         Format::Csv => text::csv(&result),
     })?;
     if arguments.output.format == Format::Csv {
-        let diagnostics = result.diagnostics.iter();
-        (diagnostics.filter(|note| !note.is_about_input())).for_each(say::diagnostic);
+        say::diagnostics_of_result(&result.diagnostics);
     }
     if let Some(output) = output {
         output.text("backtest.json", &json)?;
@@ -106,10 +104,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
             presentation::language(),
         ))?;
     }
-    Ok(match result.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(result.interrupted))
 }
 
 /// Suggests splitting the record in the middle; after that, `explain` for the causes that it lacks.
@@ -118,9 +113,9 @@ fn next(arguments: &BacktestArguments, result: &Backtest) -> Next {
         let explain = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
         return explain.keeping(&["lang"]);
     }
-    let middle = result
-        .zone
-        .date(result.period_s.0.midpoint(result.period_s.1));
+    let (from_s, to_s) = result.period_s;
+    let middle = result.zone.date(from_s.midpoint(to_s));
+    // Repeat the typed command, with the new option before any `--`.
     let words = invocation::words().into_iter().skip(1);
     let words = words.skip_while(|word| word != "backtest").skip(1);
     let (before, after) = (words.clone(), words.skip_while(|word| word != "--"));

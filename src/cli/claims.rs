@@ -62,8 +62,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
         effort: arguments.level.preset(),
         plays: arguments.plays,
     };
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new("claims", arguments.output.no_progress);
     let mut report = api::claims(&arguments.places, &options, &progress)?;
     invocation::record(&mut report.settings);
@@ -110,8 +109,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
 /// The counter-example of the most urgent claim, or else the evidence for all of them.
 fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
     let first = *summary::by_urgency(report).first()?;
-    let paths = arguments.places.iter();
-    let next = paths.fold(Next::new("claims"), |next, path| next.path(path));
+    let next = Next::new("claims").paths(&arguments.places);
     let next = match (&first.counterexample, &arguments.only[..]) {
         // `--claim` splits its value at commas.
         (Some(_), _) if !first.id.contains(',') => {

@@ -1,6 +1,7 @@
 //! `--nodes`, `--mtbf` and the other flags that stand for a short override.
 
 use crate::api::new::availability;
+use crate::api::quantity::with_help;
 use clap::{Arg, ArgMatches, Command};
 use quorate_analysis::report::files::json::Settings;
 use quorate_core::diagnostic::message;
@@ -129,7 +130,9 @@ pub(super) fn overrides(matches: &ArgMatches) -> Vec<(String, String)> {
     for input in &INPUTS {
         if let Ok(Some(value)) = matches.try_get_one::<String>(input.id) {
             // Unlike the override `nodes`, a size says whether there is a witness.
-            all.extend((input.flag == "nodes").then(|| (WITNESS.to_owned(), false.to_string())));
+            if input.flag == "nodes" {
+                all.push((WITNESS.to_owned(), false.to_string()));
+            }
             all.push((input.path().to_owned(), value.clone()));
         }
     }
@@ -212,7 +215,7 @@ fn unambiguous(text: &str) -> Result<String, String> {
 
 fn time(text: &str) -> Result<String, String> {
     let text = unambiguous(if text == "0" { "0s" } else { text })?;
-    units::mean_s(&text).map_err(|error| format!("{}; {}", error.message, error.help))?;
+    units::mean_s(&text).map_err(with_help)?;
     Ok(text)
 }
 
@@ -230,14 +233,13 @@ fn rate(text: &str) -> Result<String, String> {
         .iter()
         .find_map(|unit| text.strip_suffix(unit));
     let text = bare.map_or(text.clone(), |count| format!("{count}/s"));
-    match units::rate_per_s(&text).map_err(|error| format!("{}; {}", error.message, error.help))? {
+    match units::rate_per_s(&text).map_err(with_help)? {
         0.0 => Err("a rate must be greater than zero".to_owned()),
         rate => Ok(format!("{rate}/s")),
     }
 }
 
 fn price(text: &str) -> Result<String, String> {
-    let amount = units::per_hour(&unambiguous(text)?)
-        .map_err(|error| format!("{}; {}", error.message, error.help))?;
+    let amount = units::per_hour(&unambiguous(text)?).map_err(with_help)?;
     Ok(format!("{amount}/h"))
 }

@@ -73,8 +73,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         arguments.effort.describe(first);
     }
     let format = arguments.output.format;
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new("compare", arguments.output.no_progress);
     let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = CompareOptions {
@@ -146,12 +145,9 @@ fn next(
     let can_grow = is_default_size && invocation::value("effort") != Some("thorough");
     let next = if compared.is_undecided() && can_grow {
         let (last, others) = paths.split_last()?;
-        let again = others
-            .iter()
-            .fold(Next::new("compare"), |next, path| next.path(path));
+        let again = Next::new("compare").paths(others);
         let again = again.scenario(last, change).option("effort", "thorough");
-        let services = arguments.services.only.iter();
-        let again = services.fold(again, |next, name| next.option("service", name));
+        let again = again.options("service", &arguments.services.only);
         again.keeping(&[
             "seed",
             "horizon",

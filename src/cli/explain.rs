@@ -61,12 +61,7 @@ pub struct ExplainArguments {
 pub fn explain(arguments: &ExplainArguments) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments
-        .output
-        .out
-        .as_deref()
-        .map(Output::new)
-        .transpose()?;
+    let output = Output::requested(&arguments.output)?;
     match (arguments.outage, arguments.risk) {
         (None, None) => all_downtime(arguments, &design, output),
         (number, _) => one_outage(arguments, number.unwrap_or(1), &design, output),
@@ -102,10 +97,7 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
     if let Some(output) = output {
         output.text("reasons.json", &json)?;
     }
-    Ok(match explanation.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(explanation.interrupted))
 }
 
 /// `advise` for a service with downtime; else `explore`, which finds the faults that would stop it.
@@ -134,11 +126,8 @@ fn one_outage(
     let mut report = api::outage(design, &options, &Progress::new(design.name(), true))?;
     invocation::record(&mut report.settings);
 
-    let diagnostics = report.diagnostics.iter();
-    diagnostics
-        .filter(|note| !note.is_about_input())
-        .for_each(say::diagnostic);
-    let language = presentation::wording().language();
+    say::diagnostics_of_result(&report.diagnostics);
+    let language = presentation::language();
     let labels = |service: &str| design.label(service, language).to_owned();
     let next = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
     output::print(&match arguments.output.format {

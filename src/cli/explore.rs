@@ -49,12 +49,7 @@ pub struct ExploreArguments {
 pub fn explore(arguments: &ExploreArguments) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments
-        .output
-        .out
-        .as_deref()
-        .map(Output::new)
-        .transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let options = ExploreOptions {
         lost: arguments.lost,
         order: arguments.order,
@@ -71,7 +66,7 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     let json = json::indented(&result);
     result.exploration.reword(presentation::wording());
     let exploration = &result.exploration;
-    let language = presentation::wording().language();
+    let language = presentation::language();
     let labels = |service: &str| design.label(service, language).to_owned();
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
@@ -92,10 +87,7 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
         }
         scripts(&output, exploration, arguments)?;
     }
-    Ok(match exploration.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(exploration.interrupted))
 }
 
 /// A replay of the smallest cut or the worst harm if scripts are written, or else the overload or
@@ -116,7 +108,7 @@ fn next(result: &FullExploration, arguments: &ExploreArguments) -> Next {
 fn replay_of(file: &str, arguments: &ExploreArguments) -> Option<Next> {
     let next = Next::new("replay").scenario(&arguments.scenario, &arguments.change);
     let next = next.path(&arguments.output.out.as_ref()?.join(file));
-    Some((arguments.seed.iter()).fold(next, |next, seed| next.option("seed", seed)))
+    Some(next.options("seed", arguments.seed))
 }
 
 /// The replay of the worst harm to data, which takes precedence over any cut sequence.

@@ -48,8 +48,8 @@ pub struct FitArguments {
 pub fn fit(arguments: &FitArguments) -> Outcome {
     if arguments.series.demand {
         let options = arguments.series.options(&arguments.record);
-        let targets = (arguments.output.as_deref(), arguments.out.as_deref());
-        return fit_demand::fit(&arguments.records, &options, targets, arguments.format);
+        let (file, folder) = (arguments.output.as_deref(), arguments.out.as_deref());
+        return fit_demand::fit(&arguments.records, &options, file, folder, arguments.format);
     }
     let options = FitOptions {
         record: arguments.record.options(),
@@ -58,9 +58,8 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
     options.validate()?;
     let prints_profile = arguments.output.as_deref() == Some(Path::new("-"));
     let file = arguments.output.as_deref().filter(|_| !prints_profile);
-    if let Some(file) = file.filter(|file| file.exists()) {
-        let file = file.display();
-        return Err(format!("{file} already exists; choose another file with -o").into());
+    if let Some(file) = file {
+        super::overwrite::refuse_existing(file)?;
     }
     let mut fit = api::fit(&record_options::read(&arguments.records)?, &options)?;
     let folder = arguments.out.as_deref().map(Output::new).transpose()?;

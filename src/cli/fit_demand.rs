@@ -73,7 +73,8 @@ impl DemandArguments {
 pub(super) fn fit(
     files: &[PathBuf],
     options: &DemandOptions,
-    (target, out): (Option<&Path>, Option<&Path>),
+    target: Option<&Path>,
+    out: Option<&Path>,
     format: Format,
 ) -> Outcome {
     options.validate()?;
@@ -81,9 +82,7 @@ pub(super) fn fit(
     let file = target.filter(|_| !prints_fit);
     if let Some(file) = file {
         let name = file.display();
-        if file.exists() {
-            return Err(format!("{name} already exists; choose another file with -o").into());
-        }
+        super::overwrite::refuse_existing(file)?;
         if file.extension().is_none_or(|ending| ending != "toml") {
             return Err(
                 format!("{name} must end in .toml, by which a scenario recognises a fit").into(),

@@ -181,12 +181,7 @@ impl GateArguments {
             let input = GateInput::from_path(path, &self.change.design_options(), &progress)?;
             let warnings = input.design().diagnostics().iter();
             for warning in warnings.filter(|note| note.severity != Severity::Note) {
-                match warning.values.contains_key("place") {
-                    true => say::diagnostic(warning),
-                    false => {
-                        say::diagnostic(&warning.clone().value("design", input.design().name()))
-                    }
-                }
+                options::warn_of_design(warning, input.design());
             }
             Ok::<_, api::Error>(input)
         };
@@ -271,8 +266,7 @@ impl GateArguments {
                     "seed",
                     "horizon",
                 ];
-                let next =
-                    (self.service.iter()).fold(next, |next, name| next.option("service", name));
+                let next = next.options("service", &self.service);
                 next.keeping(&kept).option("max-replications", runs)
             }
             _ if path.is_dir() => Next::new("audit").path(path).keeping(&["profile"]),

@@ -75,14 +75,12 @@ impl SourceOptions {
 
     /// Another command on the same files.
     pub(super) fn command(&self, name: &str, facts: &FactOptions) -> Next {
-        let next = (self.paths.iter()).fold(Next::new(name), |next, path| next.path(path));
+        let next = Next::new(name).paths(&self.paths);
         let mut next = self.hosts.iter().fold(next, |next, (name, path)| {
             next.option("host", format!("{name}={}", path.display()))
         });
         for (option, values) in facts.facts().arguments() {
-            next = values
-                .iter()
-                .fold(next, |next, value| next.option(option, value));
+            next = next.options(option, values);
         }
         next.keeping(&["containers", "profile", "lang"])
     }

@@ -117,9 +117,7 @@ fn side_by_side(
                 &Assumed::merged(&Vec::from_iter(assumed)),
                 |wording| loads::of(&analyses, wording),
                 arguments.scenarios.split_last().map(|(last, others)| {
-                    let next = others
-                        .iter()
-                        .fold(Next::new("compare"), |next, path| next.path(path));
+                    let next = Next::new("compare").paths(others);
                     next.scenario(last, &arguments.change).keeping(&["lang"])
                 }),
             )
@@ -160,14 +158,11 @@ fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scena
                 .filter(|claim| 0.0 < *claim && *claim < 1.0);
             let stated = service.and_then(|name| scenario.targets.get(name).copied());
             let target = trimmed_percent(stated.or(claim).unwrap_or(DEFAULT_TARGET));
-            (service
-                .into_iter()
-                .fold(about("plan"), |next, name| next.option("service", name)))
-            .option("target", format!("{target}%"))
-            .option(
-                "utilisation",
-                format!("{}%", trimmed_percent(analysis.limit)),
-            )
+            let limit = trimmed_percent(analysis.limit);
+            about("plan")
+                .options("service", service)
+                .option("target", format!("{target}%"))
+                .option("utilisation", format!("{limit}%"))
         }
         _ => about("run"),
     };

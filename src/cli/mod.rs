@@ -180,6 +180,16 @@ pub enum Ending {
     Interrupted,
 }
 
+impl Ending {
+    fn ok_unless_interrupted(is_interrupted: bool) -> Ending {
+        if is_interrupted {
+            Ending::Interrupted
+        } else {
+            Ending::Ok
+        }
+    }
+}
+
 /// What every command returns.
 pub type Outcome = Result<Ending, Failure>;
 

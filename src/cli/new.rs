@@ -97,13 +97,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
         output::print(&text)?;
         return Ok(Ending::Ok);
     }
-    if file.exists() {
-        let message = format!(
-            "{} already exists; choose another file with -o",
-            file.display()
-        );
-        return Err(message.into());
-    }
+    super::overwrite::refuse_existing(&file)?;
     super::overwrite::write_unchecked(&file, text.as_bytes())?;
     let next = Next::new("run").path(&file);
     say::note(&format!("Wrote {}.\nNext: {next}", file.display()));

@@ -7,7 +7,7 @@ use quorate_analysis::report::escape::shell_word;
 use quorate_core::scenario::Scenario;
 
 use std::fmt;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 /// A command line of the program.
 pub(super) struct Next {
@@ -47,6 +47,11 @@ impl Next {
         }
     }
 
+    /// Adds several files or folders.
+    pub fn paths(self, paths: &[PathBuf]) -> Next {
+        paths.iter().fold(self, |next, path| next.path(path))
+    }
+
     /// Adds `--name value`.
     pub fn option(self, name: &str, value: impl fmt::Display) -> Next {
         match value.to_string() {
@@ -55,11 +60,17 @@ impl Next {
         }
     }
 
+    /// Adds `--name value` for each value of a list or an `Option`.
+    pub fn options(mut self, name: &str, values: impl IntoIterator<Item: fmt::Display>) -> Next {
+        for value in values {
+            self = self.option(name, value);
+        }
+        self
+    }
+
     /// Adds a scenario with its profile and overrides, so that the command is about the same design.
     pub fn scenario(self, path: &Path, options: &ScenarioOptions) -> Next {
-        let next = (options.profile.iter()).fold(self.path(path), |next, profile| {
-            next.option("profile", profile)
-        });
+        let next = self.path(path).options("profile", &options.profile);
         let program = super::Arguments::command();
         let set = common_inputs::as_options(
             &options.set,

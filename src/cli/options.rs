@@ -4,6 +4,7 @@ use super::level::LevelOptions;
 use super::threads::ThreadOptions;
 use super::{Failure, common_inputs, say};
 use crate::api::options::{MAX_DURATION_YEARS, MAX_YEARS, REPLICATIONS, STATES};
+use crate::api::quantity::with_help;
 use crate::api::{self, Design, DesignOptions, Severity, SimulationOptions, Source};
 use clap::{ArgMatches, Args, Command, FromArgMatches, ValueEnum};
 use quorate_analysis::report::text::numbers::counted;
@@ -230,10 +231,15 @@ pub(super) fn announce_after(path: &Path, design: &Design, earlier: &[Design]) {
             .all(|other| !other.diagnostics().contains(remark))
     });
     for warning in diagnostics.filter(|note| note.severity != Severity::Note) {
-        match warning.values.contains_key("place") {
-            true => say::diagnostic(warning),
-            false => say::diagnostic(&warning.clone().value("design", design.name())),
-        }
+        warn_of_design(warning, design);
+    }
+}
+
+/// Prints a warning with the name of its design, unless it has a file position.
+pub(super) fn warn_of_design(warning: &api::Diagnostic, design: &Design) {
+    match warning.values.contains_key("place") {
+        true => say::diagnostic(warning),
+        false => say::diagnostic(&warning.clone().value("design", design.name())),
     }
 }
 
@@ -307,8 +313,7 @@ fn path_and_value(text: &str) -> Result<(String, String), String> {
 
 /// Parses a duration argument.
 pub fn duration(text: &str) -> Result<Nanos, String> {
-    let seconds =
-        units::duration_s(text).map_err(|error| format!("{}; {}", error.message, error.help))?;
+    let seconds = units::duration_s(text).map_err(with_help)?;
     if seconds <= 0.0 || seconds > MAX_DURATION_YEARS * Nanos::SECONDS_PER_YEAR {
         return Err("write a duration longer than zero and at most 200 years".to_owned());
     }

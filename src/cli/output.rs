@@ -1,6 +1,7 @@
 //! Writes results to stdout and to a folder. Each file is written under a temporary name and then
 //! renamed, so an interruption leaves the old or the new version.
 
+use super::options::OutputOptions;
 use super::retention::{self, Destination};
 use super::{Failure, figure_size, interrupted, overwrite, presentation, progress, say};
 use quorate_analysis::analysis::decision::Decision;
@@ -84,6 +85,11 @@ impl Output {
         })
     }
 
+    /// The folder of `--out`, if that was given.
+    pub(super) fn requested(options: &OutputOptions) -> Result<Option<Output>, Failure> {
+        options.out.as_deref().map(Output::new).transpose()
+    }
+
     /// Writes a text file. Write the JSON result first: it determines whether this command may
     /// replace the result in the folder.
     pub fn text(&self, name: &str, text: &str) -> Result<(), Failure> {
@@ -121,13 +127,13 @@ impl Output {
     pub(super) fn figure(&self, name: &str, chart: Option<&Chart>) -> Result<(), Failure> {
         match chart {
             Some(chart) => self.chart(name, chart),
-            None => forget_figure(self.open_folder("", None)?, name),
+            None => forget_figure(self.written_folder()?, name),
         }
     }
 
     /// Draws figures by name, and removes those of an earlier result that this one lacks.
     pub(super) fn charts(&self, charts: &[(&str, Option<Chart>)]) -> Result<(), Failure> {
-        let folder = self.open_folder("", None)?;
+        let folder = self.written_folder()?;
         for (name, chart) in charts {
             self.figure(name, chart.as_ref())?;
         }
@@ -147,7 +153,7 @@ impl Output {
         decision: Option<&Decision>,
     ) -> Result<(), Failure> {
         let drawn = pictures::designs::all_in(designs, decision, presentation::language());
-        let folder = self.open_folder("", None)?;
+        let folder = self.written_folder()?;
         for name in FIGURES {
             if !drawn.iter().any(|(other, _)| *other == name) {
                 forget_figure(folder, name)?;
@@ -180,13 +186,11 @@ impl Output {
             Some(text) => self.choose_folder(name, text)?,
             None => self.folder.clone(),
         };
-        Ok(&self
-            .open
-            .get_or_init(|| Open {
-                folder,
-                _lock: lock,
-            })
-            .folder)
+        let open = self.open.get_or_init(|| Open {
+            folder,
+            _lock: lock,
+        });
+        Ok(&open.folder)
     }
 
     /// Chooses the folder for a result, and moves or removes the files of the previous one.
@@ -226,14 +230,13 @@ impl Output {
     /// Moves a result with its figures into another folder.
     fn set_aside(&self, name: &str, earlier: &Path) -> std::io::Result<()> {
         fs::create_dir_all(earlier)?;
-        let figures = FIGURES.iter().flat_map(|figure| files_of(figure));
-        let of_comparison = files_of(pictures::decision::NAME).into_iter();
-        let of_comparison = of_comparison.chain(["report.html".to_owned()]);
-        for file in [name.to_owned(), "replications.csv".to_owned()]
-            .into_iter()
-            .chain(figures)
-            .chain(of_comparison.filter(|_| name == "compare.json"))
-        {
+        let mut files = vec![name.to_owned(), "replications.csv".to_owned()];
+        files.extend(FIGURES.into_iter().flat_map(files_of));
+        if name == "compare.json" {
+            files.extend(files_of(pictures::decision::NAME));
+            files.push("report.html".to_owned());
+        }
+        for file in files {
             let from = self.folder.join(&file);
             if from.exists() {
                 fs::rename(from, earlier.join(file))?;

@@ -23,6 +23,15 @@ pub(super) fn write_unchecked(path: &Path, bytes: &[u8]) -> Result<(), Failure> 
     replace(path, bytes).map_err(|error| format!("cannot write {}: {error}", path.display()).into())
 }
 
+/// Refuses an existing file as the target of `-o`.
+pub(super) fn refuse_existing(path: &Path) -> Result<(), Failure> {
+    if path.exists() {
+        let file = path.display();
+        return Err(format!("{file} already exists; choose another file with -o").into());
+    }
+    Ok(())
+}
+
 /// Refuses to write a file that the command line names as an input.
 pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
     let Ok(target) = path.canonicalize() else {
@@ -49,6 +58,7 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
     }
 }
 
+/// Guesses from the contents and the extension whether `old` is a result of the same kind as `new`.
 fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
     let [old, new] = [old, new].map(String::from_utf8_lossy);
     let has_ending = |ending: &str| path.extension().is_some_and(|actual| actual == ending);

@@ -103,8 +103,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::plan(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
@@ -144,7 +143,7 @@ fn next(arguments: &PlanArguments, report: &PlanReport) -> Option<Next> {
     let next = Next::new(command)
         .path(&arguments.scenario)
         .keeping(&["profile"]);
-    let next = (design.set.iter()).fold(next, |next, pair| next.option("set", pair));
+    let next = next.options("set", &design.set);
     let next = match design.meets {
         true => next,
         false => next.option("service", &report.target.service),

@@ -82,7 +82,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
         super::overwrite::refuse_input(path)?;
         super::overwrite::write_unchecked(path, &trace::encode(timeline))?;
     }
-    let language = presentation::wording().language();
+    let language = presentation::language();
     let labels = |service: &str| design.label(service, language).to_owned();
     let has_operators = !design.scenario().operators.is_empty();
     // `explore` does not model overload.
@@ -107,14 +107,8 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
     if let Some(folder) = folder {
         write(&folder, &replay)?;
     }
-    let diagnostics = replay.diagnostics.iter();
-    diagnostics
-        .filter(|note| !note.is_about_input())
-        .for_each(say::diagnostic);
-    Ok(match replay.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    say::diagnostics_of_result(&replay.diagnostics);
+    Ok(Ending::ok_unless_interrupted(replay.interrupted))
 }
 
 fn write(folder: &Output, replay: &Replay) -> Result<(), Failure> {

@@ -40,8 +40,7 @@ pub fn run(arguments: &RunArguments) -> Outcome {
     arguments.services.check_designs(&[&design])?;
     arguments.effort.describe(&design);
     let format = arguments.output.format;
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress)
         .reading_rows(output.is_some() || format == Format::Csv);
     let options = RunOptions {

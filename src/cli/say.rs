@@ -66,6 +66,12 @@ pub fn detail(text: impl FnOnce() -> String) {
     }
 }
 
+/// Prints diagnostics, except those about the input, which are printed when it is read.
+pub(super) fn diagnostics_of_result(diagnostics: &[Diagnostic]) {
+    let of_result = diagnostics.iter().filter(|note| !note.is_about_input());
+    of_result.for_each(diagnostic);
+}
+
 /// Prints a diagnostic, after the name of its design if it has one.
 pub(super) fn diagnostic(diagnostic: &Diagnostic) {
     let design = diagnostic

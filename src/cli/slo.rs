@@ -56,12 +56,7 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load_without_notes(&arguments.scenario)?;
-    let output = arguments
-        .output
-        .out
-        .as_deref()
-        .map(Output::new)
-        .transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::slo(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
@@ -85,10 +80,7 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     if let Some(output) = output {
         output.text("slo.json", &json)?;
     }
-    Ok(match report.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(report.interrupted))
 }
 
 /// `plan` sizes a design for a latency objective; `advise` improves its availability.

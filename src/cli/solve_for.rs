@@ -58,8 +58,7 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments.output.out.as_deref();
-    let output = output.map(Output::new).transpose()?;
+    let output = Output::requested(&arguments.output)?;
     let progress = Progress::new(design.name(), arguments.output.no_progress);
     let mut report = api::solve_for(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
@@ -88,10 +87,7 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     if let Some(output) = output {
         output.text("solve-for.json", &json)?;
     }
-    Ok(match report.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(report.interrupted))
 }
 
 /// `run` shows all services with the answer. Without an answer, `explain` shows what else matters.
@@ -108,5 +104,5 @@ fn next(arguments: &SolveForArguments, report: &SolveForReport, latency: Option<
     });
     let objective = |text| format!("service.{}.demand.latency={text}", report.service);
     let set = set.chain(latency.map(objective));
-    (set.fold(about("run"), |next, pair| next.option("set", pair))).keeping(&["lang"])
+    about("run").options("set", set).keeping(&["lang"])
 }

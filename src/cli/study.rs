@@ -144,10 +144,7 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
     let next = |best: &BestPoint| match &output.out {
         Some(folder) => Some(check(folder, best)),
         None => {
-            let again = arguments
-                .parts
-                .iter()
-                .fold(Next::new("merge"), |next, part| next.path(part));
+            let again = Next::new("merge").paths(&arguments.parts);
             Some(again.option("out", "outputs/merged").keeping(&["lang"]))
         }
     };
@@ -169,7 +166,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
     progress.clear();
     let result = result?;
     let table = &result.table;
-    let language = presentation::wording().language();
+    let language = presentation::language();
     let labels = |service: &str| match &result.point.run {
         Some(run) => run.label(service, language).to_owned(),
         None => service.to_owned(),

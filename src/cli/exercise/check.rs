@@ -31,7 +31,7 @@ pub(in crate::cli) fn check(
     options: &CheckOptions,
 ) -> Result<Checked, Failure> {
     let files = DiskFiles::around(Path::new(file.path()));
-    let keys = file.keys(&files, presentation::wording().language())?;
+    let keys = file.keys(&files, presentation::language())?;
     let mut remarks = Vec::new();
     let mut warnings = unused_numbers(file);
     for (variation, key) in file.variations().zip(&keys) {

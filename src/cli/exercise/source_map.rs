@@ -54,6 +54,7 @@ pub(super) fn origin(
         .and_then(|template| fill(template.as_str()?))
         .unwrap_or_default();
     let (mut position, mut start) = ((1, 1), content(string).start);
+    // The pieces alternate between rendered text and the offset in a marker.
     for (index, piece) in filled.split(MARK).enumerate() {
         if index % 2 == 0 {
             position = piece.chars().fold(position, |(line, column), c| match c {

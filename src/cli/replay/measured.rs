@@ -80,7 +80,7 @@ pub(super) fn compare(
     let mut result = api::replay_measured(design, script, &log, &options, &progress)?;
     invocation::record(&mut result.settings);
 
-    let service = design.label(&result.service, presentation::wording().language());
+    let service = design.label(&result.service, presentation::language());
     let details = summary::measured::details(&result, service, presentation::wording());
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
@@ -109,8 +109,5 @@ pub(super) fn compare(
             pictures::measured::chart(&result, presentation::language()),
         )])?;
     }
-    Ok(match result.interrupted {
-        true => Ending::Interrupted,
-        false => Ending::Ok,
-    })
+    Ok(Ending::ok_unless_interrupted(result.interrupted))
 }

@@ -49,11 +49,7 @@ impl SbatchOption {
         let (name, rest) = text.split_at(length);
         let (value, rest) = match rest.strip_prefix('=') {
             Some(rest) => value(rest),
-            None if rest.is_empty()
-                || rest.starts_with(' ') && begins_option(rest.trim_start()) =>
-            {
-                (None, rest)
-            }
+            None if ends_option(rest) => (None, rest),
             None => value(rest.trim_start()),
         };
         let (name, value) = (name.to_owned(), value.map(str::to_owned));
@@ -75,20 +71,25 @@ fn begins_option(text: &str) -> bool {
     name.is_some_and(|name| name.starts_with(|first: char| first.is_ascii_alphabetic()))
 }
 
+/// Whether nothing or another option follows.
+fn ends_option(rest: &str) -> bool {
+    rest.is_empty() || rest.starts_with(' ') && begins_option(rest.trim_start())
+}
+
 /// A value, in quotes or up to the next option, and the rest.
 fn value(text: &str) -> (Option<&str>, &str) {
-    let ends =
-        |rest: &str| rest.is_empty() || rest.starts_with(' ') && begins_option(rest.trim_start());
     for quote in ['"', '\''] {
         let quoted = text
             .strip_prefix(quote)
             .and_then(|tail| tail.split_once(quote));
-        if let Some((value, rest)) = quoted.filter(|(_, rest)| ends(rest)) {
+        if let Some((value, rest)) = quoted.filter(|(_, rest)| ends_option(rest)) {
             return (Some(value), rest);
         }
     }
     let mut spaces = text.match_indices(' ').map(|(at, _)| at);
-    let end = spaces.find(|at| ends(&text[*at..])).unwrap_or(text.len());
+    let end = spaces
+        .find(|at| ends_option(&text[*at..]))
+        .unwrap_or(text.len());
     (Some(&text[..end]), &text[end..])
 }
 
