@@ -104,33 +104,19 @@ fn baseline_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Opti
             .map(|(_, target)| target.to_string());
     }
     let mut services = scenario.services.iter();
-    let variable = services.find_map(|service| {
-        Variable::named(
-            path.trim_end_matches(".mean"),
-            design,
-            scenario,
-            &service.name,
-        )
-        .ok()
-    });
+    let name = path.trim_end_matches(".mean");
+    let variable =
+        services.find_map(|service| Variable::named(name, design, scenario, &service.name).ok());
     match variable {
         Some(Variable::Count { now, .. }) => Some(now.to_string()),
         Some(Variable::Values(settings) | Variable::OfLoad(settings)) => {
             let setting = settings.first()?;
-            Some(
-                setting
-                    .mean_s(design.files)
-                    .map_or(setting.value.clone(), |mean| format!("{mean}s")),
-            )
+            let mean_s = setting.mean_s(design.files);
+            Some(mean_s.map_or(setting.value.clone(), |mean| format!("{mean}s")))
         }
-        _ => Some(
-            design
-                .document()
-                .ok()?
-                .at(path)?
-                .toml()
-                .trim_matches('"')
-                .to_owned(),
-        ),
+        _ => {
+            let written = design.document().ok()?.at(path)?.toml();
+            Some(written.trim_matches('"').to_owned())
+        }
     }
 }

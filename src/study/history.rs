@@ -127,7 +127,9 @@ impl Manifest {
         let (ours, mut theirs) = (ours.batch(), theirs.batch());
         // Scenarios differ even if only in a value that every point overrides.
         let mut sources = ours.sources.iter().zip(theirs.sources).zip(&self.scenarios);
-        if let Some((_, input)) = sources.find(|((a, b), _)| unchanged(a) != unchanged(b)) {
+        if let Some((_, input)) =
+            sources.find(|((a, b), _)| base_fingerprint(a) != base_fingerprint(b))
+        {
             return Some(&input.name);
         }
         if self.by_meaning && other.by_meaning && self.hash == other.hash {
@@ -137,7 +139,8 @@ impl Manifest {
         (theirs.request, theirs.scripts) = (ours.request, ours.scripts);
         let differs = |index: &usize| {
             let [a, b] = [&ours, &theirs].map(|batch| batch.fingerprinted(*index).ok());
-            a.zip(b).is_none_or(|(a, b)| a.1.meaning != b.1.meaning)
+            a.zip(b)
+                .is_none_or(|((_, a), (_, b))| a.meaning != b.meaning)
         };
         let index = (0..ours.points.count().min(theirs.points.count())).find(differs)?;
         Some(&self.scenarios[ours.points.scenario(index)].name)
@@ -145,7 +148,7 @@ impl Manifest {
 }
 
 /// The fingerprint of a scenario without the study's overrides, if it is valid without them.
-fn unchanged(source: &Source) -> Option<u64> {
+fn base_fingerprint(source: &Source) -> Option<u64> {
     let context = read::ReadContext {
         files: source.files.as_ref(),
         catalogue: CATALOGUE,

@@ -23,6 +23,7 @@ pub struct Opened {
     scripts: Vec<Script>,
     name: String,
     text: String,
+    /// For each source, the files that it has read, which the manifest stores.
     seen: Vec<FileCache>,
 }
 

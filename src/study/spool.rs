@@ -25,7 +25,8 @@ impl Spool {
     }
 
     pub fn has(&self, point: usize) -> bool {
-        self.spans[point].1 > 0
+        let (_, length) = self.spans[point];
+        length > 0
     }
 
     pub fn put(&mut self, point: usize, lines: &[u8]) -> io::Result<()> {

@@ -46,6 +46,7 @@ pub struct Plan {
     pub(super) extras: Extras,
     /// The revision in which one of its models last changed.
     pub(super) revision: u32,
+    /// Finds the point by its fingerprint and values.
     key: u64,
     /// Finds the point by its values alone.
     values_key: u64,
@@ -121,6 +122,7 @@ pub(crate) enum Purpose<'a> {
 pub struct Store<'a> {
     columns: &'a Columns,
     pub(super) plans: &'a [Plan],
+    /// The index of each point by `Plan::key`, and by `Plan::meaning_key`.
     index_of: HashMap<u64, usize>,
     index_of_meaning: HashMap<u64, usize>,
     meanings: Meanings,
@@ -262,11 +264,12 @@ impl<'a> Store<'a> {
             })?),
             false => None,
         };
-        let mut earlier = Vec::new();
+        // Set-aside files that hold only rows of this sweep are absorbed into `sweep.csv`.
+        let mut absorbed = Vec::new();
         let of_previous = Origin::listing(self.earlier_fingerprints());
         for path in previous(folder) {
             // Sweeps over other paths have other columns, and are left alone.
-            earlier.extend(self.read(&path, &of_previous).ok());
+            absorbed.extend(self.read(&path, &of_previous).ok());
         }
         let partial = self.drop_partial();
         let is_ours = |file: &StoredFile| {
@@ -274,7 +277,7 @@ impl<'a> Store<'a> {
                 && file.points.is_disjoint(&partial)
                 && file.points.is_disjoint(&self.superseded)
         };
-        earlier.retain(is_ours);
+        absorbed.retain(is_ours);
         let is_relabelled = current.as_ref().is_some_and(|file| file.relabelled > 0);
         if is_of_earlier_build && self.finished().next().is_some() {
             host.tell(&fingerprints::earlier_build_note(folder));
@@ -294,22 +297,22 @@ impl<'a> Store<'a> {
             Some(file) => Some(rename(&file.path, folder)?),
             None => None,
         };
-        if aside.is_some() || !earlier.is_empty() || is_relabelled {
+        if aside.is_some() || !absorbed.is_empty() || is_relabelled {
             self.has_changed = true;
             self.save()?;
         }
-        for file in &earlier {
+        for file in &absorbed {
             fs::remove_file(&file.path)
                 .map_err(|error| format!("cannot remove {}: {error}", file.path.display()))?;
         }
-        if let Some(name) = aside.as_mut().filter(|_| !earlier.is_empty()) {
+        if let Some(name) = aside.as_mut().filter(|_| !absorbed.is_empty()) {
             // Two sweeps that take turns need no third name.
             *name = rename(name, folder)?;
         }
         if let (Some(file), Some(name)) = (&foreign_file, &aside) {
             file.report_renamed(name, self.superseded_note(), host);
         }
-        if earlier.iter().any(|file| file.rows > 0) {
+        if absorbed.iter().any(|file| file.rows > 0) {
             let note = Diagnostic::note("sweep-earlier-run-found");
             host.tell(&note.value("folder", folder.to_string_lossy()));
         }
@@ -360,6 +363,7 @@ impl<'a> Store<'a> {
             if !self.admit(index, &row, is_earlier, &mut rows) {
                 return Ok(());
             }
+            // A second row of a service is foreign unless one of the two reproduces the other.
             match rows
                 .iter_mut()
                 .find(|other| other.service() == row.service())
@@ -413,6 +417,7 @@ impl<'a> Store<'a> {
         find(shown).or_else(|| find(self.meanings.of_text(shown)?))
     }
 
+    /// Stores the rows read so far for a point, and records whether any service is missing.
     fn put_read(&mut self, index: usize, rows: &mut [Row]) -> io::Result<()> {
         let services = &self.plans[index].services;
         rows.order_by_key(|row| services.iter().position(|name| name == row.service()));

@@ -31,26 +31,22 @@ impl Twins {
                 first: all.collect(),
             };
         }
-        let (mut numbers, mut first) = (HashMap::new(), Vec::new());
-        let number = |index| {
-            let simulated = points
-                .point(index)
-                .into_iter()
-                .zip(&paths)
-                .filter(|(_, path)| {
-                    !axis::only_judges(path) || *path == axis::RPO && !has_common_rpo(index)
-                });
-            *numbers
-                .entry(Vec::from_iter(simulated.map(|(value, _)| value)))
-                .or_insert_with(|| {
-                    first.push(index);
-                    first.len() - 1
-                })
-        };
-        Twins {
-            simulation: all.map(number).collect(),
-            first,
+        let mut by_values = HashMap::new();
+        let (mut simulation, mut first) = (Vec::with_capacity(all.len()), Vec::new());
+        for index in all {
+            let is_simulated = |path: &str| {
+                !axis::only_judges(path) || path == axis::RPO && !has_common_rpo(index)
+            };
+            let values = points.point(index).into_iter().zip(&paths);
+            let simulated = values.filter_map(|(value, path)| is_simulated(path).then_some(value));
+            let key: Vec<String> = simulated.collect();
+            let number = *by_values.entry(key).or_insert(first.len());
+            if number == first.len() {
+                first.push(index);
+            }
+            simulation.push(number);
         }
+        Twins { simulation, first }
     }
 
     pub fn exist(&self) -> bool {
