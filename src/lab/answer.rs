@@ -370,9 +370,11 @@ fn ends_in(runs: &[Timeline], service: &str, wanted: &str) -> bool {
 
 fn outage(runs: &[Timeline], service: &str) -> Findings {
     let stopped = ["down", "read_only"];
-    let down = range(runs, &|run| longest(run, service, &["down"]).0);
-    let either = range(runs, &|run| longest(run, service, &stopped).0);
-    let mut findings = Findings::of(down, longest(&runs[0], service, &stopped).1);
+    let lengths =
+        |states: &[&str]| range(runs, &|run| period::length(longest(run, service, states)));
+    let (down, either) = (lengths(&["down"]), lengths(&stopped));
+    let end_s = longest(&runs[0], service, &stopped).map_or(runs[0].until_s(), |(_, to)| to);
+    let mut findings = Findings::of(down, end_s);
     for (last, answer) in [("read_only", &either), ("down", &findings.solution.answer)] {
         if let Answer::Seconds { low, .. } = answer
             && ends_in(runs, service, last)
@@ -418,15 +420,13 @@ fn nodes_with(run: &Timeline, wanted: &str) -> Result<BTreeSet<String>, TaskErro
     Ok(last.iter().cloned().collect())
 }
 
-/// The length and the end of the longest period that a service spends in these states. Without
-/// one, the end is that of the script.
-fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> (f64, f64) {
+/// The start and end of the longest period that a service spends in these states.
+fn longest(run: &Timeline, wanted: &str, states: &[&str]) -> Option<(f64, f64)> {
     let changes = run.events().filter_map(|(at, event)| match event {
         Event::Service(name, state, _) if name == wanted => Some((at, states.contains(state))),
         _ => None,
     });
-    let end_s = run.until_s();
-    period::longest(changes, end_s).map_or((0.0, end_s), |(from, to)| (to - from, to))
+    period::longest(changes, run.until_s())
 }
 
 /// The guesses that are close enough to a range of nines, exact or as printed.

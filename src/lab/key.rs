@@ -176,11 +176,8 @@ impl Key {
     pub(super) fn ranges(&self) -> Option<Vec<RangeInclusive<f64>>> {
         if let Some((down, _)) = &self.findings.unavailability {
             let (low, high) = bounds(down);
-            return Some(vec![self.without_mistakes(
-                answer::near_nines(low, high),
-                low,
-                high,
-            )]);
+            let near = answer::near_nines(low, high);
+            return Some(vec![self.without_mistakes(near, low, high)]);
         }
         let mut times = Vec::new();
         for accepted in self.answers().chain(&self.findings.with_read_only) {
@@ -215,10 +212,10 @@ impl Key {
         let start = below
             .map(|mistake| mistake.midpoint(low))
             .fold(*near.start(), f64::max);
-        start
-            ..=above
-                .map(|mistake| mistake.midpoint(high))
-                .fold(*near.end(), f64::min)
+        let end = above
+            .map(|mistake| mistake.midpoint(high))
+            .fold(*near.end(), f64::min);
+        start..=end
     }
 
     /// Whether `text` is correct. `None` if it does not answer the question, which costs no
@@ -249,8 +246,9 @@ impl Key {
         };
         let all = self.answers().chain(&self.findings.with_read_only);
         let is_down = matches!(self.findings.flaw, Some(Flaw::AlreadyDown));
-        let open = is_down.then(|| Answer::Next(nodes.iter().cloned().collect()));
-        all.chain(&open).map(|answer| answer.is(&meant)).max()?
+        // If the service is down already, any node is a right answer.
+        let any_node = is_down.then(|| Answer::Next(nodes.iter().cloned().collect()));
+        all.chain(&any_node).map(|answer| answer.is(&meant)).max()?
     }
 
     fn in_words(&self, answer: &Answer) -> String {

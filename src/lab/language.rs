@@ -93,13 +93,8 @@ impl Language {
         let template = TEMPLATES.iter().find(|entry| entry.about == english);
         let mut designs = library::shipped_names().into_iter();
         let design = designs.find(|name| library::description(name) == Some(english));
-        self.design(
-            template
-                .map(|entry| entry.name)
-                .or(design)
-                .unwrap_or_default(),
-            english,
-        )
+        let name = template.map(|entry| entry.name).or(design);
+        self.design(name.unwrap_or_default(), english)
     }
 
     /// The label of a machine that has this signal of a protocol instance.

@@ -24,7 +24,7 @@ pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
         for (name, text) in files {
             let exercise = Exercise::read(name, text)?;
             let variations = (1..=exercise.variations())
-                .map(|number| variation((name, text), &exercise, number, &language));
+                .map(|number| variation(name, text, &exercise, number, &language));
             all[code][*name] = variations.collect::<Result<_, _>>()?;
         }
     }
@@ -32,7 +32,8 @@ pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
 }
 
 fn variation(
-    (name, text): (&str, &str),
+    name: &str,
+    text: &str,
     exercise: &Exercise,
     number: usize,
     language: &Language,

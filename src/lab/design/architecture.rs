@@ -76,21 +76,14 @@ fn of_stack(layout: &Layout, stack: &Stack, language: &Language) -> Vec<Row> {
 fn of_step(scenario: &Scenario, step: &str) -> Option<Row> {
     let signal = &step[expression::words(step).next()?];
     let name = tiers::owner(signal);
-    let nodes = match signal.starts_with("proc.") {
-        true => {
-            &scenario
-                .processes
-                .iter()
-                .find(|process| process.name == name)?
-                .nodes
-        }
-        false => {
-            &scenario
-                .protocols
-                .iter()
-                .find(|spec| spec.name == name || devices::address(spec) == Some(signal))?
-                .nodes
-        }
+    let nodes = if signal.starts_with("proc.") {
+        let mut processes = scenario.processes.iter();
+        &processes.find(|process| process.name == name)?.nodes
+    } else {
+        let mut protocols = scenario.protocols.iter();
+        let owner =
+            protocols.find(|spec| spec.name == name || devices::address(spec) == Some(signal));
+        &owner?.nodes
     };
     Some(Row {
         label: name.to_owned(),

@@ -32,7 +32,9 @@ impl Cost {
             }
         }
         let stated: f64 = scenario.prices.values().sum();
-        items.extend((stated > 0.0).then_some(("board-cost-parts", 1, stated)));
+        if stated > 0.0 {
+            items.push(("board-cost-parts", 1, stated));
+        }
         Ok(Cost {
             per_year: inventory.cost(&prices)?.per_year,
             prices,

@@ -97,6 +97,7 @@ impl Edit {
         Ok((edited.with_text(draft.text())?, changes))
     }
 
+    /// Applies and validates the edit. A witness that no longer fits is dropped, not rebuilt.
     fn apply_alone(
         &self,
         design: &Design,
@@ -110,20 +111,20 @@ impl Edit {
             };
             refuse(refusal.value("why", why).into())
         };
+        let read = |draft: &Draft| {
+            let edited = design.with_text(draft.text());
+            edited.map_err(|error| invalid(error.to_string()))
+        };
         let mut draft = Draft::new(design.text())?;
         let layout = Layout::of(design)?;
         self.write(&layout, &mut draft).map_err(refuse)?;
-        let mut edited = design
-            .with_text(draft.text())
-            .map_err(|error| invalid(error.to_string()))?;
+        let mut edited = read(&draft)?;
         if witness::is_misfit(&Layout::of(&edited)?) && !witness::is_misfit(&layout) {
             draft.changes.push(message("board-witness-dropped"));
             Edit::RemoveWitness
                 .write(&Layout::of(&edited)?, &mut draft)
                 .map_err(refuse)?;
-            edited = design
-                .with_text(draft.text())
-                .map_err(|error| invalid(error.to_string()))?;
+            edited = read(&draft)?;
         }
         check(&edited).map_err(|error| invalid(error.to_string()))?;
         // A design that the real software would reject is not worth estimating.

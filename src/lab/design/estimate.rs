@@ -69,7 +69,7 @@ let target = scenario.targets.get(name).copied();
             "downtime_s_per_year": downtime,
             "shown": figures::shown(result, language.of_texts()),
             "main_cause": cause,
-            "requests": requests(&outcome, (name, result), language),
+            "requests": requests(&outcome, name, result, language),
             "causes": rounded_json(causes(result, &omitted)),
             "risks": rounded_json(risks(name, result, language)),
             "is_main": *name == main,
@@ -133,7 +133,8 @@ fn unavailability(result: &ServiceOutcome) -> [f64; 3] {
 /// The failed requests, if downtime does not explain them. They then decide the target.
 fn requests(
     outcome: &RunOutcome,
-    (name, result): (&str, &ServiceOutcome),
+    name: &str,
+    result: &ServiceOutcome,
     language: &Language,
 ) -> Option<Value> {
     let shares @ [share, low, high] = match result.forecast_beyond_downtime() {

@@ -138,10 +138,7 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
         Some(name).filter(|name| *name != NO_PROFILE),
     );
     let stack = tiers::recognise(layout).unwrap_or_else(|| {
-        let groups = layout
-            .groups
-            .iter()
-            .filter(|group| group.is_numbered && !layout.is_virtual(&group.name));
+        let groups = layout.physical_groups().filter(|group| group.is_numbered);
         let groups = groups.map(|group| (group.name.clone(), group.machines.len() as u16));
         Stack {
             groups: groups.collect(),
@@ -157,19 +154,13 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
         Some(name) => draft.set("profile", name.into())?,
         None => draft.remove("profile"),
     }
-    for group in layout
-        .groups
-        .iter()
-        .filter(|group| !layout.is_virtual(&group.name))
-    {
+    // Without a profile, machines need stated times. With one, the example times give way to it.
+    for group in layout.physical_groups() {
         for (key, usual) in [("mtbf", FAILS_EVERY), ("mttr", REPAIR)] {
             let path = format!("node.{}.{key}", group.name);
             let written = layout.document.at(&expanded_path(&path));
-            let is_implied = key == "mtbf"
-                && layout
-                    .document
-                    .at(&format!("node.{}.availability", group.name))
-                    .is_some();
+            let availability = format!("node.{}.availability", group.name);
+            let is_implied = key == "mtbf" && layout.document.at(&availability).is_some();
             let is_usual = written
                 .and_then(|item| item.child("mean"))
                 .is_some_and(|mean| mean.toml().trim_matches('"') == usual);

@@ -102,6 +102,13 @@ impl<'a> Layout<'a> {
         Ok(group.ok_or_else(|| message("board-unknown").value("name", machine))?)
     }
 
+    /// The groups that are not virtual machines.
+    pub fn physical_groups(&self) -> impl Iterator<Item = &Group> {
+        self.groups
+            .iter()
+            .filter(|group| !self.is_virtual(&group.name))
+    }
+
     pub fn is_virtual(&self, group: &str) -> bool {
         self.scenario.vms.has_group(group)
     }

@@ -22,7 +22,7 @@ pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
     for (_, section) in old.iter_mut().chain(new.iter_mut()) {
         each_table(section, &mut |table| drop(take_remarks(table)));
     }
-    place(draft.document.as_table_mut(), new.as_table_mut());
+    position_tables(draft.document.as_table_mut(), new.as_table_mut());
     let remarks = detach_remarks(draft.document.as_table_mut());
     merge_groups(draft, old.remove("node"), new.remove("node"));
     let sections = old.iter().chain(new.iter());
@@ -69,6 +69,8 @@ fn merge(
     }
 }
 
+/// The three-way merge of one key. If both the user and the edit have changed it, the user's value
+/// stays, except in a section of [`WIRING`].
 fn merge_key(
     user: &mut dyn TableLike,
     key: &str,
@@ -99,8 +101,8 @@ fn merge_key(
     ) {
         return merge(user, table_of(before), new, is_wiring);
     }
-    let is_users = user.contains_key(key) && !are_same(user.get(key), before);
-    if are_same(before, wanted) || is_users && !is_wiring {
+    let is_user_edited = user.contains_key(key) && !are_same(user.get(key), before);
+    if are_same(before, wanted) || is_user_edited && !is_wiring {
         return;
     }
     match after {
@@ -154,7 +156,7 @@ fn merge_groups(draft: &mut Draft, old: Option<Item>, new: Option<Item>) {
 
 /// Gives the tables of `new` positions among those of `user`: software before the services, and a
 /// demand after them.
-fn place(user: &mut Table, new: &mut Table) {
+fn position_tables(user: &mut Table, new: &mut Table) {
     let mut positions = Vec::new();
     for (section, item) in user.iter_mut() {
         each_table(item, &mut |table| {

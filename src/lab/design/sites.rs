@@ -9,9 +9,10 @@ use quorate_core::scenario::mean_times;
 
 /// The failure times of the link between two sites, and of a site, as `new` writes them.
 const LINK: [(&str, &str); 2] = [("mtbf", "2y"), ("mttr", "1h")];
-const SITE: [(&str, &str); 2] = [("mtbf", "5y"), ("mttr", "4h")];
+const SITE_MTBF: (&str, &str) = ("mtbf", "5y");
+const SITE_MTTR: (&str, &str) = ("mttr", "4h");
 
-/// The first site holds all machines. A further one takes a witness, or else its share of each group.
+/// The first site holds all machines. A further one takes some from the others.
 /// Virtual machines are in no list, because they follow their hosts.
 pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> Refusable {
     check_editable(layout)?;
@@ -31,21 +32,10 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     let mut machines = Vec::from_iter(physical.iter().map(|node| node.name.clone()));
     let mut domains = layout.domains.clone();
     if !layout.sites.is_empty() {
-        let crowd = |machine: &str| {
-            layout
-                .site_of(machine)
-                .map_or(usize::MAX, |site| site.machines.len())
-        };
-        let spare = machines.into_iter().filter(|machine| crowd(machine) > 1);
-        let chosen = spare.max_by_key(|machine| (witnesses.contains(machine), crowd(machine)));
-        let machine = chosen.ok_or_else(|| message("board-no-machine-for-site"))?;
-        machines = share_of_groups(layout);
-        if machines.is_empty() || witnesses.contains(&machine) {
-            machines = vec![machine];
-        }
+        machines = machines_to_move(layout, machines, witnesses)?;
         for machine in &machines {
             check_movable(layout, machine)?;
-            put(&mut domains, machine, &name);
+            move_to_site(&mut domains, machine, &name);
             draft.changes.push(placed(machine, &name));
         }
         if layout.sites.len() == 1 && layout.document.at(LINKS).is_none() {
@@ -67,9 +57,33 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     // Such a profile gives each site its own power and switch, which are its outages.
     if layout.scenario.environment.applied.contains(&"power") {
         draft.set(&format!("{path}.failure"), "never".into())?;
-        return assume(&path, &SITE[1..], draft);
+        return assume(&path, &[SITE_MTTR], draft);
     }
-    assume(&path, &SITE, draft)
+    assume(&path, &[SITE_MTBF, SITE_MTTR], draft)
+}
+
+/// What a further site takes: a witness, or else its share of each group, or else one machine of the
+/// fullest site.
+fn machines_to_move(
+    layout: &Layout,
+    machines: Vec<String>,
+    witnesses: &[String],
+) -> Refusable<Vec<String>> {
+    let site_size = |machine: &str| {
+        layout
+            .site_of(machine)
+            .map_or(usize::MAX, |site| site.machines.len())
+    };
+    let spare = machines
+        .into_iter()
+        .filter(|machine| site_size(machine) > 1);
+    let chosen = spare.max_by_key(|machine| (witnesses.contains(machine), site_size(machine)));
+    let machine = chosen.ok_or_else(|| message("board-no-machine-for-site"))?;
+    let share = share_of_groups(layout);
+    if share.is_empty() || witnesses.contains(&machine) {
+        return Ok(vec![machine]);
+    }
+    Ok(share)
 }
 
 /// Without the power and the switch of a profile, a site needs failures of its own.
@@ -83,7 +97,7 @@ pub(super) fn without_profile(layout: &Layout, draft: &mut Draft) -> Refusable {
             .is_some_and(|item| item.toml().trim_matches('"') == "never")
         {
             draft.unset(&failure);
-            assume(&path, &SITE[..1], draft)?;
+            assume(&path, &[SITE_MTBF], draft)?;
         }
     }
     Ok(())
@@ -99,11 +113,7 @@ fn assume(path: &str, times: &[(&str, &str)], draft: &mut Draft) -> Refusable {
 /// The machines that one more site takes, so that every group is spread evenly. No site is emptied.
 fn share_of_groups(layout: &Layout) -> Vec<String> {
     let mut taken = Vec::new();
-    for group in layout
-        .groups
-        .iter()
-        .filter(|group| !layout.is_virtual(&group.name))
-    {
+    for group in layout.physical_groups() {
         let of_site = |site: &Domain| {
             Vec::from_iter(group.machines.iter().filter(|machine| site.holds(machine)))
         };
@@ -126,7 +136,7 @@ pub(super) fn remove(layout: &Layout, name: &str, draft: &mut Draft) -> Refusabl
     for machine in &site.machines {
         if let Some(other) = emptiest(&domains, &layout.group_of(machine)?.machines) {
             check_movable(layout, machine)?;
-            put(&mut domains, machine, &other);
+            move_to_site(&mut domains, machine, &other);
             draft.changes.push(placed(machine, &other));
         }
     }
@@ -151,7 +161,7 @@ pub(super) fn move_machine(
     }
     check_movable(layout, machine)?;
     let mut domains = layout.domains.clone();
-    put(&mut domains, machine, site);
+    move_to_site(&mut domains, machine, site);
     layout.write(&domains, draft)
 }
 
@@ -169,7 +179,7 @@ pub(super) fn with_machine(
     };
     if let Some(site) = site {
         check_editable(layout)?;
-        put(&mut domains, machine, &site);
+        move_to_site(&mut domains, machine, &site);
     }
     Ok(domains)
 }
@@ -195,7 +205,7 @@ pub(super) fn regroup(
     for peers in new.iter().filter(is_physical).map(machines) {
         for machine in peers.iter().filter(|name| !before.contains(name)) {
             if let Some(site) = emptiest(&domains, &peers) {
-                put(&mut domains, machine, &site);
+                move_to_site(&mut domains, machine, &site);
             }
         }
     }
@@ -263,13 +273,8 @@ fn check_editable(layout: &Layout) -> Refusable {
         return Err(message("board-zones").into());
     }
     for node in &layout.scenario.nodes {
-        if layout
-            .domains
-            .iter()
-            .filter(|domain| domain.is_site && domain.holds(&node.name))
-            .count()
-            > 1
-        {
+        let sites = layout.domains.iter().filter(|domain| domain.is_site);
+        if sites.filter(|site| site.holds(&node.name)).count() > 1 {
             return Err(message("board-nested-sites")
                 .value("name", &node.name)
                 .into());
@@ -284,24 +289,17 @@ fn named<'a>(layout: &'a Layout, name: &str) -> Refusable<&'a Domain> {
     Ok(site.ok_or_else(|| message("board-unknown").value("name", name))?)
 }
 
+/// The site with the fewest of these peers, and among those with the fewest machines.
 fn emptiest(domains: &[Domain], peers: &[String]) -> Option<String> {
-    let crowd = |site: &&Domain| {
-        (
-            peers.iter().filter(|peer| site.holds(peer)).count(),
-            site.machines.len(),
-        )
-    };
-    Some(
-        domains
-            .iter()
-            .filter(|domain| domain.is_site)
-            .min_by_key(crowd)?
-            .name
-            .clone(),
-    )
+    let sites = domains.iter().filter(|domain| domain.is_site);
+    let emptiest = sites.min_by_key(|site| {
+        let peer_count = peers.iter().filter(|peer| site.holds(peer)).count();
+        (peer_count, site.machines.len())
+    })?;
+    Some(emptiest.name.clone())
 }
 
-fn put(domains: &mut [Domain], machine: &str, site: &str) {
+fn move_to_site(domains: &mut [Domain], machine: &str, site: &str) {
     for domain in domains.iter_mut().filter(|domain| domain.is_site) {
         domain.machines.retain(|name| name != machine);
         if domain.name == site {

@@ -40,6 +40,7 @@ pub(super) fn recognise(layout: &Layout) -> Option<Stack> {
         ..Stack::default()
     };
     for (index, part) in used.iter().enumerate() {
+        // A part without a process of its own is placed with the next part that has one.
         let name = used[index..].iter().find_map(|part| part.process())?;
         let process = layout
             .scenario
@@ -114,25 +115,11 @@ pub(super) fn set_part(
     let old = stack_of(layout)?;
     let mut new = Stack::new(&replaced(&old, tier, name)?, is_shared(&old));
     // Groups that stay keep their names and sizes.
-    let kept = |group: &str| {
-        let tiers = new
-            .parts
-            .iter()
-            .filter(|slot| slot.group == group && slot.part.group.is_some());
-        let mut before =
-            tiers.filter_map(|slot| old.parts.iter().find(|old| old.part.tier == slot.part.tier));
-        let existing = before
-            .next()
-            .and_then(|slot| old.groups.iter().find(|(name, _)| *name == slot.group));
-        existing
-            .or(old.groups.first().filter(|_| is_shared(&old)))
-            .cloned()
+    let kept = |group: &(String, u16)| {
+        let (name, _) = group;
+        predecessor(&old, &new, name).unwrap_or(group).clone()
     };
-    let groups = Vec::from_iter(
-        new.groups
-            .iter()
-            .map(|group| kept(&group.0).unwrap_or(group.clone())),
-    );
+    let groups = Vec::from_iter(new.groups.iter().map(kept));
     for slot in &mut new.parts {
         let index = new.groups.iter().position(|(name, _)| *name == slot.group);
         slot.group.clone_from(&groups[index.unwrap_or_default()].0);
@@ -167,6 +154,18 @@ pub(super) fn set_shared(layout: &Layout, shared: bool, draft: &mut Draft) -> Re
     Ok(())
 }
 
+/// The name and size of the group of `old` that a group of `new` continues: the one that ran one of
+/// its tiers, or else the shared group.
+fn predecessor<'a>(old: &'a Stack, new: &Stack, group: &str) -> Option<&'a (String, u16)> {
+    let old_slot = |tier: Tier| old.parts.iter().find(|slot| slot.part.tier == tier);
+    new.parts
+        .iter()
+        .filter(|slot| slot.group == group && slot.part.group.is_some())
+        .find_map(|slot| old_slot(slot.part.tier))
+        .and_then(|slot| old.groups.iter().find(|(name, _)| *name == slot.group))
+        .or(old.groups.first().filter(|_| is_shared(old)))
+}
+
 /// The name of a stack, as `quorate new` takes it.
 pub(super) fn name(stack: &Stack) -> String {
     Vec::from_iter(stack.parts.iter().map(|slot| slot.part.name.as_str())).join("+")
@@ -189,6 +188,7 @@ fn answers(name: String, has_rates: bool) -> Answers {
     }
 }
 
+/// Turns the stack `old` in the draft into `new`, by a three-way merge of their generated texts.
 fn rewrite(layout: &Layout, old: &Stack, mut new: Stack, draft: &mut Draft) -> Refusable {
     layout.check_size_limit()?;
     (new.service, new.peak) = (old.service.clone(), old.peak.clone());
@@ -204,7 +204,7 @@ fn rewrite(layout: &Layout, old: &Stack, mut new: Stack, draft: &mut Draft) -> R
     let profile = layout.scenario.profile.as_deref();
     let [before, after] = [old, &new].map(|stack| generated(stack, profile, profile.is_none()));
     merge::apply(draft, &before, &after)?;
-    rename(layout, (&before, &after), &new, draft)?;
+    rename(layout, &before, &after, &new, draft)?;
     remove_orphans(layout, old, &new, draft);
     if old.peak.is_some() {
         keep_capacities(layout, old, &new, draft)?;
@@ -248,12 +248,7 @@ fn keep_capacities(layout: &Layout, old: &Stack, new: &Stack, draft: &mut Draft)
 }
 
 /// Replaces the name and the opening comment, unless the user wrote them.
-fn rename(
-    layout: &Layout,
-    (before, after): (&str, &str),
-    new: &Stack,
-    draft: &mut Draft,
-) -> Refusable {
+fn rename(layout: &Layout, before: &str, after: &str, new: &Stack, draft: &mut Draft) -> Refusable {
     let heading = |text: &str| text.split("schema =").next().unwrap_or_default().to_owned();
     let current = heading(layout.design.text());
     let template = TEMPLATES
