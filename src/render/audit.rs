@@ -61,6 +61,7 @@ pub struct FindingReport {
     /// The line as it is written, without secrets.
     #[serde(skip)]
     pub(crate) written: String,
+    /// The number of characters to underline.
     #[serde(skip)]
     pub(crate) width: usize,
     /// `message` and `write` in Korean, where the rule has them.
@@ -262,17 +263,14 @@ pub fn csv(report: &AuditReport) -> String {
         let minutes = finding.cost.as_ref().map_or(String::new(), |cost| {
             format!("{}", cost.minutes_per_year.estimate)
         });
-        let texts = [
-            csv_cell(&finding.file).into_owned(),
-            csv_cell(&finding.message).into_owned(),
-        ];
+        let (file, message) = (csv_cell(&finding.file), csv_cell(&finding.message));
         rows.add([
             &finding.code,
             finding.severity,
-            &texts[0],
+            &*file,
             &finding.line.to_string(),
             &finding.column.to_string(),
-            &texts[1],
+            &*message,
             &minutes,
         ]);
     }

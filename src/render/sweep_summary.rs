@@ -22,6 +22,9 @@ const MAX_LINES: usize = 30;
 /// Rows that fit beside the other parts of the summary.
 const MAX_ROWS: usize = 14;
 
+/// A setting with a longer text is named by the number of its point.
+const MAX_SETTING_BYTES: usize = 70;
+
 /// The indices of the settings in a table, and the sentence that says how they were chosen.
 type Selection = (Vec<usize>, Option<Diagnostic>);
 
@@ -117,6 +120,7 @@ fn warn_of_points(summary: &mut Summary, scores: &Scores<'_>) {
     }
 }
 
+/// Names the best setting and its ties. `unbeaten` marks the settings that are not clearly worse.
 fn verdict(
     summary: &mut Summary,
     scores: &Scores<'_>,
@@ -216,7 +220,7 @@ fn setting_text(scores: &Scores<'_>, setting: &Setting) -> Diagnostic {
         .map(|(_, (path, value))| format!("{path}={value}"))
         .collect();
     match pairs.join(", ") {
-        text if (1..=70).contains(&text.len()) => {
+        text if (1..=MAX_SETTING_BYTES).contains(&text.len()) => {
             message("sweep-at-setting").value("setting", text)
         }
         _ => message("sweep-at-point").value("point", setting.point + 1),
@@ -254,6 +258,7 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
             Some(message("sweep-legend-best-only").value("count", settings.len())),
         );
     }
+    // Pareto frontier: from the best result down, keep each setting that is cheaper than all before.
     let mut min_cost = f64::INFINITY;
     chosen.retain(|&index| {
         let is_cheaper = cost(index) < min_cost;
@@ -262,6 +267,7 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
     });
     let frontier = message("sweep-legend-frontier").value("count", chosen.len());
     if chosen.len() > MAX_ROWS {
+        // Thin it evenly, keeping both ends.
         let last = chosen.len() - 1;
         chosen = (0..MAX_ROWS)
             .map(|row| chosen[row * last / (MAX_ROWS - 1)])
