@@ -60,6 +60,10 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
 
 /// Guesses from the contents and the extension whether `old` is a result of the same kind as `new`.
 fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
+    let is_binary = |bytes: &[u8]| bytes.iter().any(|byte| *byte < b'\t');
+    if is_binary(new) {
+        return is_binary(old);
+    }
     let [old, new] = [old, new].map(String::from_utf8_lossy);
     let has_ending = |ending: &str| path.extension().is_some_and(|actual| actual == ending);
     let is_page = |text: &str| {
@@ -91,7 +95,7 @@ fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
     } else if has_ending("toml") {
         is_script(&old) && is_script(&new)
     } else {
-        // Markdown and traces have no mark of their own.
+        // Markdown has no mark of its own.
         !["json", "html", "yaml", "yml"].into_iter().any(has_ending)
     }
 }

@@ -80,7 +80,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
 
     if let (Some(path), Some(timeline)) = (&arguments.trace, replay.timelines.first()) {
         super::overwrite::refuse_input(path)?;
-        super::overwrite::write_unchecked(path, &trace::encode(timeline))?;
+        super::overwrite::write(path, &trace::encode(timeline))?;
     }
     let language = presentation::language();
     let labels = |service: &str| design.label(service, language).to_owned();

@@ -588,8 +588,12 @@ fn a_trace_replaces_an_earlier_trace_but_no_input() {
         ["faults.toml", "trace"].map(|name| folder.join(name).display().to_string());
     let text = "[[fault]]\nat = '1s'\ndo = 'crash'\nnodes = ['server1']\n";
     std::fs::write(&script, text).unwrap();
-    let codes = [&trace, &trace, &script]
+    let other = format!("{script}.copy");
+    std::fs::write(&other, text).unwrap();
+    let codes = [&trace, &trace, &script, &other]
         .map(|path| program::run(&["replay", TWO, &script, "--trace", path]).code);
-    assert_eq!(codes, [Some(0), Some(0), Some(2)]);
-    assert_eq!(std::fs::read_to_string(&script).unwrap(), text);
+    assert_eq!(codes, [Some(0), Some(0), Some(2), Some(2)]);
+    for path in [&script, &other] {
+        assert_eq!(std::fs::read_to_string(path).unwrap(), text);
+    }
 }
