@@ -265,6 +265,8 @@ impl GateArguments {
                     "probability",
                     "seed",
                     "horizon",
+                    "engine",
+                    "effort",
                 ];
                 let next = next.options("service", &self.service);
                 next.keeping(&kept).option("max-replications", runs)

@@ -88,6 +88,13 @@ fn a_target_decides_the_exit_code() {
         json(case.alone(&simulated(), &at_limit), 3)["replications"],
         200
     );
+    let options = [
+        "--target=99%",
+        "--max-replications=200",
+        "--engine=simulate",
+    ];
+    let undecided = ends(case.alone(&simulated(), &options), 3).stdout;
+    assert!(undecided.contains("--engine simulate"), "{undecided}");
 }
 
 #[test]
