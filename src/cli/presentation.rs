@@ -99,5 +99,7 @@ pub(super) fn warn_of_unused_options() {
 fn prints_timeline() -> bool {
     let mut words = invocation::words().into_iter().skip(1);
     let command = words.find(|word| !word.starts_with('-'));
-    command.as_deref() == Some("replay") || invocation::is_typed("outage")
+    command.as_deref() == Some("replay")
+        || invocation::is_typed("outage")
+        || invocation::is_typed("risk")
 }
