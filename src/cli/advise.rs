@@ -1,5 +1,6 @@
 //! `quorate advise`: the benefit and cost of single changes of a design.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
@@ -9,7 +10,6 @@ use super::{downtime_cost, presentation};
 use crate::api::{self, AdviceReport, AdviseOptions};
 use clap::Args;
 use quorate_analysis::report::changes;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::advise as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::advise as summary;
@@ -74,11 +74,11 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             Some(next(arguments, &report)),
         ),
-        Format::Json => json::indented(&report),
+        Format::Json => marked_json(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("advise.json", &json::indented(&report))?;
+        output.text("advise.json", &marked_json(&report))?;
     }
     match (report.interrupted, report.failure) {
         (true, _) => Ok(Ending::Interrupted),

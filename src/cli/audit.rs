@@ -2,6 +2,7 @@
 
 use super::cluster_facts::FactOptions;
 use super::import::SourceOptions;
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::EffortOptions;
 use super::progress::Progress;
@@ -13,7 +14,6 @@ use crate::render::audit as report;
 use crate::render::audit_details;
 use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
-use quorate_analysis::report::files::json;
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -108,7 +108,7 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
             |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
             next(&audit, arguments),
         ),
-        AuditFormat::Json => json::indented(&audit),
+        AuditFormat::Json => marked_json(&audit),
         // Without settings: SARIF allows no other key at the top.
         AuditFormat::Sarif => format!("{:#}\n", audit.sarif()?),
         AuditFormat::Csv => report::csv(&audit.report),

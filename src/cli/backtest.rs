@@ -1,5 +1,6 @@
 //! `quorate backtest`: recorded outages, replayed through a design.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
@@ -9,7 +10,6 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, invocation, presentation, say};
 use crate::api::{self, Backtest, BacktestOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{backtest as text, summary};
 use std::path::PathBuf;
@@ -81,7 +81,7 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     invocation::record(&mut result.settings);
     progress.finish(None);
 
-    let json = json::indented(&result);
+    let json = marked_json(&result);
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,

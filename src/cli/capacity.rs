@@ -1,5 +1,6 @@
 //! `quorate capacity`: headroom, the first shortfall under growth, and a purchase schedule.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::output::{self, Output};
@@ -9,7 +10,6 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, invocation};
 use crate::api::{self, CapacityOptions, CapacityPlan, LossOrder, Lost, Nanos};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::capacity as text;
 use quorate_analysis::report::text::summary::capacity as summary;
@@ -84,11 +84,11 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
             |wording| summary::of(&plan, wording),
             Some(next(arguments, &plan).without_superseded(design.scenario())),
         ),
-        Format::Json => json::indented(&plan),
+        Format::Json => marked_json(&plan),
         Format::Csv => text::csv(&plan),
     })?;
     if let Some(output) = output {
-        output.text("capacity.json", &json::indented(&plan))?;
+        output.text("capacity.json", &marked_json(&plan))?;
         output.text("capacity.csv", &text::csv(&plan))?;
         output.charts(&[(
             "capacity",

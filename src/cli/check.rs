@@ -1,6 +1,7 @@
 //! `quorate check`: validates scenarios and exercises. Only exercises are simulated.
 
 use super::exercise::{self, file::ExerciseFile};
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::progress::{self, Progress};
@@ -9,7 +10,6 @@ use super::{Ending, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
 use crate::render::check_summary;
 use clap::Args;
-use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
 /// Arguments of `quorate check`.
@@ -83,13 +83,20 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         }
     }
     if arguments.format == Format::Json {
-        let mut all = serde_json::json!({ "scenarios": checks });
-        if !exercises.is_empty() {
-            all["exercises"] = serde_json::json!(exercises);
-        }
-        output::print(&json::indented(&all))?;
+        output::print(&marked_json(&Checked {
+            scenarios: checks,
+            exercises,
+        }))?;
     }
     Ok(Ending::Ok)
+}
+
+/// The JSON result.
+#[derive(serde::Serialize)]
+struct Checked<E> {
+    scenarios: Vec<Check>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    exercises: Vec<E>,
 }
 
 impl CheckArguments {

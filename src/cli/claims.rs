@@ -1,5 +1,6 @@
 //! `quorate claims`: checks the claims that a document makes about a design.
 
+use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{Format, OutputOptions};
@@ -12,7 +13,6 @@ use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;
 use quorate_analysis::report::escape::shell_word;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::claims as text;
 use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
@@ -81,7 +81,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report),
         ),
-        Format::Json => json::indented(&report),
+        Format::Json => marked_json(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let (Some(output), Some(folder)) = (output, &arguments.output.out) {
@@ -122,7 +122,7 @@ fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
 }
 
 fn write(output: &Output, report: &ClaimsReport) -> Result<(), Failure> {
-    output.text(RESULT, &json::indented(report))?;
+    output.text(RESULT, &marked_json(report))?;
     for claim in &report.claims {
         for (kind, example) in claim.examples() {
             output.text(&script_name(kind, &claim.id), &example.script)?;

@@ -1,5 +1,6 @@
 //! `quorate compare`: several designs on the same random numbers.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
@@ -114,11 +115,11 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
                 next(arguments, &designs, &shown),
             )
         }
-        Format::Json => json::indented(&compared),
+        Format::Json => marked_json(&compared),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        let json = json::indented(&compared);
+        let json = marked_json(&compared);
         output.text("compare.json", &json)?;
         output.text("replications.csv", &rows())?;
         let chart =

@@ -1,5 +1,6 @@
 //! `quorate explain`: why a service is down, or the timeline of one outage.
 
+use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, Format, OutputOptions, ScenarioOptions};
@@ -9,7 +10,6 @@ use super::threads::ThreadOptions;
 use super::{Ending, Outcome, invocation, presentation, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::text::{self, summary};
 use quorate_core::diagnostic::Diagnosed;
@@ -81,7 +81,7 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
     invocation::record(&mut explanation.settings);
     progress.finish(arguments.replications.is_none().then_some(arguments.level));
 
-    let json = json::indented(&explanation);
+    let json = marked_json(&explanation);
     explanation.reword(presentation::wording());
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
@@ -140,11 +140,11 @@ fn one_outage(
             |wording| summary::outage::of(&report, &labels, wording),
             Some(next.option("service", &report.service).keeping(&["lang"])),
         ),
-        Format::Json => json::indented(&report),
+        Format::Json => marked_json(&report),
         Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
     })?;
     if let Some(output) = output {
-        output.text("explain.json", &json::indented(&report))?;
+        output.text("explain.json", &marked_json(&report))?;
         output.bytes("outage.perfetto-trace", &trace::encode(&report.timeline))?;
         say::note("open outage.perfetto-trace in ui.perfetto.dev");
     }

@@ -1,5 +1,6 @@
 //! `quorate explore`: which node losses a design survives, and which faults do harm.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
@@ -8,7 +9,6 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::{self, Exploration, ExploreOptions, FullExploration, HarmKind};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::{explore as report, harm, summary};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
@@ -63,7 +63,7 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
     invocation::record(&mut result.exploration.settings);
     progress.clear();
 
-    let json = json::indented(&result);
+    let json = marked_json(&result);
     result.exploration.reword(presentation::wording());
     let exploration = &result.exploration;
     let language = presentation::language();

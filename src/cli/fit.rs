@@ -1,6 +1,7 @@
 //! `quorate fit`: a failure profile from an outage record.
 
 use super::fit_demand::{self, DemandArguments};
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::Format;
 use super::output::{self, Output};
@@ -8,7 +9,6 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit as text;
 use quorate_analysis::report::text::summary::fit as summary;
@@ -69,7 +69,7 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
         let wrote = message("fit-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = json::indented(&fit);
+    let json = marked_json(&fit);
     fit.reword(wording);
     if prints_profile || matches!(arguments.format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);

@@ -1,5 +1,6 @@
 //! `quorate fit --demand`: the shape, peak and growth of demand from a measured series.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::Format;
 use super::output::{self, Output};
@@ -7,7 +8,6 @@ use super::record_options::{self, RecordArguments};
 use super::{Ending, Outcome, presentation, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::fit_demand as text;
 use quorate_analysis::report::text::summary::fit_demand as summary;
@@ -97,7 +97,7 @@ pub(super) fn fit(
         let wrote = message("demand-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = json::indented(&fit);
+    let json = marked_json(&fit);
     fit.reword(wording);
     if prints_fit || matches!(format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);

@@ -1,5 +1,6 @@
 //! `quorate gate`: a pass or fail check for continuous integration.
 
+use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, ScenarioOptions};
@@ -13,7 +14,6 @@ use crate::api::{
 };
 use clap::{Args, ValueEnum};
 use quorate_analysis::analysis::gate::MAX_RUNS;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::probe;
 use quorate_analysis::report::text::gate as text;
 use quorate_analysis::report::text::summary::gate as summary;
@@ -127,7 +127,7 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
             say::warning(also);
         }
     })?;
-    let json = json::indented(&report);
+    let json = marked_json(&report);
     let (markdown, junit) = (report.markdown(wording), report.junit(wording));
     output::print(&match arguments.format {
         GateFormat::Human => presentation::text(

@@ -1,6 +1,7 @@
 //! `quorate import`: a scenario from the configuration files of a cluster.
 
 use super::cluster_facts::FactOptions;
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::progress::Progress;
 use super::{Ending, Failure, Outcome, invocation, output, presentation, say};
@@ -9,7 +10,6 @@ use crate::api::{self, ClusterFacts, ConfigurationFiles, Import, ImportOptions};
 use crate::render::import_summary::{self as summary, Imported};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::terminal;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::numbers::counted;
 use std::path::{Path, PathBuf};
 
@@ -110,7 +110,7 @@ pub fn import(arguments: &ImportArguments) -> Outcome {
         if arguments.output.is_some() {
             say::warning("--output has no effect: --format json includes the scenario in the JSON");
         }
-        output::print(&json::indented(&import))?;
+        output::print(&marked_json(&import))?;
         return Ok(Ending::Ok);
     }
     let scenario = import.scenario()?;

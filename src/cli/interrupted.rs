@@ -2,8 +2,8 @@
 
 use super::{invocation, progress};
 use crate::cli::say;
-use serde_json::Value;
-use std::borrow::Cow;
+use quorate_analysis::report::files::json;
+use serde::Serialize;
 use std::io::Write;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -17,30 +17,21 @@ pub(super) fn note_printed() {
     PRINTED.store(true, Ordering::Relaxed);
 }
 
-/// Text for stdout; a JSON result gets `"interrupted": true` after a signal.
-pub(super) fn marked_for_stdout(text: &str) -> Cow<'_, str> {
-    match progress::is_signalled() && invocation::format() == Some("json") {
-        true => marked_json(text),
-        false => text.into(),
+/// A result as a JSON object, with `"interrupted": true` after a signal.
+pub(super) fn marked_json(result: &impl Serialize) -> String {
+    #[derive(Serialize)]
+    struct Marked<'a, T> {
+        #[serde(flatten)]
+        result: &'a T,
+        /// Outranks the result's key of this name, which knows only of signals during the simulation.
+        #[serde(skip_serializing_if = "std::ops::Not::not")]
+        interrupted: bool,
     }
-}
-
-/// Text for a file of the output folder; JSON is marked as in [`marked_for_stdout`].
-pub(super) fn marked_for_file<'t>(name: &str, text: &'t str) -> Cow<'t, str> {
-    match progress::is_signalled() && name.ends_with(".json") {
-        true => marked_json(text),
-        false => text.into(),
-    }
-}
-
-fn marked_json(text: &str) -> Cow<'_, str> {
-    match serde_json::from_str(text) {
-        Ok(Value::Object(mut result)) => {
-            result.insert("interrupted".to_owned(), true.into());
-            format!("{:#}\n", Value::Object(result)).into()
-        }
-        _ => text.into(),
-    }
+    let interrupted = progress::is_signalled();
+    json::indented(&Marked {
+        result,
+        interrupted,
+    })
 }
 
 /// Ends the output of an interrupted command with a line that says so: on stdout where people

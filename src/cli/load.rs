@@ -1,5 +1,6 @@
 //! `quorate load`: utilisation and headroom after the loss of nodes (N+1, N+2).
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::output::{self, Output};
@@ -10,7 +11,6 @@ use super::{Ending, Outcome, designs, invocation};
 use crate::api::{self, CapacityAnalysis, Design, LoadOptions};
 use clap::Args;
 use quorate_analysis::analysis::assumptions::Assumed;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::load as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
@@ -85,11 +85,11 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
             |wording| summary::of(&capacity, wording),
             Some(next(arguments, &capacity, design.scenario())),
         ),
-        Format::Json => json::indented(&capacity),
+        Format::Json => marked_json(&capacity),
         Format::Csv => text::csv(&capacity),
     })?;
     if let Some(output) = output {
-        output.text("load.json", &json::indented(&capacity))?;
+        output.text("load.json", &marked_json(&capacity))?;
         output.text("load.csv", &text::csv(&capacity))?;
         if let Some(chart) = pictures::load::chart_in(&capacity, presentation::language()) {
             output.chart("load", &chart)?;
@@ -105,7 +105,7 @@ fn side_by_side(
     output: Option<Output>,
 ) -> Outcome {
     let analyses = api::load_side_by_side(designs, options, &Progress::new("load", true))?;
-    let json = || json::indented(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
+    let json = || marked_json(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
     output::print(&match arguments.format {
         Format::Human | Format::Md => {
             let assumed = analyses

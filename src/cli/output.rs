@@ -31,7 +31,6 @@ const LOCK: &str = ".quorate.lock";
 /// Prints a result. A reader that has gone away (`| head`) is no error; a full
 /// disk is.
 pub fn print(text: &str) -> Result<(), Failure> {
-    let text = interrupted::marked_for_stdout(text);
     print_with(|stdout| stdout.write_all(text.as_bytes()))
 }
 
@@ -93,7 +92,6 @@ impl Output {
     /// Writes a text file. Write the JSON result first: it determines whether this command may
     /// replace the result in the folder.
     pub fn text(&self, name: &str, text: &str) -> Result<(), Failure> {
-        let text = &*interrupted::marked_for_file(name, text);
         let result = name.ends_with(".json").then_some(text);
         self.put(name, text.as_bytes(), result)
     }

@@ -1,5 +1,6 @@
 //! `quorate plan`: the cheapest design that meets targets.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
@@ -9,7 +10,6 @@ use super::{Ending, Failure, Outcome, invocation};
 use super::{downtime_cost, presentation};
 use crate::api::{self, Lost, Nanos, PlanOptions, PlanReport};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures::plan::chart_in;
 use quorate_analysis::report::text::plan as text;
 use quorate_analysis::report::text::summary::plan as summary;
@@ -116,11 +116,11 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
         ),
-        Format::Json => json::indented(&report),
+        Format::Json => marked_json(&report),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("plan.json", &json::indented(&report))?;
+        output.text("plan.json", &marked_json(&report))?;
         let front = |confidence| chart_in(&report, confidence, presentation::language());
         if let Some(chart) = report.confidence().and_then(front) {
             output.chart("pareto", &chart)?;

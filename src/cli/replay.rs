@@ -2,6 +2,7 @@
 
 mod measured;
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions, ServiceOptions};
 use super::output::Output;
@@ -10,7 +11,6 @@ use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output, presentation, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{replay as text, replay_load, summary};
@@ -101,7 +101,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
             |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),
         ),
-        Format::Json => json::indented(&replay),
+        Format::Json => marked_json(&replay),
         Format::Csv => text::csv(&replay.timelines),
     })?;
     if let Some(folder) = folder {
@@ -112,7 +112,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
 }
 
 fn write(folder: &Output, replay: &Replay) -> Result<(), Failure> {
-    folder.text("replay.json", &json::indented(replay))?;
+    folder.text("replay.json", &marked_json(replay))?;
     folder.text("replay.csv", &text::csv(&replay.timelines))?;
     let Some(timeline) = replay
         .timelines

@@ -2,6 +2,7 @@
 
 pub(super) mod date;
 
+use super::interrupted::marked_json;
 use super::options::Format;
 use super::output::print;
 use super::{Ending, Failure, Outcome, invocation, presentation, say};
@@ -9,7 +10,6 @@ use crate::api::variants::price_list;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use quorate_analysis::report::escape;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::{self, LANGUAGES, Results, Settings, kinds};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::read_text;
@@ -84,7 +84,7 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
     let costs = costs.transpose()?;
     let data = page::data_with(&results, figure, &settings, costs.as_ref(), say::FLAGS);
     let text = match (arguments.format, &arguments.date) {
-        (Format::Json, _) => json::indented(&data),
+        (Format::Json, _) => marked_json(&data),
         (_, Some(date)) => page::html(&data, settings.language, Some(date)),
         (_, None) => page::html(&data, settings.language, Some(&date::today()?)),
     };

@@ -1,5 +1,6 @@
 //! `quorate run`: simulate one scenario.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
@@ -8,7 +9,6 @@ use super::{Ending, Failure, Outcome, invocation, presentation, say};
 use crate::api::{self, RunOptions};
 use clap::Args;
 use quorate_analysis::report::files::csv;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::summary::{self, claim};
 use quorate_runner::runner::RunOutcome;
 use std::path::{Path, PathBuf};
@@ -63,11 +63,11 @@ pub fn run(arguments: &RunArguments) -> Outcome {
             |wording| summary::run::of(&shown, wording),
             next(arguments, &shown),
         ),
-        Format::Json => json::indented(&run),
+        Format::Json => marked_json(&run),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        output.text("run.json", &json::indented(&run))?;
+        output.text("run.json", &marked_json(&run))?;
         output.text("replications.csv", &rows())?;
         output.plots(slice::from_ref(&shown))?;
     }

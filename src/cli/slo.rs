@@ -1,5 +1,6 @@
 //! `quorate slo`: the probability that a month or a year breaches its SLO.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::output::{self, Output};
@@ -9,7 +10,6 @@ use super::{Ending, Outcome};
 use super::{invocation, presentation};
 use crate::api::{self, Nanos, SloOptions, SloReport};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::slo as text;
 use quorate_analysis::report::text::summary::slo as summary;
 use quorate_core::diagnostic::Diagnosed;
@@ -62,7 +62,7 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
 
-    let json = json::indented(&report);
+    let json = marked_json(&report);
     report.reword(presentation::wording());
     let lines = text::by_risk(&report);
     let next = lines.first().map(|line| next(arguments, &report, line));

@@ -1,5 +1,6 @@
 //! `quorate solve-for`: the value of a setting that just reaches a target.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
 use super::output::{self, Output};
@@ -10,7 +11,6 @@ use super::targets::{self, Target};
 use super::{Ending, Outcome, invocation};
 use crate::api::{self, SolveForOptions, SolveForReport};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::solve_for as text;
 use quorate_analysis::report::text::summary::solve_for as summary;
 use quorate_core::diagnostic::Diagnosed;
@@ -63,7 +63,7 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     let mut report = api::solve_for(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
-    let json = json::indented(&report);
+    let json = marked_json(&report);
     report.reword(presentation::wording());
     let days = report.demand.and_then(|demand| demand.days);
     let date = days.and_then(|days| match &report.series_end {

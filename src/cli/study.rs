@@ -1,5 +1,6 @@
 //! `quorate study`, `merge` and `reproduce`: many designs out of one file, on one machine or many.
 
+use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{self, EffortOptions, Format};
 use super::progress::{self, Progress};
@@ -15,7 +16,6 @@ use crate::api::{
 };
 use crate::render::sweep_summary;
 use clap::{Args, Parser, Subcommand};
-use quorate_analysis::report::files::json;
 use std::path::{Path, PathBuf};
 
 /// The most points in the terminal's table, if a folder holds all of them.
@@ -187,7 +187,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
             },
             None,
         ),
-        Format::Json => json::indented(&result),
+        Format::Json => marked_json(&result),
         Format::Csv => table.columns.csv(table.rows.iter()),
     })?;
     // The diagnostics before the verdict were printed as they arose.

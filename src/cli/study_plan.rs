@@ -1,11 +1,11 @@
 //! `quorate study plan`: estimates the size and run time of a study from a few trial points.
 
+use super::interrupted::marked_json;
 use super::options::EffortOptions;
 use super::progress::Progress;
 use super::{Ending, Outcome, output};
 use crate::api::{self, Source, StudyOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use std::path::PathBuf;
 
 /// Arguments of `quorate study plan`.
@@ -30,7 +30,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let source = Source::from_path(&arguments.study)?;
     let cost = api::study_cost(&source, &options, &Progress::new("", true))?;
     output::print(&match arguments.format.as_str() {
-        "json" => json::indented(&cost),
+        "json" => marked_json(&cost),
         _ => cost.to_string(),
     })?;
     Ok(Ending::Ok)

@@ -1,6 +1,7 @@
 //! A sweep as JSON, printed point by point: all of it would not fit into memory.
 
-use super::{Failure, output, progress};
+use super::interrupted::marked_json;
+use super::{Failure, output};
 use crate::api::{Sweep, SweepPoint};
 use quorate_analysis::report::files::json;
 use quorate_runner::runner::outcome::SCHEMA;
@@ -25,14 +26,12 @@ impl JsonStream {
 
     /// Prints what follows the last point. Without a result it only closes the document.
     pub fn end(self, sweep: Option<&Sweep>) -> Result<(), Failure> {
-        let mut whole = sweep.map_or(json!({ "schema": SCHEMA, "points": [] }), |result| {
-            json!(result)
-        });
-        if progress::is_signalled() {
-            whole["interrupted"] = true.into();
-        }
+        let whole = match sweep {
+            Some(sweep) => marked_json(sweep),
+            None => marked_json(&json!({ "schema": SCHEMA, "points": [] })),
+        };
         match self.printed {
-            0 => output::print(&json::indented(&whole)),
+            0 => output::print(&whole),
             _ => output::print(&tail(&whole)),
         }
     }
@@ -50,8 +49,7 @@ fn indented(value: &Value) -> String {
 }
 
 /// The end of the list, and the fields of a result that follow its empty `points`.
-fn tail(whole: &Value) -> String {
-    let text = json::indented(whole);
+fn tail(text: &str) -> String {
     let (_, rest) = (text.split_once("\"points\": []")).expect("the points went to the sink");
     format!("\n  ]{rest}")
 }
@@ -66,7 +64,7 @@ mod tests {
         let with = |points: Value| json!({ "schema": SCHEMA, "points": points, "more": [1] });
         assert_eq!(
             json::indented(&with(json!([point]))),
-            head() + &indented(&point) + &tail(&with(json!([])))
+            head() + &indented(&point) + &tail(&json::indented(&with(json!([]))))
         );
     }
 }

@@ -1,5 +1,6 @@
 //! `quorate verify`: runs every applicable engine and checks that their results agree.
 
+use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, Format, ScenarioOptions};
@@ -10,7 +11,6 @@ use super::{Ending, Outcome, invocation, presentation};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, Verification, VerifyOptions};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::text::{summary, verify as text};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
@@ -63,7 +63,7 @@ pub fn verify(arguments: &VerifyArguments) -> Outcome {
     invocation::record(&mut verification.settings);
     progress.clear();
 
-    let json = json::indented(&verification);
+    let json = marked_json(&verification);
     for engine in &mut verification.engines {
         engine.reword(presentation::wording());
     }

@@ -1,6 +1,7 @@
 //! `quorate exercise collect`: the table of a class, with every answer graded again.
 
 use super::scores::{self, Score};
+use crate::cli::interrupted::marked_json;
 use crate::cli::progress::{self, Progress};
 use crate::cli::say;
 use crate::cli::{Ending, Failure, Outcome, output};
@@ -10,7 +11,6 @@ use crate::lab::results::{Given, Results, SCHEMA, variation_of};
 use crate::lab::tell;
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::terminal;
-use quorate_analysis::report::files::json;
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::sort::Sort;
@@ -88,7 +88,7 @@ pub(super) fn collect(arguments: &CollectArguments) -> Outcome {
     let scores: Vec<Score<'_>> = scores.collect();
     output::print(&match arguments.format {
         TableFormat::Human => scores::human(&class, scores),
-        TableFormat::Json => json::indented(
+        TableFormat::Json => marked_json(
             &json!({ "schema": SCHEMA, "class": class, "not_graded": ungraded, "exercises": scores }),
         ),
         TableFormat::Csv => tell::graded_csv(&class, &ungraded),

@@ -1,13 +1,13 @@
 //! `quorate exercise sheet`: the answers to every variation, found by simulation.
 
 use super::file::ExerciseFile;
+use crate::cli::interrupted::marked_json;
 use crate::cli::{Ending, Failure, Outcome, output};
 use crate::lab::course;
 use crate::lab::key::Key;
 use crate::lab::results::SCHEMA;
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::markdown_cell;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::DiskFiles;
@@ -106,7 +106,7 @@ pub(super) fn sheet(arguments: &SheetArguments) -> Outcome {
     }
     output::print(&match arguments.format {
         SheetFormat::Md => sheet.markdown(language),
-        SheetFormat::Json => json::indented(&sheet),
+        SheetFormat::Json => marked_json(&sheet),
     })?;
     Ok(Ending::Ok)
 }

@@ -2,13 +2,13 @@
 
 use super::ReplayArguments;
 use crate::api::{self, DateOrder, Design, MeasuredOptions, Nanos, OutageRecord, Severity, Source};
+use crate::cli::interrupted::marked_json;
 use crate::cli::options::{Format, duration};
 use crate::cli::output::{self, Output};
 use crate::cli::progress::Progress;
 use crate::cli::record_options::date_order;
 use crate::cli::{Ending, Outcome, invocation, presentation, say};
 use clap::Args;
-use quorate_analysis::report::files::json;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{measured as text, summary};
 use std::path::{Path, PathBuf};
@@ -90,7 +90,7 @@ pub(super) fn compare(
             |wording| summary::measured::of(&result, service, wording),
             None,
         ),
-        Format::Json => json::indented(&result),
+        Format::Json => marked_json(&result),
         Format::Csv => text::csv(&result),
     })?;
     // The text has the warnings already.
@@ -102,7 +102,7 @@ pub(super) fn compare(
     .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
     .for_each(say::diagnostic);
     if let Some(folder) = folder {
-        folder.text("measured.json", &json::indented(&result))?;
+        folder.text("measured.json", &marked_json(&result))?;
         folder.text("measured.csv", &text::csv(&result))?;
         folder.charts(&[(
             "measured",
