@@ -1,8 +1,8 @@
 //! What all requests have in common.
 
-use super::bench::{Bench, Subject};
 use super::failed::Failed;
 use super::language::Language;
+use super::loaded::{LoadedCluster, Subject};
 use super::opened::Opened;
 use crate::api::Progress;
 
@@ -16,7 +16,11 @@ pub(super) struct Context<'a> {
 
 impl Context<'_> {
     /// Reads a design whose availability matters, so a template gets the failure profile.
-    pub fn design(&self, subject: &Subject, set: Vec<(String, String)>) -> Result<Bench, Failed> {
-        Bench::load(&subject.under(self.profile)?, set, self.opened)
+    pub fn design(
+        &self,
+        subject: &Subject,
+        set: Vec<(String, String)>,
+    ) -> Result<LoadedCluster, Failed> {
+        LoadedCluster::load(&subject.under(self.profile)?, set, self.opened)
     }
 }

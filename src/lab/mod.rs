@@ -5,7 +5,6 @@
 //! command line.
 
 pub mod answer;
-pub mod bench;
 mod context;
 pub(crate) mod course;
 mod design;
@@ -15,6 +14,7 @@ pub mod exercise;
 pub mod failed;
 pub(crate) mod key;
 pub mod language;
+mod loaded;
 pub(crate) mod opened;
 #[cfg(feature = "terminal")]
 pub(crate) mod packed;
@@ -26,3 +26,8 @@ pub mod request;
 pub mod results;
 mod study;
 pub mod tell;
+
+/// The released names of a loaded cluster and its source.
+pub mod bench {
+    pub use super::loaded::{LoadedCluster as Bench, Subject};
+}

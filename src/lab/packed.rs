@@ -2,11 +2,11 @@
 //! `lab/page/exercises/recorded.ts` answers the page's requests from it.
 
 use super::answer::Answer;
-use super::bench::{Bench, Subject};
 use super::exercise::{Ask, Exercise};
 use super::failed::Failed;
 use super::key::Key;
 use super::language::Language;
+use super::loaded::{LoadedCluster, Subject};
 use super::opened::Readable;
 use super::quiz;
 use crate::api::NoProgress;
@@ -40,7 +40,7 @@ fn variation(
 ) -> Result<Value, Failed> {
     let (files, progress) = (Readable::by(name, None), NoProgress::default());
     let key = Key::find(exercise, number, &files, &progress, language.of_texts())?;
-    let bench = Bench::open(&Subject::Text {
+    let loaded = LoadedCluster::open(&Subject::Text {
         text: key.task.scenario.clone(),
         name: name.to_owned(),
     })?;
@@ -66,7 +66,7 @@ fn variation(
                     .max(MIN_PLAYBACK_S);
                 plays.insert(
                     script.to_owned(),
-                    bench.play(script, Some(until_s), language)?,
+                    loaded.play(script, Some(until_s), language)?,
                 );
             }
         }
@@ -74,7 +74,7 @@ fn variation(
     }
     Ok(json!({
         "asked": quiz::ask(&quiz::Request::of_file(name, text, number), language, None)?,
-        "bench": bench.describe(language)?,
+        "bench": loaded.describe(language)?,
         "graded": graded,
         "accepted": accepted(&key),
         "plays": plays,

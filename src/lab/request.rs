@@ -1,13 +1,13 @@
 //! The lab's stateless entry point: a JSON request in, a JSON response out. A page calls it inside
 //! the browser, or over HTTP through `quorate lab`.
 
-use super::bench::{Bench, Subject};
 use super::context::Context;
 use super::course;
 use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
+use super::loaded::{LoadedCluster, Subject};
 use super::opened::Opened;
 use super::progress::Reporter;
 use super::results::variation_of;
@@ -130,7 +130,7 @@ fn dispatch(question: &Question, context: &Context<'_>) -> Result<Value, Failed>
     let Context {
         language, opened, ..
     } = *context;
-    let open = |subject| Bench::load(subject, Vec::new(), opened);
+    let open = |subject| LoadedCluster::load(subject, Vec::new(), opened);
     let design = |subject| context.design(subject, Vec::new());
     match question {
         Question::Menu { student } => menu(student, language),
@@ -143,19 +143,19 @@ fn dispatch(question: &Question, context: &Context<'_>) -> Result<Value, Failed>
             until_s,
             busiest_hour,
         } => {
-            let (bench, set) = match open(subject)? {
-                bench if *busiest_hour => bench.at_busiest_hour(),
-                bench => (bench, None),
+            let (loaded, set) = match open(subject)? {
+                loaded if *busiest_hour => loaded.at_busiest_hour(),
+                loaded => (loaded, None),
             };
-            let mut response = bench.play(faults, *until_s, language)?;
+            let mut response = loaded.play(faults, *until_s, language)?;
             if let Some(set) = set {
                 response["set"] = set.into();
             }
             Ok(response)
         }
         Question::Year { subject } => {
-            let bench = design(subject)?;
-            Ok(year::typical(bench.scenario(), bench.design().files())?)
+            let loaded = design(subject)?;
+            Ok(year::typical(loaded.scenario(), loaded.design().files())?)
         }
         Question::Design { subject } => design::describe(&design(subject)?, language),
         Question::Edit { subject, edit } => {

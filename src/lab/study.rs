@@ -1,10 +1,10 @@
 //! The page's "How many nines?": [`api::run`], reduced to what the page shows.
 
-use super::bench::Subject;
 use super::context::Context;
 use super::diagnostics;
 use super::failed::Failed;
 use super::language::Language;
+use super::loaded::Subject;
 use crate::api::{self, Estimate, RunOptions};
 use quorate_analysis::report::causes;
 use quorate_analysis::report::failovers::Failovers;
@@ -47,9 +47,9 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
             .map_or_else(|| value.to_string(), str::to_owned);
         (path.clone(), text)
     });
-    let bench = context.design(&request.subject, overrides.collect())?;
+    let loaded = context.design(&request.subject, overrides.collect())?;
     let options = RunOptions { simulation };
-    let run = api::run(bench.design(), &options, context.progress)?;
+    let run = api::run(loaded.design(), &options, context.progress)?;
     let outcome = &run.outcome;
     let services = outcome.services.iter().map(|(name, service)| {
         let down = service.unavailability;
@@ -85,7 +85,7 @@ pub(super) fn study(request: &Request, context: &Context<'_>) -> Result<Value, F
     });
     let mut answer = json!({
         "scenario": outcome.scenario,
-        "profile": bench.scenario().profile,
+        "profile": loaded.scenario().profile,
         "summary": summary::run::of(outcome, Wording::neutral(language.of_texts())).parts(),
         "engine": outcome.engine,
         "years": rounded(outcome.simulated_years),

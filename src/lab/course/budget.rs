@@ -2,9 +2,9 @@
 
 use super::{Verdict, feedback};
 use crate::api::{self, NoProgress, RunOptions};
-use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use crate::lab::loaded::LoadedCluster;
 use quorate_analysis::report::causes;
 use quorate_core::diagnostic::message;
 use serde::{Deserialize, Serialize};
@@ -58,7 +58,12 @@ impl Rules {
         Ok(cost)
     }
 
-    pub fn judge(&self, bench: &Bench, cost: u32, language: &Language) -> Result<Value, Failed> {
+    pub fn judge(
+        &self,
+        loaded: &LoadedCluster,
+        cost: u32,
+        language: &Language,
+    ) -> Result<Value, Failed> {
         if cost > self.limit {
             let over = message("course-over-budget")
                 .value("cost", cost)
@@ -66,7 +71,7 @@ impl Rules {
             return Ok(feedback(Verdict::Refused, &[over], language));
         }
         let run = api::run(
-            bench.design(),
+            loaded.design(),
             &RunOptions::default(),
             &NoProgress::default(),
         )?;

@@ -1,8 +1,8 @@
 //! The files in `course/`; docs/reference/course.md describes their keys.
 
 use super::{budget, faults};
-use crate::lab::bench::{Bench, Subject};
 use crate::lab::failed::Failed;
+use crate::lab::loaded::{LoadedCluster, Subject};
 use include_dir::{Dir, include_dir};
 use minijinja::Environment;
 use minijinja::value::Serde;
@@ -136,9 +136,9 @@ impl Cluster {
 }
 
 impl Rendered {
-    pub fn open(self) -> Result<Bench, Failed> {
+    pub fn open(self) -> Result<LoadedCluster, Failed> {
         let Rendered { name, text } = self;
-        Bench::open(&Subject::Text { text, name })
+        LoadedCluster::open(&Subject::Text { text, name })
     }
 }
 

@@ -2,9 +2,9 @@
 //! board shows, so the verdict cannot contradict the picture.
 
 use super::{Verdict, feedback};
-use crate::lab::bench::Bench;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use crate::lab::loaded::LoadedCluster;
 use crate::lab::period::{self, length};
 use quorate_core::diagnostic::{Diagnostic, message};
 use serde::{Deserialize, Serialize};
@@ -43,16 +43,16 @@ enum Goal {
 impl Rules {
     pub fn judge(
         &self,
-        bench: &Bench,
+        loaded: &LoadedCluster,
         faults: &[Fault],
         language: &Language,
     ) -> Result<Value, Failed> {
-        if let Some(rule) = self.broken_rule(bench, faults) {
+        if let Some(rule) = self.broken_rule(loaded, faults) {
             return Ok(feedback(Verdict::Refused, &[rule], language));
         }
         let (script, last_s) = script(faults)?;
         let end_s = last_s + WATCH_S;
-        let playback = bench.play(&script, Some(end_s), language)?;
+        let playback = loaded.play(&script, Some(end_s), language)?;
         let frames = playback["frames"].as_array().map_or(&[][..], Vec::as_slice);
         let split = longest(frames, end_s, &|frame| {
             Some(frame["signals"][&self.of].as_array()?.len() > 1)
@@ -93,7 +93,7 @@ impl Rules {
         Ok(feedback(Verdict::Missed, &reasons, language))
     }
 
-    fn broken_rule(&self, bench: &Bench, faults: &[Fault]) -> Option<Diagnostic> {
+    fn broken_rule(&self, loaded: &LoadedCluster, faults: &[Fault]) -> Option<Diagnostic> {
         if faults.len() > self.limit {
             let rule = message("course-too-many").value("count", faults.len());
             return Some(rule.value("limit", self.limit));
@@ -110,7 +110,7 @@ impl Rules {
                 Some(limit) if used as u64 > limit => {
                     message("course-too-often").value("limit", limit)
                 }
-                Some(_) if !has_one_target(bench, fault) => message("course-one-target"),
+                Some(_) if !has_one_target(loaded, fault) => message("course-one-target"),
                 Some(_) => return None,
             };
             Some(rule.value("action", index + 1))
@@ -145,8 +145,8 @@ impl Rules {
 
 /// A group or a list of nodes would be several faults in one, and a cut link to the clients would
 /// be an outage that the cluster has no part in.
-fn has_one_target(bench: &Bench, fault: &Fault) -> bool {
-    let nodes = &bench.scenario().nodes;
+fn has_one_target(loaded: &LoadedCluster, fault: &Fault) -> bool {
+    let nodes = &loaded.scenario().nodes;
     let are_nodes = |names: &Value, count: usize| {
         let is_node = |name: &Value| nodes.iter().any(|node| *name == node.name);
         names

@@ -88,8 +88,8 @@ pub(super) fn judge(attempt: &Attempt, language: &Language) -> Result<Value, Fai
     };
     let mut answer = match &chapter.challenge.rules {
         Rules::Faults(rules) if attempt.choices.is_empty() && !attempt.preview => {
-            let bench = chapter.subject(&chapter.challenge.cluster)?.open()?;
-            rules.judge(&bench, &attempt.faults, language)?
+            let loaded = chapter.subject(&chapter.challenge.cluster)?.open()?;
+            rules.judge(&loaded, &attempt.faults, language)?
         }
         Rules::Budget(rules) if attempt.faults.is_empty() => {
             let mut cluster = chapter.challenge.cluster.clone();

@@ -2,9 +2,9 @@
 //! or for one design at several sizes.
 
 use crate::api::{self, CompareOptions, Compared, Design};
-use crate::lab::bench::Subject;
 use crate::lab::context::Context;
 use crate::lab::failed::Failed;
+use crate::lab::loaded::Subject;
 use quorate_analysis::report::files::json::FILES;
 use quorate_analysis::report::page::{self, Results, Settings};
 use quorate_core::diagnostic::Wording;
@@ -60,8 +60,8 @@ impl Side {
             .name
             .iter()
             .map(|name| ("name".to_owned(), json!(name).to_string()));
-        let bench = context.design(subject, name.chain(varied.clone()).collect())?;
-        Ok(bench.into_design().varying(varied))
+        let loaded = context.design(subject, name.chain(varied.clone()).collect())?;
+        Ok(loaded.into_design().varying(varied))
     }
 }
 

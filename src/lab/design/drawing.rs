@@ -6,25 +6,25 @@ use super::layout::Layout;
 use super::{architecture, fields, localise, sliders, witness};
 use crate::api::Design;
 use crate::api::draft::Draft;
-use crate::lab::bench::Bench;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use crate::lab::loaded::LoadedCluster;
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_runner::sandbox::rounding::rounded;
 use serde_json::{Value, json};
 
-pub(crate) fn describe(bench: &Bench, language: &Language) -> Result<Value, Failed> {
-    edit::check(bench.design())?;
-    drawing(bench.design(), &[], language)
+pub(crate) fn describe(loaded: &LoadedCluster, language: &Language) -> Result<Value, Failed> {
+    edit::check(loaded.design())?;
+    drawing(loaded.design(), &[], language)
 }
 
 pub(crate) fn describe_edited(
-    bench: &Bench,
+    loaded: &LoadedCluster,
     edit: &Edit,
     language: &Language,
 ) -> Result<Value, Failed> {
-    let (design, changes) = edit.apply(bench.design(), language)?;
+    let (design, changes) = edit.apply(loaded.design(), language)?;
     drawing(&design, &changes, language)
 }
 

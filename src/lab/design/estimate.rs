@@ -3,11 +3,11 @@
 use super::cost::Cost;
 use super::{figures, localise};
 use crate::api::{self, Design, Progress, RunOptions, RunOutcome};
-use crate::lab::bench::Bench;
 use crate::lab::context::Context;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
 use crate::lab::language::Language;
+use crate::lab::loaded::LoadedCluster;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis, readable};
 use quorate_analysis::analysis::decision::availability_status;
 use quorate_analysis::report::causes::main_cause;
@@ -33,11 +33,11 @@ pub(crate) enum Stage {
 }
 
 pub(crate) fn estimate(
-    bench: &Bench,
+    loaded: &LoadedCluster,
     stage: Stage,
     context: &Context<'_>,
 ) -> Result<Value, Failed> {
-    let (design, scenario, language) = (bench.design(), bench.scenario(), context.language);
+    let (design, scenario, language) = (loaded.design(), loaded.scenario(), context.language);
     let (outcome, assumed) = match stage {
         Stage::First => (
             first(design, context.progress)?,

@@ -36,23 +36,23 @@ pub enum Subject {
 }
 
 /// A cluster that has been read.
-pub struct Bench {
+pub struct LoadedCluster {
     design: Design,
     files: ShippedFiles,
 }
 
-impl Bench {
+impl LoadedCluster {
     /// Reads the scenario.
-    pub fn open(subject: &Subject) -> Result<Bench, Failed> {
-        Bench::load(subject, Vec::new(), None)
+    pub fn open(subject: &Subject) -> Result<LoadedCluster, Failed> {
+        LoadedCluster::load(subject, Vec::new(), None)
     }
 
-    /// [`Bench::open`] with overrides, and with the file that the lab was started with.
+    /// [`LoadedCluster::open`] with overrides, and with the file that the lab was started with.
     pub(super) fn load(
         subject: &Subject,
         set: Vec<(String, String)>,
         opened: Option<&Opened>,
-    ) -> Result<Bench, Failed> {
+    ) -> Result<LoadedCluster, Failed> {
         let (name, text) = match subject {
             Subject::Template { template, nodes } => {
                 (template.clone(), rendered(template, *nodes, NO_PROFILE)?)
@@ -77,14 +77,14 @@ impl Bench {
         };
         let source = Source::from_text(name.as_str(), text).with_files(Readable::by(&name, opened));
         let options = DesignOptions { profile: None, set };
-        Ok(Bench {
+        Ok(LoadedCluster {
             design: Design::load(source, &options)?,
             files: shipped_beside(&name),
         })
     }
 
     /// Shifts the daily profile to begin at the busiest hour. Also returns the override for that.
-    pub(super) fn at_busiest_hour(mut self) -> (Bench, Option<String>) {
+    pub(super) fn at_busiest_hour(mut self) -> (LoadedCluster, Option<String>) {
         let shifted = load::busiest_hour_first(self.scenario()).and_then(|(path, weights)| {
             Some((
                 self.design.with(path, &weights).ok()?,
