@@ -24,7 +24,6 @@ use collect::{CollectArguments, collect};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
-use quorate_analysis::report::text::layout::folded;
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use serde_json::{Value, json};
@@ -153,7 +152,7 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
         "choices": key.form.choices,
     });
     if !is_json {
-        output::print(&(report::question(task) + &folded(&(key.form.help.clone() + "\n"))))?;
+        output::print(&report::question_with_help(task, &key.form.help))?;
     } else if arguments.answer.is_none() {
         output::print(&json::indented(&output_json))?;
         return Ok(Ending::Ok);
@@ -206,21 +205,22 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
 /// Prints the shipped exercises by chapter.
 fn list(language: Language, is_json: bool) -> Outcome {
     let chapters = course::outline(language)?;
-    let mut text = report::list_heading(language);
+    let mut list = report::empty_list(language);
     let mut all: Vec<Value> = Vec::new();
     for (number, chapter) in (1_usize..).zip(&chapters) {
-        text += &format!("\n{number}. {}\n", chapter.title);
+        list.heading(format!("{number}. {}", chapter.title));
         for name in chapter.exercises.iter().chain(&chapter.further) {
             let exercise = exercise::named(name)?;
             let (title, variations) = (exercise.title(language.code()), exercise.variations());
-            text += &report::list_row(name, &title);
+            report::add_to_list(&mut list, name, &title);
             all.push(json!({ "name": name, "title": title, "variations": variations, "chapter": number }));
         }
     }
-    if is_json {
-        text = json::indented(&json!({ "schema": SCHEMA, "exercises": all }));
-    }
-    output::print(&text)?;
+    output::print(&if is_json {
+        json::indented(&json!({ "schema": SCHEMA, "exercises": all }))
+    } else {
+        list.terminal()
+    })?;
     Ok(Ending::Ok)
 }
 

@@ -4,14 +4,12 @@ use super::answer::Answer;
 use super::exercise::Task;
 use super::results::Results;
 use quorate_analysis::report::document::Document;
-use quorate_analysis::report::escape::{csv_cell, terminal};
+use quorate_analysis::report::escape::csv_cell;
 use quorate_analysis::report::files::csv::Rows;
-use quorate_analysis::report::text::layout::folded;
 use quorate_core::diagnostic::Wording;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use std::collections::BTreeSet;
-use std::fmt::Write;
 
 fn language_of(code: &str) -> Language {
     Language::from_code(code).unwrap_or_default()
@@ -19,28 +17,38 @@ fn language_of(code: &str) -> Language {
 
 /// All exercises: names and titles.
 pub fn list<'a>(exercises: impl Iterator<Item = (&'a str, String)>) -> String {
-    let rows: String = exercises
-        .map(|(name, title)| list_row(name, &title))
-        .collect();
-    list_heading(Language::English) + &rows
+    let mut document = empty_list(Language::English);
+    for (name, title) in exercises {
+        add_to_list(&mut document, name, &title);
+    }
+    document.terminal()
 }
 
-pub(crate) fn list_heading(language: Language) -> String {
+pub(crate) fn empty_list(language: Language) -> Document {
     let heading = message("exercise-list").value("command", "quorate exercise one-server");
-    localised(&heading, language) + "\n"
+    let mut document = Document::new(Wording::NEUTRAL);
+    document.heading(localised(&heading, language));
+    document
 }
 
-pub(crate) fn list_row(name: &str, title: &str) -> String {
-    format!("  {name:20} {title}\n")
+pub(crate) fn add_to_list(list: &mut Document, name: &str, title: &str) {
+    list.labelled(format!("{name:20} "), title);
 }
 
 /// The title, situation and question of a task.
 pub fn question(task: &Task) -> String {
-    let (title, situation) = (terminal(&task.title), terminal(&task.situation));
-    folded(&format!(
-        "{title}\n\n{situation}\n{}\n",
-        terminal(&task.question)
-    ))
+    question_with_help(task, "")
+}
+
+/// [`question`], and how to write the answer.
+pub(crate) fn question_with_help(task: &Task, help: &str) -> String {
+    let mut document = Document::new(Wording::NEUTRAL);
+    document.heading(&task.title);
+    document.gap();
+    document.line(&task.situation);
+    document.line(&task.question);
+    help.lines().for_each(|line| document.line(line));
+    document.terminal()
 }
 
 /// The message for an answer that cannot be parsed.
@@ -101,19 +109,20 @@ pub(crate) fn verdict(
         true => message("exercise-correct"),
         false => message("exercise-incorrect"),
     };
-    let mut text = localised(&verdict.value("answer", answer), language) + "\n";
+    let mut document = Document::new(Wording::NEUTRAL);
+    document.line(localised(&verdict.value("answer", answer), language));
     for note in notes {
-        text += &folded(&format!("{}\n", terminal(note)));
+        document.line(note);
     }
     if !timeline.is_empty() {
-        let heading = localised(&message("exercise-timeline"), language);
-        let _ = write!(text, "\n{heading}:\n{timeline}");
+        document.heading(localised(&message("exercise-timeline"), language) + ":");
+        document.verbatim(timeline.to_owned());
     }
-    let rule = localised(
-        &message("exercise-rule").value("rule", terminal(&task.rule)),
-        language,
-    );
-    text + "\n" + &folded(&format!("{}\n{rule}\n", terminal(&task.explanation)))
+    document.gap();
+    document.line(&task.explanation);
+    let rule = message("exercise-rule").value("rule", &task.rule);
+    document.line(localised(&rule, language));
+    document.terminal()
 }
 
 fn seconds(low: f64, high: f64) -> Diagnostic {

@@ -14,6 +14,7 @@ impl Document {
                 format!("{}- {item}", "  ".repeat(depth - 1))
             }
             Block::Table(table) | Block::Records(table) => self.markdown_table(table),
+            Block::Gap => String::new(),
             Block::Verbatim(text) => code_block(&without_controls(text)),
         };
         let is_item = |block: &Block| matches!(block, Block::ListItem(_) | Block::Indented { .. });

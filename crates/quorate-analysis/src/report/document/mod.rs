@@ -63,6 +63,8 @@ enum Block {
     Records(Table),
     /// Lines that are never wrapped, such as a command to copy.
     Verbatim(String),
+    /// An empty line in a terminal, where paragraphs have none between them.
+    Gap,
 }
 
 struct Table {
@@ -120,6 +122,10 @@ impl Document {
 
     pub fn sentences(&mut self, all: impl IntoIterator<Item = impl Into<Cell>>) {
         all.into_iter().for_each(|text| self.sentence(text));
+    }
+
+    pub fn gap(&mut self) {
+        self.blocks.push(Block::Gap);
     }
 
     pub fn list_item(&mut self, text: impl Into<Cell>) {

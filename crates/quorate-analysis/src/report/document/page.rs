@@ -13,7 +13,7 @@ impl Document {
                 Some(json!({ "paragraph": format!("{label}{text}") }))
             }
             Block::Verbatim(text) => Some(json!({ "verbatim": text })),
-            Block::Note(_) => None,
+            Block::Note(_) | Block::Gap => None,
             Block::Table(table) | Block::Records(table) => Some(json!({
                 "header": row(&table.header),
                 "rows": Vec::from_iter(table.rows.iter().map(row)),

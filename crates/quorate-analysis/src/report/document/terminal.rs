@@ -22,6 +22,7 @@ impl Document {
                 .iter()
                 .map(|row| self.record(row, table.header.len() - 1))
                 .collect(),
+            Block::Gap => "\n".to_owned(),
             Block::Verbatim(text) => format!("{}\n", escape::without_controls(text.trim_end())),
         };
         let groups = self.blocks.chunk_by(|a, b| {
