@@ -83,7 +83,7 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
         }
     }
     if arguments.format == Format::Json {
-        output::print(&marked_json(&Checked {
+        output::print(&marked_json(&Checks {
             scenarios: checks,
             exercises,
         }))?;
@@ -93,10 +93,10 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
 
 /// The JSON result.
 #[derive(serde::Serialize)]
-struct Checked<E> {
+struct Checks {
     scenarios: Vec<Check>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    exercises: Vec<E>,
+    exercises: Vec<exercise::check::Checked>,
 }
 
 impl CheckArguments {
