@@ -55,9 +55,9 @@ export interface Daemon {
   /** Short, e.g. `etcd`, `Patroni`, `keepalived`. */
   name: string;
   nodes: number[];
-  /** Its entry in `Bench.protocols`; null for a process that only runs or does not. */
+  /** Its entry in `Topology.protocols`; null for a process that only runs or does not. */
   protocol: string | null;
-  /** Its entry in `Bench.processes`, if it can be killed. */
+  /** Its entry in `Topology.processes`, if it can be killed. */
   process: string | null;
 }
 
@@ -112,7 +112,7 @@ export interface Harm {
 }
 
 /** A cluster with all names that are needed to draw it. */
-export interface Bench {
+export interface Topology {
   name: string;
   about: string;
   nodes: string[];

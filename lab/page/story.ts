@@ -34,9 +34,9 @@ export interface Moment {
   services: Readonly<Record<string, Seen>>;
   /** Services that are another way than before. */
   changed: readonly string[];
-  /** By index in `Bench.daemons`, then by machine. */
+  /** By index in `Topology.daemons`, then by machine. */
   roles: Readonly<Record<number, Record<number, Role>>>;
-  /** By index in `Bench.quorums`: at least one side, the strongest first. */
+  /** By index in `Topology.quorums`: at least one side, the strongest first. */
   votes: Readonly<Record<number, Side[]>>;
   /** By the name of the protocol. */
   messages: Readonly<Record<string, Messages>>;

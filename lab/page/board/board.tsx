@@ -25,7 +25,7 @@ interface Props extends View {
 }
 
 export function Board({ moments, service, isDropping, ...view }: Props) {
-  const { bench, moment } = view;
+  const { topology, moment } = view;
   const words = useWords();
   const texts = useTexts(TEXTS);
   const [moves, setMoves] = useMotion();
@@ -34,23 +34,26 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
   const permit = usePermit();
   latest.current = (...steps) => !view.isLocked && permit(...steps) && view.act(...steps);
   const act = useCallback<Do>((...steps) => latest.current(...steps), []);
-  const network = useMemo(() => parts(bench, moment), [bench, moment]);
+  const network = useMemo(() => parts(topology, moment), [topology, moment]);
   const requests = useMemo(
     () => requestsOf(moments, moment, service, isDropping),
     [moments, moment, service, isDropping],
   );
   const meters = useMemo(
-    () => <Meters bench={bench} moment={moment} network={network} />,
-    [bench, moment, network],
+    () => <Meters topology={topology} moment={moment} network={network} />,
+    [topology, moment, network],
   );
   const describe = ({ nodes, users }: Part) => {
-    const names = nodes.map((node) => bench.nodes[node] ?? "");
+    const names = nodes.map((node) => topology.nodes[node] ?? "");
     return words.part(
       sideOf(network, nodes[0] ?? -1) ?? "",
       users ? [words.users, ...names] : names,
     );
   };
-  const unused = { heartbeat: bench.protocols.length === 0, vote: bench.quorums.length === 0 };
+  const unused = {
+    heartbeat: topology.protocols.length === 0,
+    vote: topology.quorums.length === 0,
+  };
   const kinds = Object.entries(texts.messages).filter(
     ([kind]) => !unused[kind as keyof typeof unused],
   );
@@ -61,7 +64,7 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
       {meters}
       <Drawing {...view} act={act} network={network} requests={requests} moves={moves} />
       <div class="caption">
-        {hasLinks(bench) && (
+        {hasLinks(topology) && (
           <ul class="key" aria-label={texts.legend}>
             {kinds.map(([kind, text]) => (
               <li key={kind}>
@@ -76,7 +79,7 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
             </li>
           </ul>
         )}
-        <ActiveFaults bench={bench} moment={moment} act={act} />
+        <ActiveFaults topology={topology} moment={moment} act={act} />
         {partition ? (
           <p class="split">
             <span>{partition}</span>
@@ -91,9 +94,9 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
         ) : (
           !view.isLocked &&
           permit === ANYTHING &&
-          bench.nodes.length > 1 &&
+          topology.nodes.length > 1 &&
           moment.gray.length === 0 && (
-            <p class="soft">{hasLinks(bench) ? words.draw : texts.no_links}</p>
+            <p class="soft">{hasLinks(topology) ? words.draw : texts.no_links}</p>
           )
         )}
       </div>

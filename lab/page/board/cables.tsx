@@ -1,6 +1,6 @@
 // The links. A click cuts one or restores it.
 
-import type { Bench, End } from "../answers";
+import type { End, Topology } from "../answers";
 import { type Active, has, type Moment } from "../story";
 import { useWords } from "../words";
 import type { Do } from "./board";
@@ -9,7 +9,7 @@ import { usePermit } from "./permit";
 import { along, type Route } from "./routes";
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   route: Route;
   /** It carries no message. */
@@ -18,7 +18,7 @@ interface Props {
   act: Do;
 }
 
-export function Cable({ bench, moment, route, isIdle, chosen, act }: Props) {
+export function Cable({ topology, moment, route, isIdle, chosen, act }: Props) {
   const words = useWords();
   const { a, b, curve } = route;
   const isDown = isCut(moment, a, b);
@@ -28,11 +28,11 @@ export function Cable({ bench, moment, route, isIdle, chosen, act }: Props) {
   const [forth, back] = [onPath(moment, a, b), onPath(moment, b, a)];
   const isOneWay = (fault: Active) => forth.includes(fault) !== back.includes(fault);
   const { x, y, angle } = along(route, route.mark);
-  const named = (end: End) => (end === USERS ? words.users : nameOfEnd(bench, end));
-  const link = [a, b].map((end) => nameOfEnd(bench, end));
+  const named = (end: End) => (end === USERS ? words.users : nameOfEnd(topology, end));
+  const link = [a, b].map((end) => nameOfEnd(topology, end));
   const [start, ...rest] = curve.map(({ x, y }) => `${x} ${y}`);
   const d = `M${start}C${rest.join(" ")}`;
-  const steps = works ? [{ do: "cut", link }] : restore(bench, moment, a, b);
+  const steps = works ? [{ do: "cut", link }] : restore(topology, moment, a, b);
   const isPermitted = usePermit()(...steps);
   const state = `${isDown ? "cut" : works ? (isIdle ? "idle" : "") : "impaired"} ${isDead ? "dead" : ""}`;
   return (

@@ -1,23 +1,24 @@
 // What a card shows besides its daemons: a virtual IP, a fence device and its utilisation.
 
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import { Icon } from "../icons";
 import { has, type Moment } from "../story";
 import { useTexts } from "../words";
 import { TEXTS } from "./words";
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   node: number;
 }
 
 /** A tag on each machine that holds the address. */
-export function Addresses({ bench, moment, node }: Props) {
+export function Addresses({ topology, moment, node }: Props) {
   const texts = useTexts(TEXTS);
-  const held = bench.addresses.filter(({ signal }) => has(moment, signal, node));
+  const held = topology.addresses.filter(({ signal }) => has(moment, signal, node));
   const isTwice = held.some(({ signal }) => (moment.signals[signal]?.size ?? 0) > 1);
-  const names = bench.addresses.length > 1 ? ` ${held.map(({ signal }) => signal).join(", ")}` : "";
+  const names =
+    topology.addresses.length > 1 ? ` ${held.map(({ signal }) => signal).join(", ")}` : "";
   return held.length === 0 ? null : (
     <span class={`address-tag ${isTwice ? "twice" : ""}`}>
       {isTwice ? texts.address_twice : texts.address}
@@ -26,9 +27,9 @@ export function Addresses({ bench, moment, node }: Props) {
   );
 }
 
-export function FenceDevice({ bench, moment, node }: Props) {
+export function FenceDevice({ topology, moment, node }: Props) {
   const texts = useTexts(TEXTS).fence;
-  const fence = bench.fences.find(({ nodes }) => nodes.includes(node));
+  const fence = topology.fences.find(({ nodes }) => nodes.includes(node));
   if (!fence) {
     return null;
   }
@@ -44,7 +45,7 @@ export function FenceDevice({ bench, moment, node }: Props) {
   );
 }
 
-export function Utilisation({ moment, node }: Omit<Props, "bench">) {
+export function Utilisation({ moment, node }: Omit<Props, "topology">) {
   const texts = useTexts(TEXTS);
   const share = has(moment, "node.up", node) ? moment.utilisation[node] : undefined;
   return share ? (

@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { useMemo, useRef, useState } from "preact/hooks";
-import type { Bench, Wait } from "../answers";
+import type { Topology, Wait } from "../answers";
 import { Icon } from "../icons";
 import type { Moment } from "../story";
 import { useTexts, useWords } from "../words";
@@ -25,7 +25,7 @@ const SHORTEST_LINE = 40;
 const MOST_WITH_BOLD_LINKS = 5;
 
 export interface View {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   waits: readonly Wait[];
   now: number;
@@ -43,14 +43,14 @@ interface Props extends View {
 }
 
 export function Drawing(props: Props) {
-  const { bench, moment, waits, now, chosen, choose, act, network, requests, moves } = props;
+  const { topology, moment, waits, now, chosen, choose, act, network, requests, moves } = props;
   const words = useWords();
   const texts = useTexts(TEXTS);
   const frame = useRef<HTMLDivElement>(null);
   const scene = useRef<HTMLDivElement>(null);
   const room = useRoom(frame);
   // Machines keep their places when a fault adds a line of text above or below the frame.
-  const plan = useMemo(() => layout(bench, room), [bench, room.width, innerHeight]);
+  const plan = useMemo(() => layout(topology, room), [topology, room.width, innerHeight]);
   const boxes = useBoxes(scene, plan);
   const links = useMemo(() => routes(plan, boxes), [plan, boxes]);
   const cables = useMemo(() => {
@@ -61,10 +61,10 @@ export function Drawing(props: Props) {
       <Cable
         key={`${route.a} ${route.b}`}
         isIdle={!used.includes([route.a, route.b].sort().join())}
-        {...{ bench, moment, route, chosen, act }}
+        {...{ topology, moment, route, chosen, act }}
       />
     ));
-  }, [bench, moment, requests, links, chosen, act]);
+  }, [topology, moment, requests, links, chosen, act]);
   const traffic = useMemo(
     () => <Traffic moment={moment} routes={links} requests={requests} moves={moves} />,
     [moment, links, requests, moves],
@@ -77,7 +77,7 @@ export function Drawing(props: Props) {
     return { x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) };
   };
   const begin = (event: PointerEvent) => {
-    if (hasLinks(bench) && event.button === 0 && !(event.target as Element).closest("button")) {
+    if (hasLinks(topology) && event.button === 0 && !(event.target as Element).closest("button")) {
       setLine([point(event), point(event)]);
       // The target keeps the pointer, so that a click on a card or a link still reaches it.
       (event.target as Element).setPointerCapture(event.pointerId);
@@ -94,9 +94,9 @@ export function Drawing(props: Props) {
   };
   const finish = () => {
     const crossed = line && isLong(line) ? links.filter((route) => separates(line, route)) : [];
-    const ends = crossed.map(({ a, b }) => [nameOfEnd(bench, a), nameOfEnd(bench, b)]);
+    const ends = crossed.map(({ a, b }) => [nameOfEnd(topology, a), nameOfEnd(topology, b)]);
     if (ends.length > 0) {
-      act(...cut(bench, ends));
+      act(...cut(topology, ends));
     }
     setLine(undefined);
   };
@@ -112,7 +112,7 @@ export function Drawing(props: Props) {
       {requests && <b>{texts.outcomes[requests.outcome]}</b>}
     </div>
   );
-  const shared = { bench, moment, act, isLocked: props.isLocked };
+  const shared = { topology, moment, act, isLocked: props.isLocked };
   const draw = (item: Item): JSX.Element =>
     typeof item === "number" ? (
       <Machine
@@ -134,7 +134,7 @@ export function Drawing(props: Props) {
   return (
     <div class="frame" ref={frame}>
       <div
-        class={`scene as-${plan.shape} ${bench.nodes.length > MOST_WITH_BOLD_LINKS ? "dense" : ""}`}
+        class={`scene as-${plan.shape} ${topology.nodes.length > MOST_WITH_BOLD_LINKS ? "dense" : ""}`}
         data-locked={props.isLocked}
         ref={scene}
         style={{ fontSize: fontSize(plan, room) }}
@@ -144,7 +144,7 @@ export function Drawing(props: Props) {
         onPointerCancel={() => setLine(undefined)}
       >
         {plan.shape !== "rows" && users}
-        <Enclosure {...shared} groups={plan.groups} count={bench.nodes.length}>
+        <Enclosure {...shared} groups={plan.groups} count={topology.nodes.length}>
           <div class="lanes">
             <div class="channel" data-box="channel">
               {plan.shape === "rows" && users}

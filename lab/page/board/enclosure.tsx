@@ -1,7 +1,7 @@
 // The outline around machines that fail together, with a button for each thing they share.
 
 import type { ComponentChildren } from "preact";
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import { Icon } from "../icons";
 import { has, type Moment } from "../story";
 import { useTexts, useWords } from "../words";
@@ -11,7 +11,7 @@ import { usePermit } from "./permit";
 import { TEXTS } from "./words";
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   groups: Group[];
   /** The number of machines inside. */
@@ -29,7 +29,7 @@ interface Control {
   step: Parameters<Do>[number];
 }
 
-export function Enclosure({ bench, moment, groups, count, act, isLocked, children }: Props) {
+export function Enclosure({ topology, moment, groups, count, act, isLocked, children }: Props) {
   const words = useWords();
   const texts = useTexts(TEXTS);
   const permit = usePermit();
@@ -37,7 +37,7 @@ export function Enclosure({ bench, moment, groups, count, act, isLocked, childre
     const { name } = group;
     // A name such as site1 already tells the kind.
     const caption = (full: string) => (name.toLowerCase().includes(group.kind) ? name : full);
-    const kind = bench.components.find((one) => one === group)?.kind;
+    const kind = topology.components.find((one) => one === group)?.kind;
     if (kind) {
       const works = isWorking(moment, name);
       return {
@@ -49,7 +49,7 @@ export function Enclosure({ bench, moment, groups, count, act, isLocked, childre
       };
     }
     const works = group.nodes.some((node) => has(moment, "node.up", node));
-    const nodes = group.nodes.map((node) => bench.nodes[node] ?? "");
+    const nodes = group.nodes.map((node) => topology.nodes[node] ?? "");
     return {
       works,
       icon: <Icon name="power" />,

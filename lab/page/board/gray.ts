@@ -1,14 +1,14 @@
 // The gray failures of a moment: where they are, what they are called, and how to end them.
 
-import type { Bench, End, GrayFault } from "../answers";
+import type { End, GrayFault, Topology } from "../answers";
 import type { Act } from "../situation";
 import { type Active, has, type Moment } from "../story";
 import { duration, type Words } from "../words";
 
 export const USERS = "clients";
 
-export function nameOfEnd(bench: Bench, end: End): string {
-  return end === USERS ? USERS : (bench.nodes[end] ?? "");
+export function nameOfEnd(topology: Topology, end: End): string {
+  return end === USERS ? USERS : (topology.nodes[end] ?? "");
 }
 
 /** The faults that affect the packets from one end to the other. */
@@ -58,11 +58,11 @@ export function label(fault: GrayFault, words: Words): string {
 }
 
 /** The step of a script that ends a fault. */
-export function remedy(bench: Bench, fault: Active): Act["fields"] {
+export function remedy(topology: Topology, fault: Active): Act["fields"] {
   // A staged fault must also stop spreading.
-  const nodes = (fault.process ? fault.nodes : fault.on).map((node) => nameOfEnd(bench, node));
+  const nodes = (fault.process ? fault.nodes : fault.on).map((node) => nameOfEnd(topology, node));
   if (fault.peer !== null) {
-    return { do: "heal", link: [...nodes, nameOfEnd(bench, fault.peer)] };
+    return { do: "heal", link: [...nodes, nameOfEnd(topology, fault.peer)] };
   }
   if (fault.direction) {
     return { do: "heal", nodes };
@@ -74,10 +74,10 @@ export function remedy(bench: Bench, fault: Active): Act["fields"] {
 }
 
 /** The steps that restore a link. Healing the link alone leaves the faults of its nodes. */
-export function restore(bench: Bench, moment: Moment, a: End, b: number): Act["fields"][] {
+export function restore(topology: Topology, moment: Moment, a: End, b: number): Act["fields"][] {
   const ofNodes = onLink(moment, a, b).filter((fault) => fault.peer === null);
-  const link = [a, b].map((end) => nameOfEnd(bench, end));
-  return [{ do: "heal", link }, ...ofNodes.map((fault) => remedy(bench, fault))];
+  const link = [a, b].map((end) => nameOfEnd(topology, end));
+  return [{ do: "heal", link }, ...ofNodes.map((fault) => remedy(topology, fault))];
 }
 
 /** The pause of a node, or of one of its processes. */

@@ -1,9 +1,9 @@
 // Sites, racks, switches and power feeds as nested enclosures around their machines.
 
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import type { Moment } from "../story";
 
-export type Group = Bench["domains"][number];
+export type Group = Topology["domains"][number];
 
 /** The machines that one or more groups have in common. */
 export interface Enclosure {
@@ -18,9 +18,9 @@ export function isWorking(moment: Moment, component: string): boolean {
   return Boolean(moment.signals[`component.${component}`]?.size);
 }
 
-export function groupsOf(bench: Bench): Group[] {
+export function groupsOf(topology: Topology): Group[] {
   const rank = ({ kind }: Group) => Number(["region", "zone", "site"].includes(kind));
-  return [...bench.components, ...bench.domains].sort(
+  return [...topology.components, ...topology.domains].sort(
     (a, b) => rank(b) - rank(a) || b.nodes.length - a.nodes.length,
   );
 }

@@ -1,7 +1,7 @@
 // The controls that begin and end gray failures.
 
 import { useState } from "preact/hooks";
-import type { Bench, GrayKind } from "../answers";
+import type { GrayKind, Topology } from "../answers";
 import type { Act } from "../situation";
 import type { Active, Moment } from "../story";
 import { duration, useWords, type Words } from "../words";
@@ -36,13 +36,13 @@ const SETTINGS: Record<GrayKind, Values> = {
 };
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   act: Do;
 }
 
 /** The step of a script that the form describes. */
-function step(bench: Bench, name: string, kind: GrayKind, values: Values): Act["fields"] {
+function step(topology: Topology, name: string, kind: GrayKind, values: Values): Act["fields"] {
   const { peer, direction, process, spread, ...amounts } = values;
   const [verb = kind, state] = kind.startsWith("disk") ? kind.split("_") : [];
   const what = {
@@ -55,29 +55,29 @@ function step(bench: Bench, name: string, kind: GrayKind, values: Values): Act["
     const link = direction === "incoming" ? [peer, name] : [name, peer];
     return { ...what, link, ...(direction && { one_way: direction !== "both" }) };
   }
-  const hosts = bench.processes.find((one) => spread && one.name === process)?.nodes ?? [];
+  const hosts = topology.processes.find((one) => spread && one.name === process)?.nodes ?? [];
   return {
     ...what,
-    nodes: [...new Set([name, ...hosts.map((host) => nameOfEnd(bench, host))])],
+    nodes: [...new Set([name, ...hosts.map((host) => nameOfEnd(topology, host))])],
     ...(direction && { direction }),
     ...(spread === "staged" && { stagger: "1min" }),
   };
 }
 
 /** Offers only values that the engine accepts, because an invalid script has no board. */
-export function Inject({ bench, moment, node, act }: Props & { node: number }) {
+export function Inject({ topology, moment, node, act }: Props & { node: number }) {
   const words = useWords();
   const { gray } = words;
-  const name = nameOfEnd(bench, node);
+  const name = nameOfEnd(topology, node);
   const permit = usePermit();
   // The resources of a cluster manager have no such signal, and no gray failures.
-  const processes = bench.processes
+  const processes = topology.processes
     .filter((one) => one.nodes.includes(node) && `proc.${one.name}` in moment.signals)
     .map((one) => [one.name, one.name]);
   const kinds = (Object.keys(SETTINGS) as GrayKind[])
-    .filter((kind) => !("peer" in SETTINGS[kind]) || bench.nodes.length <= MAX_NETWORK_NODES)
+    .filter((kind) => !("peer" in SETTINGS[kind]) || topology.nodes.length <= MAX_NETWORK_NODES)
     .filter((kind) => SETTINGS[kind] !== OF_PROCESS || processes.length > 0)
-    .filter((kind) => permit(step(bench, name, kind, {})));
+    .filter((kind) => permit(step(topology, name, kind, {})));
   const [wanted, setKind] = useState<GrayKind>();
   const [chosen, setChosen] = useState<Values>({});
   const kind = kinds.find((one) => one === wanted) ?? kinds[0];
@@ -86,7 +86,7 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
   }
 
   const times = (...all: number[]) => all.map((time) => [`${time}s`, duration(time, words)]);
-  const peers = bench.nodes.filter((other) => other !== name).map((other) => [other, other]);
+  const peers = topology.nodes.filter((other) => other !== name).map((other) => [other, other]);
   const options: Record<Key, string[][]> = {
     peer: [["", gray.everyone], [USERS, words.users], ...peers],
     direction: Object.entries(gray.directions).filter(([way]) => kind !== "cut" || way !== "both"),
@@ -138,8 +138,8 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
       )}
       <button
         type="button"
-        disabled={!permit(step(bench, name, kind, values))}
-        onClick={() => act(step(bench, name, kind, values))}
+        disabled={!permit(step(topology, name, kind, values))}
+        onClick={() => act(step(topology, name, kind, values))}
       >
         {gray.inject}
       </button>
@@ -148,16 +148,16 @@ export function Inject({ bench, moment, node, act }: Props & { node: number }) {
 }
 
 /** The gray failures in effect, each with a button that ends it. */
-export function ActiveFaults({ bench, moment, act }: Props) {
+export function ActiveFaults({ topology, moment, act }: Props) {
   const words = useWords();
   const permit = usePermit();
   if (moment.gray.length === 0) {
     return null;
   }
   const place = ({ on, direction, peer }: Active) => {
-    const near = on.map((node) => bench.nodes[node]).join(", ");
+    const near = on.map((node) => topology.nodes[node]).join(", ");
     const far =
-      peer === null ? words.gray.everyone : peer === USERS ? words.users : bench.nodes[peer];
+      peer === null ? words.gray.everyone : peer === USERS ? words.users : topology.nodes[peer];
     return direction ? `${near} ${ARROWS[direction]} ${far}` : near;
   };
   return (
@@ -167,8 +167,8 @@ export function ActiveFaults({ bench, moment, act }: Props) {
           <b>{place(fault)}</b> {label(fault, words)}{" "}
           <button
             type="button"
-            disabled={!permit(remedy(bench, fault))}
-            onClick={() => act(remedy(bench, fault))}
+            disabled={!permit(remedy(topology, fault))}
+            onClick={() => act(remedy(topology, fault))}
           >
             {words.gray.end}
           </button>

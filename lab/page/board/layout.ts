@@ -1,7 +1,7 @@
 // Machines stand in lanes beside a channel that holds the links, so no link runs behind a card.
 // This file chooses the lanes and the font size; the browser places the cards.
 
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import { enclose, type Group, groupsOf, type Item, nodesOf } from "./groups";
 
 export interface Size {
@@ -34,31 +34,34 @@ const EM = {
   letter: 0.56,
 };
 
-export function hasLinks(bench: Bench): boolean {
-  return bench.nodes.length <= MOST_WITH_LINKS;
+export function hasLinks(topology: Topology): boolean {
+  return topology.nodes.length <= MOST_WITH_LINKS;
 }
 
-export function daemonsOn(bench: Bench, node: number) {
-  return [...bench.daemons.entries()].filter(([, daemon]) => daemon.nodes.includes(node));
+export function daemonsOn(topology: Topology, node: number) {
+  return [...topology.daemons.entries()].filter(([, daemon]) => daemon.nodes.includes(node));
 }
 
 /** The least width of a card, in em. */
-export function cardWidth(bench: Bench, node: number): number {
-  const rows = daemonsOn(bench, node).map(([, { name }]) =>
+export function cardWidth(topology: Topology, node: number): number {
+  const rows = daemonsOn(topology, node).map(([, { name }]) =>
     Math.max(12, name.length * EM.letter + 5.5),
   );
-  const least = bench.fences.length > 0 ? 14 : 9.5;
-  return Math.min(18, Math.max(least, (bench.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows));
+  const least = topology.fences.length > 0 ? 14 : 9.5;
+  return Math.min(
+    18,
+    Math.max(least, (topology.nodes[node]?.length ?? 0) * EM.letter + 4, ...rows),
+  );
 }
 
-function sizeOf(bench: Bench, items: Item[]): Size {
+function sizeOf(topology: Topology, items: Item[]): Size {
   const sizes = items.map((item) => {
     if (typeof item === "number") {
-      const fences = bench.fences.filter(({ nodes }) => nodes.includes(item));
-      const height = EM.head + (daemonsOn(bench, item).length + fences.length) * EM.daemon;
-      return { width: cardWidth(bench, item), height };
+      const fences = topology.fences.filter(({ nodes }) => nodes.includes(item));
+      const height = EM.head + (daemonsOn(topology, item).length + fences.length) * EM.daemon;
+      return { width: cardWidth(topology, item), height };
     }
-    const { width, height } = sizeOf(bench, item.items);
+    const { width, height } = sizeOf(topology, item.items);
     const lines = Math.ceil(item.groups.length / nodesOf(item).length);
     return { width: width + EM.padding, height: height + lines * EM.label };
   });
@@ -81,19 +84,19 @@ function fit(layout: Size, room: Size): number {
   return Math.min(room.width / layout.width, room.height / layout.height);
 }
 
-export function layout(bench: Bench, room: Size): Layout {
-  const count = bench.nodes.length;
-  const all = groupsOf(bench);
-  const { groups, items } = enclose([...bench.nodes.keys()], all);
+export function layout(topology: Topology, room: Size): Layout {
+  const count = topology.nodes.length;
+  const all = groupsOf(topology);
+  const { groups, items } = enclose([...topology.nodes.keys()], all);
   const arrange = (shape: Layout["shape"], lanes: Item[][]): Layout => {
-    const sizes = lanes.map((lane) => sizeOf(bench, lane));
+    const sizes = lanes.map((lane) => sizeOf(topology, lane));
     const beside = (shape === "rows" ? EM.users : 0) + (groups.length > 0 ? EM.padding : 0);
     const above = (shape === "row" ? 2.2 : 0) + (groups.length > 0 ? EM.label : 0);
     const width = Math.max(...sizes.map(({ width }) => width)) + beside;
     const height = sizes.reduce((sum, { height }) => sum + height, above + EM.channel);
     return { shape, groups, lanes, width, height };
   };
-  if (!hasLinks(bench)) {
+  if (!hasLinks(topology)) {
     return arrange("list", [items]);
   }
   const row = arrange("row", [items]);

@@ -1,6 +1,6 @@
 // A machine's card, with a row for each daemon, and the panel of its actions.
 
-import type { Bench, Wait } from "../answers";
+import type { Topology, Wait } from "../answers";
 import { Icon } from "../icons";
 import { has, type Moment } from "../story";
 import { duration, useWords } from "../words";
@@ -12,7 +12,7 @@ import { cardWidth, daemonsOn } from "./layout";
 import { usePermit } from "./permit";
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   node: number;
   moment: Moment;
   waits: readonly Wait[];
@@ -26,10 +26,10 @@ interface Props {
 }
 
 /** Each daemon on a machine, with its role. */
-function Daemons({ bench, moment, node }: Pick<Props, "bench" | "moment" | "node">) {
+function Daemons({ topology, moment, node }: Pick<Props, "topology" | "moment" | "node">) {
   return (
     <ul class="daemons">
-      {daemonsOn(bench, node).map(([index, { name }]) => {
+      {daemonsOn(topology, node).map(([index, { name }]) => {
         const role = moment.roles[index]?.[node];
         return (
           <li key={index} class={`${role?.tone ?? ""} ${role?.leads ? "leads" : ""}`}>
@@ -42,9 +42,9 @@ function Daemons({ bench, moment, node }: Pick<Props, "bench" | "moment" | "node
 }
 
 export function Machine(props: Props) {
-  const { bench, node, moment, waits, now, part, isChosen, isLocked, choose, act } = props;
+  const { topology, node, moment, waits, now, part, isChosen, isLocked, choose, act } = props;
   const words = useWords();
-  const name = bench.nodes[node] ?? "";
+  const name = topology.nodes[node] ?? "";
   const isOn = has(moment, "node.up", node);
   const isFrozen = has(moment, "node.frozen", node);
   const wait = waits.find((wait) => wait.node === node);
@@ -74,7 +74,7 @@ export function Machine(props: Props) {
     <div
       onClick={(event) => isLocked || (event.target as Element).closest("button") || choose()}
       class={`machine ${look} ${isChosen ? "chosen" : ""}`}
-      style={{ "--least": `${cardWidth(bench, node)}em` }}
+      style={{ "--least": `${cardWidth(topology, node)}em` }}
       data-box={node}
     >
       <div class="head">
@@ -110,9 +110,9 @@ export function Machine(props: Props) {
           )}
         </p>
       </div>
-      <Daemons bench={bench} moment={moment} node={node} />
-      <Addresses bench={bench} moment={moment} node={node} />
-      <FenceDevice bench={bench} moment={moment} node={node} />
+      <Daemons topology={topology} moment={moment} node={node} />
+      <Addresses topology={topology} moment={moment} node={node} />
+      <FenceDevice topology={topology} moment={moment} node={node} />
       {faults.map((fault) => (
         <p key={JSON.stringify(fault)} class="gray">
           {label(fault, words)}
@@ -124,19 +124,19 @@ export function Machine(props: Props) {
 
 /** Everything else that can happen to a machine. */
 export function Details({
-  bench,
+  topology,
   node,
   moment,
   act,
-}: Pick<Props, "bench" | "node" | "moment" | "act">) {
+}: Pick<Props, "topology" | "node" | "moment" | "act">) {
   const words = useWords();
-  const name = bench.nodes[node] ?? "";
+  const name = topology.nodes[node] ?? "";
   const nodes = [name];
   const isOn = has(moment, "node.up", node);
   const isFrozen = has(moment, "node.frozen", node);
   const hasCarrier = has(moment, "net.carrier", node);
-  const processes = bench.processes.filter((process) => process.nodes.includes(node));
-  const people = bench.protocols.filter(
+  const processes = topology.processes.filter((process) => process.nodes.includes(node));
+  const people = topology.protocols.filter(
     (protocol) => protocol.nodes.includes(node) && protocol.actions.length > 0,
   );
   const permit = usePermit();
@@ -148,7 +148,7 @@ export function Details({
   const resume = (process: string | null) => {
     const pause = pauseOf(moment, node, process);
     const thaw = { do: "thaw", nodes, ...(process && { process }) };
-    return button(words.thaw, pause ? remedy(bench, pause) : thaw);
+    return button(words.thaw, pause ? remedy(topology, pause) : thaw);
   };
   return (
     <div class="details">
@@ -170,12 +170,12 @@ export function Details({
         {hasCarrier
           ? button(words.pull, { do: "cut", nodes })
           : button(words.plug, { do: "heal", nodes })}
-        {bench.nodes.map((other, place) => {
+        {topology.nodes.map((other, place) => {
           if (place === node) {
             return null;
           }
           return isCut(moment, node, place)
-            ? button(words.reconnect_to(other), ...restore(bench, moment, node, place))
+            ? button(words.reconnect_to(other), ...restore(topology, moment, node, place))
             : button(words.cut_to(other), { do: "cut", link: [name, other] });
         })}
       </p>
@@ -210,7 +210,7 @@ export function Details({
           </ul>
         </>
       )}
-      <Inject key={node} bench={bench} moment={moment} node={node} act={act} />
+      <Inject key={node} topology={topology} moment={moment} node={node} act={act} />
       {people.map((protocol) => (
         <div key={protocol.name}>
           <h3>

@@ -1,6 +1,6 @@
 // The vote meters: for each quorum and each side of a partition, the votes it has and needs.
 
-import type { Bench, Side } from "../answers";
+import type { Side, Topology } from "../answers";
 import type { Moment } from "../story";
 import { useTexts } from "../words";
 import { type Part, sideOf } from "./parts";
@@ -10,22 +10,22 @@ import { TEXTS } from "./words";
 const MOST_PIPS = 12;
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   network: Part[];
 }
 
-export function Meters({ bench, moment, network }: Props) {
+export function Meters({ topology, moment, network }: Props) {
   const texts = useTexts(TEXTS);
-  if (bench.quorums.length === 0) {
+  if (topology.quorums.length === 0) {
     return null;
   }
   return (
-    <ul class={`meters ${bench.quorums.length > 1 ? "several" : ""}`} aria-label={texts.meters}>
-      {bench.quorums.map(({ name }, index) => (
+    <ul class={`meters ${topology.quorums.length > 1 ? "several" : ""}`} aria-label={texts.meters}>
+      {topology.quorums.map(({ name }, index) => (
         <Meter
           key={index}
-          bench={bench}
+          topology={topology}
           network={network}
           name={name}
           sides={moment.votes[index] ?? []}
@@ -53,13 +53,13 @@ function isOverruled({ votes, needed, quorate, note }: Side): boolean {
 }
 
 function Meter({
-  bench,
+  topology,
   network,
   name,
   sides,
 }: Omit<Props, "moment"> & { name: string; sides: Side[] }) {
   const texts = useTexts(TEXTS);
-  const members = (side: Side) => side.nodes.map((node) => bench.nodes[node]).join(", ");
+  const members = (side: Side) => side.nodes.map((node) => topology.nodes[node]).join(", ");
   const letter = (side: Side) => sideOf(network, side.nodes[0] ?? -1);
   // In a partial partition, voters can be divided although the network is still connected.
   const nameOf = new Set(sides.map(letter)).size === sides.length ? letter : members;
@@ -85,11 +85,11 @@ function Meter({
             title={equal.map(members).join(" | ")}
           >
             {who && <span class="part">{who}</span>}
-            <Pips bench={bench} side={side} />
+            <Pips topology={topology} side={side} />
             <span class="numbers">{texts.votes(side.votes, side.total, side.needed)}</span>
             <b>
               <span aria-hidden="true">{side.quorate ? "✓" : "✕"} </span>
-              <span class={bench.quorums.length > 2 ? "hidden" : ""}>
+              <span class={topology.quorums.length > 2 ? "hidden" : ""}>
                 {side.quorate
                   ? texts.quorate
                   : isOverruled(side)
@@ -106,7 +106,7 @@ function Meter({
 }
 
 /** The votes that count come first, so they fill the meter up to the threshold or short of it. */
-function Pips({ bench, side }: { bench: Bench; side: Side }) {
+function Pips({ topology, side }: { topology: Topology; side: Side }) {
   const slots = Math.max(side.total, side.needed, 1);
   const share = (votes: number) => `${(100 * votes) / slots}%`;
   const isBar = slots > MOST_PIPS;
@@ -121,7 +121,7 @@ function Pips({ bench, side }: { bench: Bench; side: Side }) {
             <i
               key={`${voter} ${vote}`}
               class={`pip ${counts ? "counts" : ""} ${says ? "special" : ""}`}
-              title={[bench.nodes[node ?? -1], says].filter(Boolean).join(": ")}
+              title={[topology.nodes[node ?? -1], says].filter(Boolean).join(": ")}
             />
           )),
         )

@@ -1,6 +1,6 @@
 // The sides of a network partition.
 
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import type { Act } from "../situation";
 import type { Moment } from "../story";
 import { isCut, USERS } from "./gray";
@@ -32,12 +32,12 @@ function connectedComponents<T>(ends: T[], areApart: (a: T, b: T) => boolean): T
 }
 
 /** The parts into which the network has fallen, the one of the users first. */
-export function parts(bench: Bench, moment: Moment): Part[] {
+export function parts(topology: Topology, moment: Moment): Part[] {
   // The machines of a failed site are gone, not on a side of their own.
-  const gone = bench.components.flatMap(({ kind, name, nodes }) =>
+  const gone = topology.components.flatMap(({ kind, name, nodes }) =>
     kind === "site" && !isWorking(moment, name) ? nodes : [],
   );
-  const present = [...bench.nodes.keys()].filter((node) => !gone.includes(node));
+  const present = [...topology.nodes.keys()].filter((node) => !gone.includes(node));
   const found = connectedComponents(present, (a, b) => isCut(moment, a, b)).map((nodes) => ({
     nodes: nodes.sort((a, b) => a - b),
     users: nodes.some((node) => !isCut(moment, USERS, node)),
@@ -58,10 +58,10 @@ export function sideOf(network: Part[], node: number): string | undefined {
 }
 
 /** The steps that cut these links: one partition, if they are all the links between its sides. */
-export function cut(bench: Bench, crossed: string[][]): Act["fields"][] {
+export function cut(topology: Topology, crossed: string[][]): Act["fields"][] {
   const isCrossed = (a: string, b: string) =>
     crossed.some((ends) => ends.includes(a) && ends.includes(b));
-  const groups = connectedComponents([USERS, ...bench.nodes], isCrossed);
+  const groups = connectedComponents([USERS, ...topology.nodes], isCrossed);
   const between = groups.flatMap((group, place) =>
     groups.slice(place + 1).map((other) => group.length * other.length),
   );

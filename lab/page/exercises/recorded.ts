@@ -1,14 +1,14 @@
 // Answers the requests of a packed page that has no engine, from what `quorate exercise pack`
 // computed in advance (src/lab/packed.rs).
 
-import type { Bench, Menu, Played, Problem, Question, Subject } from "../answers";
+import type { Menu, Played, Problem, Question, Subject, Topology } from "../answers";
 import { type Code, LANGUAGES } from "../words";
 import type { Asked, Graded, Judged } from "./answers";
 import { TEXTS } from "./words";
 
 interface Variation {
   asked: Asked;
-  bench: Bench;
+  bench: Topology;
   /** By the choice; for a number or a set of nodes, one verdict under "". */
   graded: Record<string, Graded>;
   accepted: { ranges: [number, number | null][]; sets: string[][] };

@@ -31,7 +31,7 @@ export function Sandbox() {
   const exerciseTexts = useTexts(EXERCISE_TEXTS);
   const { navigate, route, menu } = useShell();
   const simulation = useSimulation();
-  const { situation, bench, moment, clock, service, show } = simulation;
+  const { situation, topology, moment, clock, service, show } = simulation;
   const [window_, setWindow] = useState<Window | undefined>(
     PACKED.length > 0 && !location.href.includes("#") ? "exercises" : undefined,
   );
@@ -94,13 +94,13 @@ export function Sandbox() {
   const known = menu?.templates.find((one) => one.template === template?.template);
   const count = template?.nodes ?? known?.nodes ?? 1;
   // In some templates, the count sizes only one group of nodes.
-  const total = bench?.nodes.length ?? count;
+  const total = topology?.nodes.length ?? count;
   const titleOf = (): string => {
     if (task) {
       return asked?.title ?? "";
     }
     const design = subject && "design" in subject ? subject.design : undefined;
-    return (template && words.titles[template.template]) ?? design ?? bench?.name ?? "";
+    return (template && words.titles[template.template]) ?? design ?? topology?.name ?? "";
   };
   const [least, most] = known?.range ?? [1, 1];
   const resize = (nodes: number) => template && open({ template: template.template, nodes });
@@ -220,9 +220,9 @@ export function Sandbox() {
       {task && asked && window_ === "share" && (
         <ShareQuestion task={task} asked={asked} close={() => setWindow(undefined)} />
       )}
-      {!task && bench && situation && window_ === "share" && (
+      {!task && topology && situation && window_ === "share" && (
         <Share
-          bench={bench}
+          topology={topology}
           place={{ ...situation, now: clock.now, runs: false }}
           set={simulation.story?.set}
           close={() => setWindow(undefined)}

@@ -1,7 +1,7 @@
 // How others get to the same situation: by a link, or by two files for the command line.
 
 import { useState } from "preact/hooks";
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import { Dialog } from "../dialog";
 import type { Asked } from "../exercises/answers";
 import { withText } from "../exercises/own";
@@ -58,20 +58,20 @@ export function ShareQuestion({ task, asked, close }: { task: Task; asked: Asked
 }
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   place: Place;
   /** An override that the board has applied. */
   set: string | undefined;
   close(): void;
 }
 
-export function Share({ bench, place, set, close }: Props) {
+export function Share({ topology, place, set, close }: Props) {
   const words = useWords();
   return (
     <Dialog title={words.share} close={close}>
       <CopyLink target={{ place }} label={words.copy_link} />
       <p class="buttons">
-        <button type="button" onClick={() => save("scenario.toml", bench.text)}>
+        <button type="button" onClick={() => save("scenario.toml", topology.text)}>
           {words.save_scenario}
         </button>
         <button type="button" onClick={() => save("faults.toml", script(place))}>

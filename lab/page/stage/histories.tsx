@@ -1,6 +1,6 @@
 // During a split brain: the history that the writers share, and the one that each now writes alone.
 
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import type { Moment } from "../story";
 import { useTexts } from "../words";
 import { TEXTS } from "./words";
@@ -9,9 +9,9 @@ import { TEXTS } from "./words";
 const SEATS = { shared: [10, 11], first: 12, most: 3, every_s: 10 };
 
 /** The nodes that all lead one daemon. Two holders of an address write nothing. */
-function writers(bench: Bench, moment: Moment): number[] {
-  const leaders = bench.daemons.map(({ nodes, protocol }, index) =>
-    bench.addresses.some((address) => address.protocol === protocol)
+function writers(topology: Topology, moment: Moment): number[] {
+  const leaders = topology.daemons.map(({ nodes, protocol }, index) =>
+    topology.addresses.some((address) => address.protocol === protocol)
       ? []
       : nodes.filter((node) => moment.roles[index]?.[node]?.leads),
   );
@@ -19,15 +19,15 @@ function writers(bench: Bench, moment: Moment): number[] {
 }
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moments: readonly Moment[];
   moment: Moment;
   now: number;
 }
 
-export function Histories({ bench, moments, moment, now }: Props) {
+export function Histories({ topology, moments, moment, now }: Props) {
   const texts = useTexts(TEXTS).histories;
-  const nodes = moment.harm.split_brain ? writers(bench, moment).slice(0, 2) : [];
+  const nodes = moment.harm.split_brain ? writers(topology, moment).slice(0, 2) : [];
   if (nodes.length === 0) {
     return null;
   }
@@ -46,7 +46,7 @@ export function Histories({ bench, moments, moment, now }: Props) {
       <div class="branches">
         {nodes.map((node, side) => (
           <ol key={node}>
-            <li class="writer">{bench.nodes[node]}</li>
+            <li class="writer">{topology.nodes[node]}</li>
             {sold.map((seat, index) => (
               <li key={seat}>{texts.sold(seat, String.fromCharCode(65 + 2 * index + side))}</li>
             ))}

@@ -1,7 +1,7 @@
 // The event log: faults, role changes and service states up to the current time.
 
 import { useMemo } from "preact/hooks";
-import type { Bench } from "../answers";
+import type { Topology } from "../answers";
 import { label } from "../board/gray";
 import { has, type Moment, placeAt, type Story } from "../story";
 import { clock as clockTime, useWords } from "../words";
@@ -9,18 +9,18 @@ import { serviceLabel } from "./outages";
 
 /** What is new at a moment, in lines. */
 function news(
-  bench: Bench,
+  topology: Topology,
   moment: Moment,
   before: Moment | undefined,
   words: ReturnType<typeof useWords>,
 ) {
   const lines = moment.faults.map((fault) => ({ kind: "fault", text: fault }));
   if (before) {
-    bench.daemons.forEach(({ name, nodes }, daemon) => {
+    topology.daemons.forEach(({ name, nodes }, daemon) => {
       for (const node of nodes.filter((node) => has(moment, "node.up", node))) {
         const role = moment.roles[daemon]?.[node];
         if (role && role.says !== before.roles[daemon]?.[node]?.says) {
-          lines.push({ kind: role.tone, text: `${bench.nodes[node]}, ${name}: ${role.says}` });
+          lines.push({ kind: role.tone, text: `${topology.nodes[node]}, ${name}: ${role.says}` });
         }
       }
     });
@@ -28,7 +28,7 @@ function news(
   // A gray failure may spread or end without a step of the script.
   if (before && moment.faults.length === 0) {
     const texts = ({ gray }: Moment) =>
-      gray.flatMap((one) => one.on.map((node) => `${bench.nodes[node]}: ${label(one, words)}`));
+      gray.flatMap((one) => one.on.map((node) => `${topology.nodes[node]}: ${label(one, words)}`));
     const [old, now] = [texts(before), texts(moment)];
     for (const text of now.filter((text) => !old.includes(text))) {
       lines.push({ kind: "bad", text });
@@ -41,7 +41,7 @@ function news(
     const seen = moment.services[service];
     const isAnother = seen?.state !== before?.services[service]?.state;
     if (seen && before && (isAnother || seen.why?.is_rule)) {
-      const state = words.is(serviceLabel(bench, service), words.states[seen.state]);
+      const state = words.is(serviceLabel(topology, service), words.states[seen.state]);
       lines.push({
         kind: seen.state,
         text: seen.why?.is_rule ? `${state}: ${seen.why.says}` : state,
@@ -51,7 +51,7 @@ function news(
   return lines;
 }
 
-export function Log({ bench, story, now }: { bench: Bench; story: Story; now: number }) {
+export function Log({ topology, story, now }: { topology: Topology; story: Story; now: number }) {
   const words = useWords();
   const { moments } = story;
   const entries = useMemo(
@@ -60,11 +60,11 @@ export function Log({ bench, story, now }: { bench: Bench; story: Story; now: nu
         .map((moment, at) => ({
           at,
           t: moment.t,
-          lines: news(bench, moment, moments[at - 1], words),
+          lines: news(topology, moment, moments[at - 1], words),
         }))
         .filter(({ lines }) => lines.length > 0)
         .reverse(),
-    [bench, moments, words],
+    [topology, moments, words],
   );
   const place = placeAt(moments, now);
   const told = entries.filter(({ at }) => at <= place);

@@ -1,6 +1,6 @@
 // The outages of a service up to the current time.
 
-import type { Bench, State } from "../answers";
+import type { State, Topology } from "../answers";
 import { type Moment, placeAt, type Story } from "../story";
 import { isDropping } from "./load";
 
@@ -71,6 +71,6 @@ export function worstService(moments: readonly Moment[], now: number): string {
   return ranked.sort((a, b) => b.severity - a.severity || b.down - a.down)[0]?.name ?? "";
 }
 
-export function serviceLabel(bench: Bench, service: string): string {
-  return bench.services.find(({ name }) => name === service)?.label ?? service;
+export function serviceLabel(topology: Topology, service: string): string {
+  return topology.services.find(({ name }) => name === service)?.label ?? service;
 }

@@ -26,7 +26,7 @@ export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; is
   const texts = useTexts(TEXTS);
   const permit = usePermit();
   const [isOpen, setOpen] = useState(false);
-  const { bench, moment, clock } = simulation;
+  const { topology, moment, clock } = simulation;
   const actions: Record<string, () => void> = {
     " ": simulation.togglePlay,
     ArrowLeft: () => clock.step(-1),
@@ -35,7 +35,7 @@ export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; is
     Escape: () => simulation.selectNode(undefined),
     "?": () => setOpen(true),
   };
-  bench?.nodes.slice(0, 9).forEach((name, node) => {
+  topology?.nodes.slice(0, 9).forEach((name, node) => {
     const step = {
       do: moment && has(moment, "node.up", node) ? "power_off" : "start",
       nodes: [name],

@@ -1,7 +1,7 @@
 // The state behind the board: a cluster, the faults injected so far, their outcome and the clock.
 
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
-import type { Bench, Played, Problem } from "../answers";
+import type { Played, Problem, Topology } from "../answers";
 import type { Do } from "../board/board";
 import { ask, latest } from "../engine";
 import { type Situation, script } from "../situation";
@@ -22,7 +22,7 @@ export interface Cue {
 
 export interface Simulation {
   situation: Situation | undefined;
-  bench: Bench | undefined;
+  topology: Topology | undefined;
   story: Story | undefined;
   moment: Moment | undefined;
   problem: Problem | undefined;
@@ -48,7 +48,7 @@ export interface Simulation {
 export function useSimulation(): Simulation {
   const language = useWords().code;
   const [situation, setSituation] = useState<Situation>();
-  const [bench, setBench] = useState<Bench>();
+  const [topology, setTopology] = useState<Topology>();
   const [story, setStory] = useState<Story>();
   const [problem, setProblem] = useState<Problem>();
   const [node, selectNode] = useState<number>();
@@ -65,7 +65,7 @@ export function useSimulation(): Simulation {
     (situation: Situation, cue: Cue = { now: 0, runs: false }) => {
       if (!opened.current || JSON.stringify(opened.current) !== JSON.stringify(situation.subject)) {
         opened.current = { ...situation.subject };
-        setBench(undefined);
+        setTopology(undefined);
         setStory(undefined);
         selectNode(undefined);
         selectService(undefined);
@@ -81,7 +81,8 @@ export function useSimulation(): Simulation {
 
   const subject = situation?.subject;
   useEffect(
-    () => subject && latest(ask<Bench>({ ask: "open", language, subject }), setBench, setProblem),
+    () =>
+      subject && latest(ask<Topology>({ ask: "open", language, subject }), setTopology, setProblem),
     [subject, language],
   );
   useEffect(() => {
@@ -150,7 +151,7 @@ export function useSimulation(): Simulation {
 
   return {
     situation,
-    bench,
+    topology,
     story,
     moment,
     problem,

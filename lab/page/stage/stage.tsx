@@ -44,7 +44,7 @@ export function Stage({
   children,
 }: Props) {
   const words = useWords();
-  const { situation, bench, story, moment, problem, clock, isBusy, node, service, act } =
+  const { situation, topology, story, moment, problem, clock, isBusy, node, service, act } =
     simulation;
   const runs = (wait: Wait) => wait.from_s <= clock.now && wait.until_s > clock.now;
   const waits = story?.waits.filter(runs) ?? [];
@@ -62,7 +62,7 @@ export function Stage({
     ({ part }) => willChange || part === moment?.services[service]?.why?.part,
   );
   const isReady =
-    bench && story && moment && situation && bench.nodes.length === moment.reach.length;
+    topology && story && moment && situation && topology.nodes.length === moment.reach.length;
   const samples = Object.fromEntries(
     Object.entries(story?.load ?? {}).map(([name, all]) => [name, sampleAt(all, clock.now)]),
   );
@@ -76,7 +76,7 @@ export function Stage({
         {isReady && !figure?.replacesBoard && (
           <div class="bench" aria-busy={isBusy}>
             <Verdict
-              bench={bench}
+              topology={topology}
               moment={moment}
               wait={awaited}
               outages={past}
@@ -94,9 +94,9 @@ export function Stage({
                 end={moments.at(-1)?.t || 1}
               />
             )}
-            <Histories bench={bench} moments={moments} moment={moment} now={clock.now} />
+            <Histories topology={topology} moments={moments} moment={moment} now={clock.now} />
             <Board
-              bench={bench}
+              topology={topology}
               moment={moment}
               moments={moments}
               service={service}
@@ -117,19 +117,21 @@ export function Stage({
           {children}
           {isReady && node !== undefined && !isLocked && (
             <NodePanel
-              name={bench.nodes[node] ?? ""}
+              name={topology.nodes[node] ?? ""}
               close={() => simulation.selectNode(undefined)}
             >
-              <Details bench={bench} node={node} moment={moment} act={act} />
+              <Details topology={topology} node={node} moment={moment} act={act} />
             </NodePanel>
           )}
-          {bench && (
+          {topology && (
             <Diagnostics
-              all={[...(story?.diagnostics ?? []), ...bench.diagnostics]}
+              all={[...(story?.diagnostics ?? []), ...topology.diagnostics]}
               isFolded={isNarrated}
             />
           )}
-          {isReady && !figure?.replacesBoard && <Log bench={bench} story={story} now={clock.now} />}
+          {isReady && !figure?.replacesBoard && (
+            <Log topology={topology} story={story} now={clock.now} />
+          )}
         </aside>
       </main>
     </Permitted.Provider>

@@ -1,6 +1,6 @@
 // The state of a service, its reason, and the downtime and data loss so far.
 
-import type { Bench, Harm, Sample, State, Wait } from "../answers";
+import type { Harm, Sample, State, Topology, Wait } from "../answers";
 import { harmAt, has, type Moment } from "../story";
 import { duration, useTexts, useWords } from "../words";
 import { isDropping, isOverloaded } from "./load";
@@ -20,7 +20,7 @@ function impairedNodes(moment: Moment): number[] {
 }
 
 interface Props {
-  bench: Bench;
+  topology: Topology;
   moment: Moment;
   /** The running timer that ends first. */
   wait: Wait | undefined;
@@ -36,7 +36,7 @@ interface Props {
 }
 
 export function Verdict({
-  bench,
+  topology,
   moment,
   wait,
   now,
@@ -54,8 +54,8 @@ export function Verdict({
     return null;
   }
   const { why } = seen;
-  const nodes = why?.nodes.map((node) => bench.nodes[node]) ?? [];
-  const needs = bench.services.find((one) => one.name === service)?.needs;
+  const nodes = why?.nodes.map((node) => topology.nodes[node]) ?? [];
+  const needs = topology.services.find((one) => one.name === service)?.needs;
   const harm = harmAt(moment, now);
   /** What is wrong with a service that answers. */
   const alarm = (name: string): string | undefined => {
@@ -77,7 +77,7 @@ export function Verdict({
   ).length;
   const summary = (name: string) => {
     const [state, wrong] = [moment.services[name]?.state ?? "up", alarm(name)];
-    return `${wrong ? "⚠" : SIGNS[state]} ${words.is(serviceLabel(bench, name), wrong ?? words.states[state])}`;
+    return `${wrong ? "⚠" : SIGNS[state]} ${words.is(serviceLabel(topology, name), wrong ?? words.states[state])}`;
   };
   const sample = samples[service];
   const outlook = (): string => {
@@ -95,7 +95,7 @@ export function Verdict({
     if (impaired.length > 0) {
       const serving = moment.serving[service];
       const hasMoved = down > 0 && serving && !impaired.some((node) => serving.includes(node));
-      const names = impaired.map((node) => bench.nodes[node]).join(", ");
+      const names = impaired.map((node) => topology.nodes[node]).join(", ");
       return hasMoved ? `${recovered} ${texts.still_gray(names)}` : words.gray.may_hurt;
     }
     if (alarm(service)) {
@@ -126,21 +126,21 @@ export function Verdict({
       </div>
       <div class="totals">
         <Counters outages={outages} harm={harm} />
-        {bench.services.length > 1 && (
+        {topology.services.length > 1 && (
           <p class="services">
             <select
               aria-label={texts.service}
               value={service}
               onChange={(event) => choose(event.currentTarget.value)}
             >
-              {bench.services.map(({ name }) => (
+              {topology.services.map(({ name }) => (
                 <option key={name} value={name}>
                   {summary(name)}
                 </option>
               ))}
             </select>
             <span class={affected > 0 ? "bad" : "soft"}>
-              {texts.affected(affected, bench.services.length)}
+              {texts.affected(affected, topology.services.length)}
             </span>
           </p>
         )}
