@@ -16,7 +16,8 @@ from ._result import read_diagnostics
 Progress: TypeAlias = "bool | Callable[[int, int, str], object] | None"
 """`True` for a progress bar, or a callback `f(done, of, about)`."""
 
-_CALLER = 3
+# Skips `ask` and the public function that called it.
+_USER_STACK_LEVEL = 3
 
 
 def ask(command: str, progress: Progress, **arguments: object) -> tuple[dict[str, Any], str]:
@@ -24,14 +25,16 @@ def ask(command: str, progress: Progress, **arguments: object) -> tuple[dict[str
 
     Only public functions may call this, because warnings are attributed to their caller.
     """
-    question = json.dumps({"ask": command, **arguments}, allow_nan=False)
-    with Bar() if progress is True else nullcontext(progress or None) as tick:
-        answer = json.loads(_engine.ask(question, tick))
-    for one in read_diagnostics(answer["warnings"]):
-        warnings.warn(QuorateWarning(one.english, diagnostic=one), stacklevel=_CALLER)
-    if "error" in answer:
-        raise _exception(answer["error"])
-    return answer["result"], answer["text"]
+    request = json.dumps({"ask": command, **arguments}, allow_nan=False)
+    with Bar() if progress is True else nullcontext(progress or None) as on_progress:
+        response = json.loads(_engine.ask(request, on_progress))
+    for diagnostic in read_diagnostics(response["warnings"]):
+        warnings.warn(
+            QuorateWarning(diagnostic.english, diagnostic=diagnostic), stacklevel=_USER_STACK_LEVEL
+        )
+    if "error" in response:
+        raise _exception(response["error"])
+    return response["result"], response["text"]
 
 
 def _exception(error: dict[str, Any]) -> Exception:

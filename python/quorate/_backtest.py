@@ -62,13 +62,13 @@ class ReplayedService:
 def _outage(raw: dict[str, Any]) -> ReplayedOutage:
     causes = tuple(
         RecordedOutage(
-            one["node"],
-            datetime.fromisoformat(one["start"]),
-            one["duration_s"],
-            one["cause"],
-            one["planned"],
+            cause["node"],
+            datetime.fromisoformat(cause["start"]),
+            cause["duration_s"],
+            cause["cause"],
+            cause["planned"],
         )
-        for one in raw["caused_by"]
+        for cause in raw["caused_by"]
     )
     start = datetime.fromisoformat(raw["start"])
     return ReplayedOutage(start, raw["duration_s"], raw["planned"], causes)
@@ -107,7 +107,7 @@ class Backtest(Result, Named[ReplayedService], Table):
     @property
     def services(self) -> dict[str, ReplayedService]:
         """The services, in the order of the scenario."""
-        return {name: _service(one) for name, one in self.raw["services"].items()}
+        return {name: _service(service) for name, service in self.raw["services"].items()}
 
     def _named(self) -> dict[str, ReplayedService]:
         return self.services
@@ -136,7 +136,7 @@ class Backtest(Result, Named[ReplayedService], Table):
         """Return the columns by name; unknown values are `None`."""
         plain = ("verdict",) if "split" in self.raw else ()
         rows = (
-            ({"service": name} | row_of(one, plain, _ESTIMATES), one)
-            for name, one in self.raw["services"].items()
+            ({"service": name} | row_of(service, plain, _ESTIMATES), service)
+            for name, service in self.raw["services"].items()
         )
         return columns_of(with_forecasts(rows))

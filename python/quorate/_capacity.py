@@ -115,20 +115,20 @@ class Capacity(Result, Table):
         """What to buy, in the order in which it is needed."""
         return [
             Purchase(
-                **row_of(one, _OF_PURCHASE),
-                order_range_days=_range(one["order_range_days"]),
-                set=read_overrides([one["set"]]),
+                **row_of(purchase, _PURCHASE_COLUMNS),
+                order_range_days=_range(purchase["order_range_days"]),
+                set=read_overrides([purchase["set"]]),
             )
-            for one in self.raw["purchases"]
+            for purchase in self.raw["purchases"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
-        rows = [row_of(one, _OF_PURCHASE) for one in self.raw["purchases"]]
-        return columns_of(rows, _OF_PURCHASE)
+        rows = [row_of(purchase, _PURCHASE_COLUMNS) for purchase in self.raw["purchases"]]
+        return columns_of(rows, _PURCHASE_COLUMNS)
 
 
-_OF_PURCHASE = (
+_PURCHASE_COLUMNS = (
     "group",
     "kind",
     "servers",
@@ -160,7 +160,7 @@ def _headroom(raw: dict[str, Any]) -> Headroom:
         raw["capacity_per_s"],
         _bottleneck(raw["bottleneck"]),
         raw["shortfall_days"],
-        None if needs is None else read_overrides(one["set"] for one in needs),
+        None if needs is None else read_overrides(need["set"] for need in needs),
     )
 
 
@@ -197,8 +197,8 @@ def capacity(
         how=how,
         seed=seed,
     )
-    asked = design(scenario, set, profile)
-    return Capacity(*ask("capacity", progress, design=asked, options=options))
+    subject = design(scenario, set, profile)
+    return Capacity(*ask("capacity", progress, design=subject, options=options))
 
 
 def _lead_times(lead_time: Duration | Mapping[str, Duration]) -> list[str]:

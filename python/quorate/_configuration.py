@@ -60,7 +60,7 @@ class Audit(Result, Table):
     @property
     def findings(self) -> list[Finding]:
         """All findings."""
-        return [_finding(one) for one in self.raw["findings"]]
+        return [_finding(finding) for finding in self.raw["findings"]]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
@@ -70,7 +70,7 @@ class Audit(Result, Table):
             cost = row_of(raw.get("cost") or {}, ("service",), ("minutes_per_year",))
             return row_of(raw, names) | {"about_data": raw.get("about_data", False)} | cost
 
-        return columns_of([row(one) for one in self.raw["findings"]], row({}))
+        return columns_of([row(finding) for finding in self.raw["findings"]], row({}))
 
 
 @dataclass(frozen=True)
@@ -106,12 +106,14 @@ class Import(Result, Table):
     @property
     def values(self) -> list[ConfigurationValue]:
         """All settings in the files."""
-        return [ConfigurationValue(**row_of(one, _OF_VALUE)) for one in self.raw["values"]]
+        return [
+            ConfigurationValue(**row_of(setting, _VALUE_COLUMNS)) for setting in self.raw["values"]
+        ]
 
     @property
     def findings(self) -> list[Finding]:
         """The findings of `audit`, without their downtime impact."""
-        return [_finding(one) for one in self.raw["findings"]]
+        return [_finding(finding) for finding in self.raw["findings"]]
 
     @property
     def assumed(self) -> list[str]:
@@ -135,7 +137,9 @@ class Import(Result, Table):
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
-        return columns_of([row_of(one, _OF_VALUE) for one in self.raw["values"]], _OF_VALUE)
+        return columns_of(
+            [row_of(setting, _VALUE_COLUMNS) for setting in self.raw["values"]], _VALUE_COLUMNS
+        )
 
 
-_OF_VALUE = ("file", "line", "key", "value", "unit", "used_as")
+_VALUE_COLUMNS = ("file", "line", "key", "value", "unit", "used_as")

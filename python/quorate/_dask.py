@@ -30,30 +30,30 @@ def compute(
     home = folder / f"shards-{hashlib.sha256(text.encode()).hexdigest()[:12]}"
     parts = [home / f"{number}-of-{shards}" for number in range(1, shards + 1)]
     futures = {
-        client.submit(_shard, text, number, shards, pure=False): part
+        client.submit(_compute_shard, text, number, shards, pure=False): part
         for number, part in enumerate(parts, 1)
         if not (part / _FILES[-1]).exists()
     }
     try:
-        with Bar() if progress is True else nullcontext(progress) as tell:
+        with Bar() if progress is True else nullcontext(progress) as on_progress:
             for future in as_completed(list(futures)):
-                _keep(futures.pop(future), future.result())
-                if tell:
-                    tell(shards - len(futures), shards, "shards")
+                _save_shard(futures.pop(future), future.result())
+                if on_progress:
+                    on_progress(shards - len(futures), shards, "shards")
     finally:
         client.cancel(list(futures))
     return [str(part) for part in parts]
 
 
-def _shard(manifest: str, number: int, shards: int) -> list[bytes]:
+def _compute_shard(manifest: str, number: int, shards: int) -> list[bytes]:
     with TemporaryDirectory() as folder:
         ask("shard", None, manifest=manifest, shard=[number, shards], out=folder)
         return [Path(folder, name).read_bytes() for name in _FILES]
 
 
-def _keep(part: Path, contents: list[bytes]) -> None:
+def _save_shard(part: Path, contents: list[bytes]) -> None:
     part.mkdir(parents=True, exist_ok=True)
     for name, content in zip(_FILES, contents, strict=True):
-        beside = part / f".{name}.{os.getpid()}.part"
-        beside.write_bytes(content)
-        beside.replace(part / name)
+        temporary = part / f".{name}.{os.getpid()}.part"
+        temporary.write_bytes(content)
+        temporary.replace(part / name)

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import Any, Literal
 
-from ._estimate import Estimate
+from ._estimate import Estimate, optional
 from ._result import Diagnostic, read_diagnostics
 
 
@@ -42,7 +42,7 @@ class DesignFigures:
     cost_per_year: float | None
     """The cost of its machines."""
     total_cost_per_year: float | None
-    """The same with that of its expected downtime, if `downtime_cost` was given."""
+    """The cost of its machines plus its expected downtime, if `downtime_cost` was given."""
     downtime: Estimate | None
     """Expected seconds of downtime per year: with ranges, the mean over the plausible cases."""
     failed_share: Estimate | None
@@ -69,22 +69,18 @@ class DesignFigures:
     @staticmethod
     def read(raw: dict[str, Any]) -> DesignFigures:
         """Convert it from its JSON form."""
-
-        def estimate(key: str) -> Estimate | None:
-            return None if raw[key] is None else Estimate.read(raw[key])
-
         return DesignFigures(
             name=raw["name"],
             cost_per_year=raw["cost_per_year"],
             total_cost_per_year=raw["total_cost_per_year"],
-            downtime=estimate("downtime_s_per_year"),
-            failed_share=estimate("failed_share"),
+            downtime=optional(raw["downtime_s_per_year"]),
+            failed_share=optional(raw["failed_share"]),
             failures_tolerated=raw["failures_tolerated"],
             failures_tolerated_in_sequence=raw["failures_tolerated_in_sequence"],
             failover_p50=raw["failover_s"]["p50"],
             failover_p99=raw["failover_s"]["p99"],
             utilisation_one_lost=raw["utilisation_one_lost"],
-            lost_writes_per_year=estimate("lost_writes_per_year"),
+            lost_writes_per_year=optional(raw["lost_writes_per_year"]),
             targets=raw["targets"],
             break_even_per_hour=(raw["step"] or {}).get("break_even_per_hour"),
             failover_time=FailoverTime.read(raw["failover_s"]),
@@ -98,7 +94,7 @@ class Decision:
     recommended: str | None
     """The name of the design to choose; `None` if each is unsafe, overloaded or off target."""
     close_rival: str | None
-    """A design that sampling error alone could make the choice."""
+    """A design that is within sampling error of being recommended."""
     service: str
     """The service that decides."""
     currency: str
@@ -109,15 +105,22 @@ class Decision:
     cautions: list[Diagnostic] = field(default_factory=list)
     """What could change the decision, as the command line prints it below the table."""
     closest: str | None = None
-    """If no design will do: the one to start from."""
+    """The best starting point if no design is recommended."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> Decision:
         """Convert it from its JSON form."""
-        designs = {one["name"]: DesignFigures.read(one) for one in raw["designs"]}
-        heading = raw["recommended"], raw["close_rival"], raw["service"], raw["currency"]
-        texts = read_diagnostics(raw["verdict"]), read_diagnostics(raw.get("cautions", []))
-        return Decision(*heading, designs, *texts, raw.get("closest"))
+        designs = {design["name"]: DesignFigures.read(design) for design in raw["designs"]}
+        return Decision(
+            recommended=raw["recommended"],
+            close_rival=raw["close_rival"],
+            service=raw["service"],
+            currency=raw["currency"],
+            designs=designs,
+            verdict=read_diagnostics(raw["verdict"]),
+            cautions=read_diagnostics(raw.get("cautions", [])),
+            closest=raw.get("closest"),
+        )
 
     def __str__(self) -> str:
         return " ".join(f"{sentence}." for sentence in self.verdict)

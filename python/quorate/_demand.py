@@ -56,7 +56,7 @@ class DemandFit(Result, Table):
     def one_off_peaks(self) -> list[OneOffPeak]:
         """The one-off peaks, the highest first."""
         keys = ("start", "length_s", "highest_per_s", "factor", "times_peak")
-        return [OneOffPeak(*(one[key] for key in keys)) for one in self.raw["one_off_peaks"]]
+        return [OneOffPeak(*(peak[key] for key in keys)) for peak in self.raw["one_off_peaks"]]
 
     @property
     def toml(self) -> str:

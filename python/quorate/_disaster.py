@@ -21,13 +21,13 @@ class DisasterRecovery:
     """The figures of each cause, with the keys of the JSON output."""
 
 
-def of_run(raw: dict[str, Any]) -> dict[str, DisasterRecovery]:
+def read_recoveries(raw: dict[str, Any]) -> dict[str, DisasterRecovery]:
     return {
-        one["data"]: DisasterRecovery(
-            one["rpo_s"],
-            one["rto_s"],
-            math.nan if (loss := one["permanent_loss_per_year"]) is None else loss,
-            one["causes"],
+        recovery["data"]: DisasterRecovery(
+            recovery["rpo_s"],
+            recovery["rto_s"],
+            math.nan if (loss := recovery["permanent_loss_per_year"]) is None else loss,
+            recovery["causes"],
         )
-        for one in raw.get("disaster_recovery", [])
+        for recovery in raw.get("disaster_recovery", [])
     }

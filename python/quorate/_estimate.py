@@ -60,9 +60,9 @@ class Estimate:
         if self.low == self.high or write(self.low).startswith(">"):
             return write(self.estimate)
         low, high = write(self.low), write(self.high)
-        number, unit = _parts(low)
+        number, unit = _split_unit(low)
         # `13.4 to 13.9 s`, but `59 s to 2.1 min`.
-        low = number if unit == _parts(high)[1] else low
+        low = number if unit == _split_unit(high)[1] else low
         return f"{write(self.estimate)} ({low} to {high})"
 
     __repr__ = __str__
@@ -96,12 +96,12 @@ class Quantiles:
             return None
         ends = raw["intervals"]
 
-        def one(name: str) -> Estimate:
+        def estimate(name: str) -> Estimate:
             low, high = ends[name]
-            whole = {"estimate": raw[name], "low": low, "high": high, "confidence": confidence}
-            return Estimate.read(whole, "s")
+            fields = {"estimate": raw[name], "low": low, "high": high, "confidence": confidence}
+            return Estimate.read(fields, "s")
 
-        p50, p95, p99, mean = map(one, ("p50", "p95", "p99", "mean"))
+        p50, p95, p99, mean = map(estimate, ("p50", "p95", "p99", "mean"))
         return cls(p50, p95, p99, mean, raw["max"], raw["count"])
 
     def __str__(self) -> str:
@@ -119,11 +119,13 @@ def optional(raw: dict[str, Any] | None, unit: str = "") -> Estimate | None:
 def from_minutes(raw: dict[str, Any]) -> Estimate:
     """Convert an estimate from minutes per year to seconds per year, the package's unit."""
     minutes = Estimate.read(raw)
-    estimate, low, high = (_MINUTE * one for one in (minutes.estimate, minutes.low, minutes.high))
+    estimate, low, high = (
+        _MINUTE * value for value in (minutes.estimate, minutes.low, minutes.high)
+    )
     return Estimate(estimate, low, high, minutes.confidence, "s/year")
 
 
-def _parts(written: str) -> tuple[str, str]:
+def _split_unit(written: str) -> tuple[str, str]:
     number = written.rstrip("%/abcdefghijklmnopqrstuvwxyz ")
     return number, written[len(number) :]
 
@@ -145,23 +147,23 @@ def _percent(share: float, digits: int) -> str:
     return f">{1 - 10 ** -(digits + 2):.{digits}%}" if text.startswith("100") else text
 
 
-def writer(of: Estimate) -> Callable[[float], str]:
+def writer(estimate: Estimate) -> Callable[[float], str]:
     """Choose one number format for an estimate and both of its bounds."""
-    if of.unit == "share":
-        # Two digits of what is missing to 100%, or of what there is.
-        rest = min(1 - of.estimate, of.estimate)
-        rest = rest if rest > 0 else max(1 - of.low, 1e-12)
-        digits = min(max(0, 1 - math.floor(math.log10(rest)) - 2), 10) if rest < 1 else 0
-        if of.estimate < 0.5 and digits > 3:
+    if estimate.unit == "share":
+        # Show two significant digits of the distance to 0% or 100%, whichever is nearer.
+        margin = min(1 - estimate.estimate, estimate.estimate)
+        margin = margin if margin > 0 else max(1 - estimate.low, 1e-12)
+        digits = min(max(0, 1 - math.floor(math.log10(margin)) - 2), 10) if margin < 1 else 0
+        if estimate.estimate < 0.5 and digits > 3:
             return lambda share: f"{share:.2g}"
         return lambda share: _percent(share, digits)
-    if of.unit == "nines":
+    if estimate.unit == "nines":
         return lambda nines: f"{nines:.1f}"
-    if of.unit == "s":
+    if estimate.unit == "s":
         return duration
-    if of.unit == "s/year":
+    if estimate.unit == "s/year":
         return lambda seconds: f"{duration(seconds)}/year"
-    if of.unit == "1/year":
+    if estimate.unit == "1/year":
         return lambda count: f"{count:.3g}/year"
     return lambda value: f"{value:.4g}"
 

@@ -29,12 +29,12 @@ def ranged(raw: dict[str, Any], unit: str, scale: float = 1.0) -> Forecast:
 def write(path: FilePath, text: str) -> Path:
     """Replace a file in one step, and return its absolute path."""
     target = Path(path).resolve()
-    beside = target.with_name(f".{target.name}.{os.getpid()}.part")
+    temporary = target.with_name(f".{target.name}.{os.getpid()}.part")
     try:
-        beside.write_text(text, encoding="utf-8", newline="\n")
-        beside.replace(target)
+        temporary.write_text(text, encoding="utf-8", newline="\n")
+        temporary.replace(target)
     finally:
-        beside.unlink(missing_ok=True)
+        temporary.unlink(missing_ok=True)
     return target
 
 
@@ -82,7 +82,7 @@ class CorrelatedFailure:
     """Whether it comes from the record, and not from the prior."""
     per_year: float
     hits: float
-    """The probability that one takes each node."""
+    """The probability that such a failure takes down a given node."""
     share_of_failures: float
     """Its share of a node's failures."""
 
@@ -146,20 +146,20 @@ class Fit(Result, Table):
         """The recorded causes, by downtime."""
         return [
             FailureCause(
-                one["name"],
-                one["failures"],
-                ranged(one["mtbf_hours"], "s", _HOUR),
-                ranged(one["mttr_hours"], "s", _HOUR),
-                ranged(one["downtime_share"], ""),
+                cause["name"],
+                cause["failures"],
+                ranged(cause["mtbf_hours"], "s", _HOUR),
+                ranged(cause["mttr_hours"], "s", _HOUR),
+                ranged(cause["downtime_share"], ""),
             )
-            for one in self.raw["causes"]
+            for cause in self.raw["causes"]
         ]
 
     @property
     def correlated(self) -> list[CorrelatedFailure]:
         """The correlated failures of the profile."""
         names = ("name", "is_recorded", "per_year", "hits", "share_of_failures")
-        return [CorrelatedFailure(**row_of(one, names)) for one in self.raw["correlated"]]
+        return [CorrelatedFailure(**row_of(failure, names)) for failure in self.raw["correlated"]]
 
     @property
     def planned(self) -> Recurring | None:
@@ -187,11 +187,11 @@ class Fit(Result, Table):
     def repair_curve(self) -> tuple[list[float], list[float], list[float]]:
         """Seconds, and the share of repairs that take longer: recorded, and fitted."""
         points = self.raw["series"]["repair_survival"]
-        recorded, fitted = ([one[key] for one in points] for key in ("recorded", "fitted"))
-        return [_HOUR * one["hours"] for one in points], recorded, fitted
+        recorded, fitted = ([point[key] for point in points] for key in ("recorded", "fitted"))
+        return [_HOUR * point["hours"] for point in points], recorded, fitted
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         names = ("failures",), ("mtbf_hours", "mttr_hours", "downtime_share")
-        rows = [{"cause": one["name"]} | row_of(one, *names) for one in self.raw["causes"]]
+        rows = [{"cause": cause["name"]} | row_of(cause, *names) for cause in self.raw["causes"]]
         return columns_of(rows, ["cause", *row_of({}, *names)])

@@ -75,12 +75,12 @@ class Forecast:
         return format(self.median, spec) if spec else str(self)
 
     def __str__(self) -> str:
-        low, median, high = map(self._written, (self.low, self.median, self.high))
+        low, median, high = map(self._format_value, (self.low, self.median, self.high))
         return f"{low} to {high} (median {median})"
 
     __repr__ = __str__
 
-    def _written(self, value: float) -> str:
+    def _format_value(self, value: float) -> str:
         if self.unit == "nines":
             return f"{value:.1f}"
         if self.unit in ("s", "s/year") and math.isfinite(value):
@@ -139,8 +139,10 @@ class InputShare:
 def input_shares(raw: dict[str, Any]) -> tuple[InputShare, ...]:
     """Read the `inputs` of a part of a result."""
     return tuple(
-        InputShare(one["input"], tuple(one["between"]), one["share"], tuple(one["unavailability"]))
-        for one in raw["inputs"]
+        InputShare(
+            entry["input"], tuple(entry["between"]), entry["share"], tuple(entry["unavailability"])
+        )
+        for entry in raw["inputs"]
     )
 
 
@@ -172,8 +174,8 @@ class BreakEven:
 
 def _break_evens(raw: dict[str, Any]) -> tuple[BreakEven, ...]:
     return tuple(
-        BreakEven(one["input"], one["value"], one["above"], one["probability"])
-        for one in raw["break_evens"]
+        BreakEven(point["input"], point["value"], point["above"], point["probability"])
+        for point in raw["break_evens"]
     )
 
 
@@ -266,5 +268,8 @@ class Uncertainty:
             decision["target_probability"],
             decision["is_met"],
             _break_evens(decision),
-            {(one["group"], one["nodes"]): Effect.read(one) for one in raw["alternatives"]},
+            {
+                (alternative["group"], alternative["nodes"]): Effect.read(alternative)
+                for alternative in raw["alternatives"]
+            },
         )

@@ -67,11 +67,11 @@ class Gate(Result, Table):
     @property
     def checks(self) -> list[GateCheck]:
         """All checks, by service."""
-        return [_check(one) for one in self.raw["checks"]]
+        return [_check(check) for check in self.raw["checks"]]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
-        return columns_of([row_of(one, _PLAIN, _ESTIMATES) for one in self.raw["checks"]])
+        return columns_of([row_of(check, _PLAIN, _ESTIMATES) for check in self.raw["checks"]])
 
 
 def _check(raw: dict[str, Any]) -> GateCheck:
@@ -105,7 +105,7 @@ def gate(
     larger of both; the default is `"1%"`. With ranges, `probability` is the share of plausible
     cases that must meet each target. A failed gate is a result, not an exception.
     """
-    how = given(
+    run_options = given(
         replications=whole("replications", replications),
         max_replications=whole("max_replications", max_replications),
         effort=effort,
@@ -118,8 +118,8 @@ def gate(
         tolerance=tolerance,
         probability=probability,
         service=listed(service),
-        simulation=how,
+        simulation=run_options,
     )
-    own = design(scenario, set, profile)
+    subject = design(scenario, set, profile)
     baseline = None if against is None else design(against, set, profile)
-    return Gate(*ask("gate", progress, design=own, baseline=baseline, options=options))
+    return Gate(*ask("gate", progress, design=subject, baseline=baseline, options=options))

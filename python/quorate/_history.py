@@ -30,7 +30,7 @@ Record: TypeAlias = "FilePath | _Pandas | _Polars"
 
 
 class RecordOptions(TypedDict, total=False):
-    """What a record does not say itself: the flags in `docs/reference/history.md`."""
+    """How to interpret an outage record: the flags in `docs/reference/history.md`."""
 
     nodes: int | None
     """The size of the fleet, including the nodes that never failed."""
@@ -69,7 +69,7 @@ def fit(
     and whatever else the records do not say (`RecordOptions`). `prior` is the failure profile that
     supplements few incidents. No file is written: pass `result.save("site.toml")` as `profile`.
     """
-    options = given(record=_reading(reading), prior=prior)
+    options = given(record=_record_options(reading), prior=prior)
     return Fit(*ask("fit", None, records=_records(records), options=options))
 
 
@@ -104,7 +104,7 @@ def fit_demand(
         time_unit=time_unit,
         sheet=sheet,
         select=select,
-        **{"from": _dated(from_), "to": _dated(to)},
+        **{"from": _iso_date(from_), "to": _iso_date(to)},
     )
     return DemandFit(*ask("fit_demand", None, records=_records(series), options=options))
 
@@ -131,8 +131,8 @@ def backtest(
     names. `records` and `reading` are as in `fit`, the other arguments as in `run`.
     """
     options = given(
-        record=_reading(reading),
-        split=_dated(split),
+        record=_record_options(reading),
+        split=_iso_date(split),
         map=list((map or {}).items()),
         ignore_names=bool(ignore_names),
         replications=whole("replications", replications),
@@ -142,16 +142,16 @@ def backtest(
     return Backtest(*ask("backtest", progress, design=subject, records=files, options=options))
 
 
-def _dated(value: object) -> object:
+def _iso_date(value: object) -> object:
     return value.isoformat() if isinstance(value, date) else value
 
 
-def _reading(reading: RecordOptions) -> dict[str, Any]:
+def _record_options(reading: RecordOptions) -> dict[str, Any]:
     for name in reading:
         if name not in RecordOptions.__optional_keys__ and name != "from":
             message = f"unexpected keyword argument {name!r}"
             raise TypeError(message)
-    options = {name.rstrip("_"): _dated(value) for name, value in reading.items()}
+    options = {name.rstrip("_"): _iso_date(value) for name, value in reading.items()}
     options["nodes"] = whole("nodes", reading.get("nodes"))
     options["planned"] = listed(reading.get("planned") or ())
     return given(**options)
@@ -169,4 +169,4 @@ def _records(records: Record | Iterable[Record]) -> list[dict[str, Any]]:
     if isinstance(records, Mapping | bytes) or not isinstance(records, Iterable):
         message = f"a record is a path, a text or a data frame, not {type(records).__name__}"
         raise TypeError(message)
-    return [one for record in records for one in _records(record)]
+    return [source for record in records for source in _records(record)]

@@ -53,7 +53,7 @@ def advise(
     alternatives, and `cost` replaces the built-in price list. With `downtime_cost`, as in
     `compare`, they are ranked by their net saving. The other arguments are those of `run`.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -71,7 +71,7 @@ def advise(
         designs=listed(designs),
         downtime_cost=downtime_cost,
         cost=cost,
-        simulation=how,
+        simulation=run_options,
     )
     return Advice(*ask("advise", progress, design=design(scenario, set, profile), options=options))
 
@@ -120,7 +120,7 @@ def plan(
     default is each group's size plus or minus one, or what its demand needs. `cost` replaces the
     built-in price list. The other arguments are those of `run`.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -146,7 +146,7 @@ def plan(
         load=None if load is None else argument(load, "load"),
         nodes=None if nodes is None else _sizes(nodes),
         cost=cost,
-        simulation=how,
+        simulation=run_options,
     )
     return Plan(*ask("plan", progress, design=design(scenario, set, profile), options=options))
 
@@ -186,7 +186,7 @@ def solve_for(
     duration, quantity or count. `target`, `latency` and `service` are as in `plan`, the other
     arguments as in `run`.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -198,7 +198,7 @@ def solve_for(
         method=method,
         states=states,
     )
-    options = targets(target, latency) | given(what=what, service=service, simulation=how)
+    options = targets(target, latency) | given(what=what, service=service, simulation=run_options)
     return Solution(
         *ask("solve_for", progress, design=design(scenario, set, profile), options=options)
     )

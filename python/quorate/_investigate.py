@@ -16,7 +16,7 @@ from ._options import (
     listed,
 )
 from ._stories import Exploration, Outage, Reasons, Replay
-from ._values import Scenario, whole, written
+from ._values import Scenario, source_of, whole
 from ._verdicts import Claims
 
 
@@ -43,7 +43,9 @@ def replay(
         all=bool(all_signals),
     )
     subject = design(scenario, set, profile)
-    return Replay(*ask("replay", progress, design=subject, faults=written(faults), options=options))
+    return Replay(
+        *ask("replay", progress, design=subject, faults=source_of(faults), options=options)
+    )
 
 
 def explore(

@@ -35,14 +35,14 @@ class Latency:
         if raw is None:
             return None
 
-        def one(name: str) -> Estimate:
+        def percentile(name: str) -> Estimate:
             low, high = raw.get("intervals", {}).get(name, [raw[name]] * 2)
             return Estimate(_seconds(raw[name]), _seconds(low), _seconds(high), confidence, "s")
 
-        return cls(*map(one, PERCENTILES))
+        return cls(*map(percentile, PERCENTILES))
 
 
-def of_losses(service: dict[str, Any]) -> dict[str, Any]:
+def load_latency_columns(service: dict[str, Any]) -> dict[str, Any]:
     """Return the latency columns of a service in a row of `load`."""
     times = {
         f"{when}latency_{name}_s": (service.get(f"{when}latency_s") or {}).get(name)
@@ -56,15 +56,19 @@ def of_losses(service: dict[str, Any]) -> dict[str, Any]:
     }
 
 
-def of_run(service: dict[str, Any]) -> dict[str, Any]:
+def run_latency_columns(service: dict[str, Any]) -> dict[str, Any]:
     """Return the latency columns of a service of a run."""
     load = service.get("load", {})
     times = load.get("latency_s") or {}
-    found = {
+    estimates = {
         f"latency_{name}_s": [times.get(name), *times.get("intervals", {}).get(name, [None] * 2)]
         for name in PERCENTILES
     }
     missed = load.get("latency_objective", {}).get("missed_share", {})
-    found["latency_missed_share"] = [missed.get(key) for key in ("estimate", "low", "high")]
-    ends = ("", "_low", "_high")
-    return {name + end: found[name][at] for name in found for at, end in enumerate(ends)}
+    estimates["latency_missed_share"] = [missed.get(key) for key in ("estimate", "low", "high")]
+    suffixes = ("", "_low", "_high")
+    return {
+        name + suffix: values[index]
+        for name, values in estimates.items()
+        for index, suffix in enumerate(suffixes)
+    }

@@ -29,7 +29,7 @@ from ._options import (
 from ._result import read_assumptions, read_diagnostics
 from ._runs import Comparison, Point, Run, Sweep
 from ._study import Study
-from ._values import Scenario, argument, changes, plain, whole, written
+from ._values import Scenario, argument, changes, plain, source_of, whole
 from ._verdicts import Verification
 
 if TYPE_CHECKING:
@@ -75,7 +75,7 @@ def run(
         progress: `True` shows a progress bar; a function is called as `progress(done, of, about)`.
 
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -88,7 +88,12 @@ def run(
         states=states,
     )
     return Run(
-        *ask("run", progress, design=design(scenario, set, profile), options={"simulation": how})
+        *ask(
+            "run",
+            progress,
+            design=design(scenario, set, profile),
+            options={"simulation": run_options},
+        )
     )
 
 
@@ -106,9 +111,14 @@ def solve(
     `states` limits the number of cluster states. Likely states are visited first, and the interval
     bounds the contribution of the rest. Raises `EngineError` if there is no exact solution.
     """
-    how = given(engine="solve", horizon=horizon, states=whole("states", states))
+    run_options = given(engine="solve", horizon=horizon, states=whole("states", states))
     return Run(
-        *ask("run", progress, design=design(scenario, set, profile), options={"simulation": how})
+        *ask(
+            "run",
+            progress,
+            design=design(scenario, set, profile),
+            options={"simulation": run_options},
+        )
     )
 
 
@@ -149,10 +159,10 @@ def compare(
         if not swept and not is_name:
             message = "compare takes a list of scenarios, or one scenario and a list in `set`"
             raise TypeError(message)
-        several: list[Scenario] = [scenarios]
+        sources: list[Scenario] = [scenarios]
     else:
-        several = list(scenarios)
-    how = simulation(
+        sources = list(scenarios)
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -166,16 +176,16 @@ def compare(
     )
     services = [service] if isinstance(service, str) else list(service)
     prices = given(downtime_cost=downtime_cost, cost=cost)
-    options = {"simulation": how, "service": services, **prices}
-    if is_single or (swept and len(several) == 1):
-        lists = {path: [argument(one, path) for one in swept[path]] for path in swept}
+    options = {"simulation": run_options, "service": services, **prices}
+    if is_single or (swept and len(sources) == 1):
+        lists = {path: [argument(value, path) for value in swept[path]] for path in swept}
         overrides = [
             (path, lists[path] if path in lists else argument(value, path))
             for path, value in (set or {}).items()
         ]
-        asked = {"scenario": written(several[0]), "set": overrides, **given(profile=profile)}
-        return Comparison(*ask("compare_values", progress, options=options, **asked))
-    designs = [design(scenario, set, profile) for scenario in several]
+        inputs = {"scenario": source_of(sources[0]), "set": overrides, **given(profile=profile)}
+        return Comparison(*ask("compare_values", progress, options=options, **inputs))
+    designs = [design(scenario, set, profile) for scenario in sources]
     return Comparison(*ask("compare", progress, designs=designs, options=options))
 
 
@@ -204,9 +214,9 @@ def sweep(
     swept = {path: plain(values, path) for path, values in set.items() if _is_swept(values)}
     fixed = {path: value for path, value in set.items() if path not in swept}
     # The library takes and returns values as texts; the result shows them as they were given.
-    axes = [(path, [argument(one, path) for one in values]) for path, values in swept.items()]
+    axes = [(path, [argument(value, path) for value in values]) for path, values in swept.items()]
     original = {path: dict(zip(texts, swept[path], strict=True)) for path, texts in axes}
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -218,21 +228,23 @@ def sweep(
         method=method,
         states=states,
     )
-    options = given(set=[*changes(fixed), *axes], profile=profile, simulation=how, data_loss=True)
-    found, _ = ask("sweep", progress, scenario=written(scenario), options=options)
+    options = given(
+        set=[*changes(fixed), *axes], profile=profile, simulation=run_options, data_loss=True
+    )
+    result, _ = ask("sweep", progress, scenario=source_of(scenario), options=options)
     points = [
         Point(
             {path: original[path][point["set"][path]] for path in swept},
             Run(point["run"] | {"curves": extras["curves"]}),
             extras["cells"],
         )
-        for point, extras in zip(found["points"], found["extras"], strict=True)
+        for point, extras in zip(result["points"], result["extras"], strict=True)
     ]
     return Sweep(
         points,
-        read_diagnostics(found["diagnostics"]),
-        read_assumptions(found["assumptions"]),
-        read_assumptions(found["not_modelled"]),
+        read_diagnostics(result["diagnostics"]),
+        read_assumptions(result["assumptions"]),
+        read_assumptions(result["not_modelled"]),
     )
 
 
@@ -266,7 +278,7 @@ def study(
     similar cost and produce the same rows. The other arguments are those of `run`, and override the
     study's settings.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -278,18 +290,18 @@ def study(
         method=method,
         states=states,
     )
-    source = written(study)
+    source = source_of(study)
     whole("shards", shards, 1, 10_000)
-    options = {"simulation": how, "command": ["quorate.study", source.get("path", "-")]}
+    options = {"simulation": run_options, "command": ["quorate.study", source.get("path", "-")]}
     with TemporaryDirectory() if out is None else nullcontext(os.fspath(out)) as folder:
-        into = {"out": folder, "parquet": True}
+        output = {"out": folder, "parquet": True}
         if client is None:
-            found, _ = ask("study", progress, study=source, options=options | into)
+            result, _ = ask("study", progress, study=source, options=options | output)
         else:
             manifest, _ = ask("manifest", None, study=source, options=options)
             parts = _dask.compute(client, manifest, int(shards), Path(folder), progress)
-            found, _ = ask("merge", None, parts=parts, options=into | {"complete": True})
-        return Study(Path(folder), found)
+            result, _ = ask("merge", None, parts=parts, options=output | {"complete": True})
+        return Study(Path(folder), result)
 
 
 def slo(
@@ -319,7 +331,7 @@ def slo(
     `"99% under 300ms"`. `after` lets the demand grow for that time. The other arguments are those
     of `run`.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -331,7 +343,7 @@ def slo(
         method=method,
         states=states,
     )
-    options = targets(target, latency) | given(after=after, simulation=how)
+    options = targets(target, latency) | given(after=after, simulation=run_options)
     return Slo(*ask("slo", progress, design=design(scenario, set, profile), options=options))
 
 

@@ -7,11 +7,11 @@ from datetime import datetime
 from typing import Any, Literal
 
 from ._ask import Progress, ask
-from ._history import Record, _dated, _records
+from ._history import Record, _iso_date, _records
 from ._options import Duration, FilePath, Settings, design, given
 from ._result import Diagnostic, Result, read_diagnostics
 from ._table import Table, columns_of
-from ._values import Scenario, whole, written
+from ._values import Scenario, source_of, whole
 
 
 @dataclass(frozen=True)
@@ -50,14 +50,14 @@ class MeasuredReplay(Result, Table):
 
     @property
     def undecided_because(self) -> Diagnostic | None:
-        """Why the log cannot tell, if it cannot."""
+        """Why the log is inconclusive, if the verdict is `undecided`."""
         why = self.raw.get("undecided_because")
         return read_diagnostics([why])[0] if why else None
 
     @property
     def outages(self) -> list[ComparedOutage]:
         """The steps of the script with downtime on either side, in the order of time."""
-        return [_row(one) for one in self.raw["rows"]]
+        return [_row(row) for row in self.raw["rows"]]
 
     @property
     def measured_s(self) -> float:
@@ -72,7 +72,7 @@ class MeasuredReplay(Result, Table):
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name."""
         names = [field.name for field in fields(ComparedOutage)]
-        return columns_of([asdict(one) for one in self.outages], names)
+        return columns_of([asdict(outage) for outage in self.outages], names)
 
 
 def replay_measured(
@@ -104,8 +104,8 @@ def replay_measured(
     """
     options = given(
         service=service,
-        script_start=None if script_start is None else str(_dated(script_start)),
-        first_fault=None if first_fault is None else str(_dated(first_fault)),
+        script_start=None if script_start is None else str(_iso_date(script_start)),
+        first_fault=None if first_fault is None else str(_iso_date(first_fault)),
         min_outage=min_outage,
         time_column=time_column,
         success_column=success_column,
@@ -116,5 +116,5 @@ def replay_measured(
         seed=whole("seed", seed),
     )
     (record,) = _records(log)
-    inputs = {"design": design(scenario, set, profile), "faults": written(faults), "log": record}
+    inputs = {"design": design(scenario, set, profile), "faults": source_of(faults), "log": record}
     return MeasuredReplay(*ask("replay_measured", progress, **inputs, options=options))

@@ -7,7 +7,7 @@ from typing import Any
 
 from ._estimate import Estimate, Quantiles, optional
 from ._forecast import Forecast, forecast_in, with_forecasts
-from ._latency import Latency, of_losses
+from ._latency import Latency, load_latency_columns
 from ._result import Result
 from ._table import Named, Table, columns_of, row_of
 
@@ -122,19 +122,19 @@ class Slo(Result, Named[Objective], Table):
         """The services, in the order of the scenario."""
         return {
             name: Objective(
-                one["target"],
-                one["measure"],
-                Estimate.read(one["availability"], "share"),
-                Estimate.read(one["request_availability"], "share"),
-                _period(one, "month"),
-                one["year"] and _period(one, "year"),
-                Quantiles.read(one["outage_s"], self.raw["confidence"]),
-                forecast_in(one),
-                forecast_in(one, "request_forecast"),
-                one.get("target_probability"),
-                _latency_budget(one),
+                service["target"],
+                service["measure"],
+                Estimate.read(service["availability"], "share"),
+                Estimate.read(service["request_availability"], "share"),
+                _period(service, "month"),
+                service["year"] and _period(service, "year"),
+                Quantiles.read(service["outage_s"], self.raw["confidence"]),
+                forecast_in(service),
+                forecast_in(service, "request_forecast"),
+                service.get("target_probability"),
+                _latency_budget(service),
             )
-            for name, one in self.raw["services"].items()
+            for name, service in self.raw["services"].items()
         }
 
     def _named(self) -> dict[str, Objective]:
@@ -143,13 +143,17 @@ class Slo(Result, Named[Objective], Table):
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         estimates = ("breach_probability", "budget_used", "p50_s", "p95_s", "p99_s")
-        has_ranges = any("over_ranges" in one for one in self.raw["services"].values())
+        has_ranges = any("over_ranges" in service for service in self.raw["services"].values())
 
-        def row(name: str, one: dict[str, Any], period: str) -> dict[str, Any]:
-            cells = {"service": name, "period": period} | row_of(one, ("target", "measure"))
-            cells |= row_of(one[period], ("budget_s",), estimates)
-            risk = {"breach_probability_over_ranges": _over_ranges(one, period)}
-            return cells | row_of(one | risk, ["target_probability"], risk) if has_ranges else cells
+        def row(name: str, objective: dict[str, Any], period: str) -> dict[str, Any]:
+            cells = {"service": name, "period": period} | row_of(objective, ("target", "measure"))
+            cells |= row_of(objective[period], ("budget_s",), estimates)
+            risk = {"breach_probability_over_ranges": _over_ranges(objective, period)}
+            return (
+                cells | row_of(objective | risk, ["target_probability"], risk)
+                if has_ranges
+                else cells
+            )
 
         def objectives(service: dict[str, Any]) -> list[dict[str, Any]]:
             latency = service.get("latency")
@@ -160,11 +164,11 @@ class Slo(Result, Named[Objective], Table):
             return [service, latency | named]
 
         rows = (
-            (row(name, one, period), one)
+            (row(name, objective, period), objective)
             for name, service in self.raw["services"].items()
-            for one in objectives(service)
+            for objective in objectives(service)
             for period in ("month", "year")
-            if one[period] is not None
+            if objective[period] is not None
         )
         return columns_of(with_forecasts(rows))
 
@@ -246,7 +250,7 @@ class Load(Result, Table):
                 row["choices"],
                 _utilisation(row["cpu"]),
                 _utilisation(row["memory"]),
-                {one["service"]: _service_load(one) for one in row["services"]},
+                {service["service"]: _service_load(service) for service in row["services"]},
                 row["capacity"]["factor"],
                 tuple(row["unserved"]),
             )
@@ -257,26 +261,30 @@ class Load(Result, Table):
         """Return the columns by name; unknown values are `None`."""
         rows = [
             row_of(row, ("lost", "choices"))
-            | {f"{of}_{name}": row[of][name] for of in ("cpu", "memory") for name in _OF_RESOURCE}
+            | {
+                f"{resource}_{name}": row[resource][name]
+                for resource in ("cpu", "memory")
+                for name in _RESOURCE_COLUMNS
+            }
             | {f"capacity_{name}": row["capacity"][name] for name in ("factor", "node", "resource")}
-            | row_of(service, ("service", *_OF_SERVICE))
-            | of_losses(service)
+            | row_of(service, ("service", *_SERVICE_COLUMNS))
+            | load_latency_columns(service)
             for row in self.raw["rows"]
             for service in row["services"]
         ]
         return columns_of(rows)
 
 
-_OF_RESOURCE = ("mean", "worst", "peak_mean", "peak_worst", "documented")
-_OF_SERVICE = ("up", "wait_s", "peak_wait_s", "failed_share")
+_RESOURCE_COLUMNS = ("mean", "worst", "peak_mean", "peak_worst", "documented")
+_SERVICE_COLUMNS = ("up", "wait_s", "peak_wait_s", "failed_share")
 
 
 def _service_load(raw: dict[str, Any]) -> ServiceLoad:
-    up, wait_s, peak_wait_s, failed_share = (raw[name] for name in _OF_SERVICE)
+    up, wait_s, peak_wait_s, failed_share = (raw[name] for name in _SERVICE_COLUMNS)
     mean, peak = (Latency.read(raw.get(name)) for name in ("latency_s", "peak_latency_s"))
     holds = raw.get("latency_objective", {}).get("holds")
     return ServiceLoad(up, wait_s, peak_wait_s, failed_share, mean, peak, holds)
 
 
 def _utilisation(raw: dict[str, Any]) -> Utilisation:
-    return Utilisation(*(raw[name] for name in _OF_RESOURCE))
+    return Utilisation(*(raw[name] for name in _RESOURCE_COLUMNS))

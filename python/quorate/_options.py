@@ -9,7 +9,7 @@ import os
 from collections.abc import Iterable, Mapping
 from typing import Any, Literal, TypeAlias, get_args
 
-from ._values import Scenario, changes, plain, whole, written
+from ._values import Scenario, changes, plain, source_of, whole
 
 Engine: TypeAlias = Literal["auto", "simulate", "rare", "solve"]
 Effort: TypeAlias = Literal["quick", "normal", "thorough"]
@@ -39,12 +39,12 @@ def targets(target: object, latency: str | None) -> dict[str, Any]:
 def listed(values: FilePath | Iterable[FilePath]) -> list[str]:
     """Accept one name or path as well as several."""
     several = [values] if isinstance(values, str | os.PathLike) else values
-    return [os.fspath(one) for one in several]
+    return [os.fspath(value) for value in several]
 
 
 def design(scenario: Scenario, set: Settings, profile: FilePath | None) -> dict[str, Any]:
     """Build the source and the overrides of a design."""
-    return {"source": written(scenario), "options": given(set=changes(set), profile=profile)}
+    return {"source": source_of(scenario), "options": given(set=changes(set), profile=profile)}
 
 
 def simulation(

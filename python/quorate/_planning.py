@@ -78,21 +78,22 @@ class Advice(Result, Forecasted, Table):
         """All changes, in the order of the ranking."""
         return [
             Change(
-                one["id"],
-                one["text"],
-                read_overrides(one["set"]),
-                one["applies"],
-                one.get("because"),
-                one["downtime_minutes_per_year"] and from_minutes(one["downtime_minutes_per_year"]),
-                one["saved_minutes_per_year"] and from_minutes(one["saved_minutes_per_year"]),
-                optional(one["failed_share"], "share"),
-                optional(one["saved_failed_share"], "share"),
-                one["cost_per_year"],
-                one["cost_per_minute"],
-                Effect.read(one["over_ranges"]) if "over_ranges" in one else None,
-                one.get("net_saving_per_year"),
+                change["id"],
+                change["text"],
+                read_overrides(change["set"]),
+                change["applies"],
+                change.get("because"),
+                change["downtime_minutes_per_year"]
+                and from_minutes(change["downtime_minutes_per_year"]),
+                change["saved_minutes_per_year"] and from_minutes(change["saved_minutes_per_year"]),
+                optional(change["failed_share"], "share"),
+                optional(change["saved_failed_share"], "share"),
+                change["cost_per_year"],
+                change["cost_per_minute"],
+                Effect.read(change["over_ranges"]) if "over_ranges" in change else None,
+                change.get("net_saving_per_year"),
             )
-            for one in self.raw["changes"]
+            for change in self.raw["changes"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
@@ -105,10 +106,12 @@ class Advice(Result, Forecasted, Table):
             "failed_share",
             "saved_failed_share",
         )
-        rows = [row_of(one, plain + priced, estimates) for one in self.raw["changes"]]
-        effects = [one.get("over_ranges", {}) for one in self.raw["changes"]]
+        rows = [row_of(change, plain + priced, estimates) for change in self.raw["changes"]]
+        effects = [change.get("over_ranges", {}) for change in self.raw["changes"]]
         odds = ("probability_helps", "helps") if any(effects) else ()
-        pairs = ((row | row_of(one, odds), one) for row, one in zip(rows, effects, strict=True))
+        pairs = (
+            (row | row_of(effect, odds), effect) for row, effect in zip(rows, effects, strict=True)
+        )
         return columns_of(with_forecasts(pairs), row_of({}, plain, estimates))
 
 
@@ -179,7 +182,7 @@ class Candidate:
     """The unavailability or share of failed requests by which it is judged: with ranges, the mean
     over the plausible cases, and `None` without a forecast."""
     total_cost_per_year: float | None = None
-    """With a price of downtime: its cost with that of its expected downtime."""
+    """With a price of downtime: its cost plus that of its expected downtime."""
 
 
 class Plan(Result, Forecasted, Table):
@@ -203,7 +206,10 @@ class Plan(Result, Forecasted, Table):
 
     @property
     def target_probability(self) -> float | None:
-        """With ranges: that of the best or the closest design, which `forecast` describes too."""
+        """With ranges: the probability that the best or the closest design meets the target.
+
+        `forecast` describes the same design.
+        """
         probability: float | None = self.raw.get("target_probability")
         return probability
 
@@ -212,29 +218,29 @@ class Plan(Result, Forecasted, Table):
         """All evaluated designs, cheapest first."""
         return [
             Candidate(
-                dict(one["groups"]),
-                tuple(one["changes"]),
-                read_overrides(one["set"]),
-                one["cost_per_year"],
-                optional(one["unavailability"], "share"),
-                optional(one["failed_share"], "share"),
-                one["failover_p99_s"],
-                one["utilisation"],
-                one["meets"],
-                one["verdict"],
-                one["why_not"],
-                one["pareto"],
-                forecast_in(one),
-                forecast_in(one, "request_forecast"),
-                one.get("target_probability"),
-                optional(one.get("missed_share"), "share"),
-                one.get("latency_p99_s"),
-                tuple(BusiestHour(**hour) for hour in one.get("busiest_hour", ())),
-                one.get("spares"),
-                optional(one.get("expected_share"), "share"),
-                one.get("total_cost_per_year"),
+                dict(design["groups"]),
+                tuple(design["changes"]),
+                read_overrides(design["set"]),
+                design["cost_per_year"],
+                optional(design["unavailability"], "share"),
+                optional(design["failed_share"], "share"),
+                design["failover_p99_s"],
+                design["utilisation"],
+                design["meets"],
+                design["verdict"],
+                design["why_not"],
+                design["pareto"],
+                forecast_in(design),
+                forecast_in(design, "request_forecast"),
+                design.get("target_probability"),
+                optional(design.get("missed_share"), "share"),
+                design.get("latency_p99_s"),
+                tuple(BusiestHour(**hour) for hour in design.get("busiest_hour", ())),
+                design.get("spares"),
+                optional(design.get("expected_share"), "share"),
+                design.get("total_cost_per_year"),
             )
-            for one in self.raw["designs"]
+            for design in self.raw["designs"]
         ]
 
     @property
@@ -245,8 +251,12 @@ class Plan(Result, Forecasted, Table):
 
     def best_with(self, spares: int) -> Candidate | None:
         """Return the cheapest design that meets every target with N+`spares` at the peak."""
-        enough = (one for one in self.designs if one.spares is not None and one.spares >= spares)
-        return next((one for one in enough if one.meets), None)
+        enough = (
+            design
+            for design in self.designs
+            if design.spares is not None and design.spares >= spares
+        )
+        return next((design for design in enough if design.meets), None)
 
     @property
     def binding(self) -> str | None:
@@ -270,11 +280,14 @@ class Plan(Result, Forecasted, Table):
         )
         estimates = ("unavailability", "failed_share")
         designs = self.raw["designs"]
-        more = ["target_probability"] if any("forecast" in one for one in designs) else []
+        more = ["target_probability"] if any("forecast" in design for design in designs) else []
         more += ["latency_p99_s", "spares"] if "best_with_spares" in self.raw else []
         more += ["total_cost_per_year"] if "downtime_cost_per_hour" in self.raw else []
         missed = ("missed_share",) if "latency" in self.raw else ()
-        rows = ((row_of(one, plain, estimates) | row_of(one, more, missed), one) for one in designs)
+        rows = (
+            (row_of(design, plain, estimates) | row_of(design, more, missed), design)
+            for design in designs
+        )
         return columns_of(with_forecasts(rows))
 
 
@@ -330,7 +343,11 @@ class Solution(Result, Table):
     @property
     def set(self) -> dict[str, str]:
         """The overrides that reach the target, in the form that `set` accepts; empty if none do."""
-        return {one["path"]: one["then"] for one in self.raw["turned"] if one["then"] is not None}
+        return {
+            setting["path"]: setting["then"]
+            for setting in self.raw["turned"]
+            if setting["then"] is not None
+        }
 
     @property
     def unavailability(self) -> Estimate | None:
@@ -363,17 +380,19 @@ class Solution(Result, Table):
         """All values that were tried."""
         return [
             Trial(
-                one["at"],
-                read_overrides(one["set"]),
-                Estimate.read(one["unavailability"], "share"),
-                optional(one["failed_share"], "share"),
-                optional(one.get("missed_share"), "share"),
+                trial["at"],
+                read_overrides(trial["set"]),
+                Estimate.read(trial["unavailability"], "share"),
+                optional(trial["failed_share"], "share"),
+                optional(trial.get("missed_share"), "share"),
             )
-            for one in self.raw["tried"]
+            for trial in self.raw["tried"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         missed = ("missed_share",) if "latency" in self.raw else ()
         names = ("at", "set"), ("unavailability", "failed_share", *missed)
-        return columns_of([row_of(one, *names) for one in self.raw["tried"]], row_of({}, *names))
+        return columns_of(
+            [row_of(trial, *names) for trial in self.raw["tried"]], row_of({}, *names)
+        )

@@ -14,7 +14,7 @@ class Bar:
 
     def __init__(self) -> None:
         self._began = time.monotonic()
-        self._drawn = 0
+        self._line_length = 0
 
     def __enter__(self) -> Bar:
         return self
@@ -25,7 +25,7 @@ class Bar:
         error: BaseException | None,
         trace: TracebackType | None,
     ) -> None:
-        if self._drawn:
+        if self._line_length:
             self._draw("")
             sys.stderr.write("\r")
             sys.stderr.flush()
@@ -40,6 +40,6 @@ class Bar:
         self._draw(f"{about} [{bar:{_WIDTH}}] {share:.0%}{left}".lstrip())
 
     def _draw(self, line: str) -> None:
-        sys.stderr.write("\r" + line.ljust(self._drawn))
+        sys.stderr.write("\r" + line.ljust(self._line_length))
         sys.stderr.flush()
-        self._drawn = len(line)
+        self._line_length = len(line)

@@ -45,7 +45,7 @@ def import_configuration(
     the scenario's failure profile and `name` its name (default: the folder's name). No file is
     written: pass the result's `.scenario` to `run`.
 
-    The other arguments settle the result's `.guesses`: what `containers` stand for, the `members`
+    The other arguments resolve the result's `.guesses`: what `containers` stand for, the `members`
     of a system (`{"etcd": ["db1", "db2", "db3"]}` or `{"etcd": 3}`), the `address` of a machine,
     Compose variables (`env`), paths to `exclude`, and keys of guesses to `accept`. With `strict`,
     a remaining guess is an error.
@@ -85,7 +85,7 @@ def audit(
     `no_cost` checks the files without simulating. The arguments before it are as in
     `import_configuration`, the others as in `run`.
     """
-    how = simulation(
+    run_options = simulation(
         replications=replications,
         effort=effort,
         years=years,
@@ -98,14 +98,14 @@ def audit(
         states=states,
     )
     facts = _facts(containers, members, address, env, exclude, accept, strict)
-    options = given(profile=profile, no_cost=bool(no_cost), simulation=how)
+    options = given(profile=profile, no_cost=bool(no_cost), simulation=run_options)
     return Audit(*ask("audit", progress, files=_files(paths, hosts, facts), options=options))
 
 
 def _files(
     paths: FilePath | Iterable[FilePath], hosts: Hosts | None, facts: dict[str, Any]
 ) -> dict[str, Any]:
-    named = [(host, path) for host, own in (hosts or {}).items() for path in listed(own)]
+    named = [(host, path) for host, files in (hosts or {}).items() for path in listed(files)]
     return {"paths": listed(paths), "hosts": named, "facts": facts}
 
 
@@ -121,10 +121,10 @@ def _facts(
     return {
         "containers": containers,
         "members": [
-            (system, str(own) if isinstance(own, int) else ",".join(listed(own)))
-            for system, own in (members or {}).items()
+            (system, str(nodes) if isinstance(nodes, int) else ",".join(listed(nodes)))
+            for system, nodes in (members or {}).items()
         ],
-        "address": [(name, one) for name, own in (address or {}).items() for one in listed(own)],
+        "address": [(name, ip) for name, ips in (address or {}).items() for ip in listed(ips)],
         "env": [(name, str(value)) for name, value in (env or {}).items()],
         "exclude": listed(exclude),
         "accept": listed(accept),

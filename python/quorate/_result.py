@@ -35,21 +35,23 @@ def read_diagnostics(raw: Iterable[dict[str, Any]]) -> list[Diagnostic]:
     """Convert diagnostics from their JSON form."""
     return [
         Diagnostic(
-            one["code"],
-            one["severity"],
-            tuple(one.get("services", ())),
-            one.get("values", {}),
-            *_engine.diagnostic_texts(json.dumps(one)),
+            diagnostic["code"],
+            diagnostic["severity"],
+            tuple(diagnostic.get("services", ())),
+            diagnostic.get("values", {}),
+            *_engine.diagnostic_texts(json.dumps(diagnostic)),
         )
-        for one in raw
+        for diagnostic in raw
     ]
 
 
 def read_assumptions(raw: Iterable[dict[str, Any]]) -> list[Diagnostic]:
     """Convert the entries of `assumptions` or `not_modelled` from their JSON form."""
     entries = list(raw)
-    notes = read_diagnostics(one | {"severity": "note"} for one in entries)
-    return [replace(note, english=one["text"]) for note, one in zip(notes, entries, strict=True)]
+    notes = read_diagnostics(entry | {"severity": "note"} for entry in entries)
+    return [
+        replace(note, english=entry["text"]) for note, entry in zip(notes, entries, strict=True)
+    ]
 
 
 def english(text: dict[str, str] | None) -> str | None:
@@ -133,30 +135,30 @@ class Causes:
         """The risk table, largest downtime first; empty unless incidents were sampled."""
         return [
             Risk(
-                one["cause"],
-                one["per_year"],
-                one["downtime_s_each"],
-                Estimate.read(one["downtime_s_per_year"], "s/year"),
-                one["rate_basis"],
-                one["is_common_to_all_nodes"],
+                risk["cause"],
+                risk["per_year"],
+                risk["downtime_s_each"],
+                Estimate.read(risk["downtime_s_per_year"], "s/year"),
+                risk["rate_basis"],
+                risk["is_common_to_all_nodes"],
             )
-            for one in self.raw.get("risks", [])
+            for risk in self.raw.get("risks", [])
         ]
 
     @property
     def root_causes(self) -> dict[str, float]:
         """Share of the downtime by the event that began the outage, largest first."""
-        return {one["cause"]: one["share"] for one in self.raw.get("root_causes", [])}
+        return {cause["cause"]: cause["share"] for cause in self.raw.get("root_causes", [])}
 
     @property
     def mechanisms(self) -> dict[str, float]:
         """Share of the downtime by what the service waited for, largest first."""
         return {
-            ": ".join(filter(None, (one["part"], one["mechanism"]))): one["share"]
-            for one in self.raw.get("mechanisms", [])
+            ": ".join(filter(None, (wait["part"], wait["mechanism"]))): wait["share"]
+            for wait in self.raw.get("mechanisms", [])
         }
 
     @property
     def attribution(self) -> dict[str, float]:
         """Share of the downtime by the part of the service's rule that was false, largest first."""
-        return {one["cause"]: one["share"] for one in self.raw["attribution"]}
+        return {cause["cause"]: cause["share"] for cause in self.raw["attribution"]}

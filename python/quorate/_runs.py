@@ -11,7 +11,7 @@ from . import _disaster
 from ._decision import Decision, FailoverTime
 from ._estimate import Estimate, Quantiles, optional
 from ._forecast import ForecastBasis, Forecasted, Odds, input_shares, with_forecasts
-from ._latency import Latency, of_run
+from ._latency import Latency, run_latency_columns
 from ._result import Causes, Diagnostic, Result, english
 from ._table import Named, Table, as_html, as_text, columns_of, row_of
 
@@ -55,7 +55,7 @@ class Service(Causes, Forecasted):
     def _estimate(self, name: str, unit: str) -> Estimate:
         return Estimate.read(self.raw[name], unit)
 
-    def _perhaps(self, name: str, unit: str) -> Estimate | None:
+    def _optional(self, name: str, unit: str) -> Estimate | None:
         return optional(self.raw.get(name), unit)
 
     @property
@@ -91,17 +91,17 @@ class Service(Causes, Forecasted):
     @property
     def data_loss_events(self) -> Estimate | None:
         """Events per year in which acknowledged writes are lost; from simulation only."""
-        return self._perhaps("data_loss_events", "1/year")
+        return self._optional("data_loss_events", "1/year")
 
     @property
     def lost_seconds(self) -> Estimate | None:
         """Seconds of acknowledged writes lost per year."""
-        return self._perhaps("lost_seconds", "s/year")
+        return self._optional("lost_seconds", "s/year")
 
     @property
     def planned_downtime(self) -> Estimate | None:
         """Planned downtime in seconds per year, if the scenario has maintenance."""
-        return self._perhaps("planned_downtime_s_per_year", "s/year")
+        return self._optional("planned_downtime_s_per_year", "s/year")
 
     @property
     def request_availability(self) -> Estimate:
@@ -135,7 +135,7 @@ class Service(Causes, Forecasted):
     @property
     def read_only(self) -> Estimate | None:
         """Share of time that the service is read-only, if it has a `read_only` rule."""
-        return self._perhaps("read_only", "share")
+        return self._optional("read_only", "share")
 
     @property
     def up_at_end(self) -> Estimate:
@@ -190,7 +190,7 @@ class Service(Causes, Forecasted):
     @property
     def nodes_down(self) -> dict[int, float]:
         """Share of the downtime by nodes down at the start of the outage; 3 means 3 or more."""
-        return {one["nodes"]: one["share"] for one in self.raw["nodes_down"]}
+        return {entry["nodes"]: entry["share"] for entry in self.raw["nodes_down"]}
 
     @property
     def claimed(self) -> float | None:
@@ -216,8 +216,8 @@ class Service(Causes, Forecasted):
         failover = self.failover_time
         percentiles = (failover.p50, failover.p99) if failover else ()
         times = ", ".join(f"{seconds:.3g} s" for seconds in percentiles if seconds is not None)
-        found = self.availability, self.nines, self.downtime, self.outages
-        cells = [str(one).replace("/year", "") for one in found]
+        estimates = self.availability, self.nines, self.downtime, self.outages
+        cells = [str(estimate).replace("/year", "") for estimate in estimates]
         if self.failed_share is not None:
             cells[0] += f" of the time, {self.request_availability} of requests"
         if self.forecast is not None:
@@ -248,7 +248,7 @@ class Run(Result, Named[Service], Table):
     def services(self) -> dict[str, Service]:
         """The services, in the order of the scenario."""
         curves, raw = self._curves, self.raw["services"]
-        return {name: Service(name, one, curves[name]) for name, one in raw.items()}
+        return {name: Service(name, service, curves[name]) for name, service in raw.items()}
 
     def _named(self) -> dict[str, Service]:
         return self.services
@@ -256,7 +256,7 @@ class Run(Result, Named[Service], Table):
     @property
     def disaster_recovery(self) -> dict[str, _disaster.DisasterRecovery]:
         """RPO, RTO and permanent loss, by the name of the data set."""
-        return _disaster.of_run(self.raw)
+        return _disaster.read_recoveries(self.raw)
 
     @property
     def scenario(self) -> str:
@@ -293,10 +293,12 @@ class Run(Result, Named[Service], Table):
         return _columns(_rows(self, {}))
 
     def __repr__(self) -> str:
-        return self._text.rstrip() or as_text(_HEAD, [one._cells() for one in self.values()])
+        return self._text.rstrip() or as_text(
+            _HEAD, [service._cells() for service in self.values()]
+        )
 
     def _repr_html_(self) -> str:
-        return as_html(_HEAD, [one._cells() for one in self.values()], self.warnings)
+        return as_html(_HEAD, [service._cells() for service in self.values()], self.warnings)
 
 
 @dataclass(frozen=True)
@@ -313,7 +315,7 @@ class Difference:
     failed_share: Estimate | None = None
     """The same for the share of failed requests, if both have a demand."""
     odds: Odds | None = None
-    """With ranges: how `a` fares against `b` in the plausible cases, by time."""
+    """With ranges: how `a` compares with `b` in the plausible cases, by time."""
     request_odds: Odds | None = None
     """The same by failed requests."""
 
@@ -344,10 +346,10 @@ class Comparison(Result, Named[Run], Table):
         """Each pair of designs, service by service."""
 
         def read(raw: dict[str, Any]) -> Difference:
-            more = Estimate.read(raw["unavailability"])
+            unavailability = Estimate.read(raw["unavailability"])
             failed = Estimate.read(raw["failed_share"]) if "failed_share" in raw else None
             odds = Odds.read(raw), Odds.read(raw.get("requests", {}))
-            return Difference(raw["a"], raw["b"], raw["service"], more, failed, *odds)
+            return Difference(raw["a"], raw["b"], raw["service"], unavailability, failed, *odds)
 
         return [read(raw) for raw in self.raw["differences"]]
 
@@ -356,7 +358,7 @@ class Comparison(Result, Named[Run], Table):
         return _columns(row for run in self.values() for row in _rows(run, {}))
 
     def _repr_html_(self) -> str:
-        rows = [[name, *one._cells()] for name, run in self.items() for one in run.values()]
+        rows = [[name, *service._cells()] for name, run in self.items() for service in run.values()]
         return as_html(["design", *_HEAD], rows)
 
 
@@ -409,14 +411,14 @@ class Sweep(Table):
         """Return the columns by name; unknown values are `None`."""
         rows = (row for point in self for row in _rows(point.run, point.values))
         columns = _columns(rows)
-        optional = columns_of([cells for point in self for cells in point.cells])
-        return columns | {name: cells for name, cells in optional.items() if name not in columns}
+        extra = columns_of([cells for point in self for cells in point.cells])
+        return columns | {name: cells for name, cells in extra.items() if name not in columns}
 
     def _cells(self) -> tuple[list[str], list[list[str]]]:
         rows = [
-            [*map(str, point.values.values()), *one._cells()]
+            [*map(str, point.values.values()), *service._cells()]
             for point in self
-            for one in point.run.values()
+            for service in point.run.values()
         ]
         return [*self.points[0].values, *_HEAD], rows
 
@@ -427,8 +429,16 @@ class Sweep(Table):
         return as_html(*self._cells())
 
 
-_MADE = ("fingerprint", "engine", "seed", "horizon_years", "replications", "confidence", "events")
-_FOUND = (
+_PROVENANCE_COLUMNS = (
+    "fingerprint",
+    "engine",
+    "seed",
+    "horizon_years",
+    "replications",
+    "confidence",
+    "events",
+)
+_ESTIMATE_COLUMNS = (
     "availability",
     "unavailability",
     "request_availability",
@@ -442,21 +452,30 @@ def _columns(rows: Iterable[tuple[dict[str, Any], dict[str, Any]]]) -> dict[str,
     table = with_forecasts(pairs)
     if any("latency_objective" in service.get("load", {}) for _, service in pairs):
         services = [service for _, service in pairs]
-        table = [row | of_run(services[at]) for at, row in enumerate(table)]
+        table = [row | run_latency_columns(services[index]) for index, row in enumerate(table)]
     return columns_of(table)
 
 
 def _rows(run: Run, values: dict[str, Any]) -> list[tuple[dict[str, Any], dict[str, Any]]]:
-    taken = {"scenario", "profile", "service", "nines", "warnings", *_MADE, *_FOUND}
-    named = {f"set.{path}" if path in taken else path: value for path, value in values.items()}
-    return [(_row(run, named, one), one.raw) for one in run.values()]
+    """Pair the row of each service with its JSON; `values` are the swept parameters."""
+    reserved = {
+        "scenario",
+        "profile",
+        "service",
+        "nines",
+        "warnings",
+        *_PROVENANCE_COLUMNS,
+        *_ESTIMATE_COLUMNS,
+    }
+    named = {f"set.{path}" if path in reserved else path: value for path, value in values.items()}
+    return [(_row(run, named, service), service.raw) for service in run.values()]
 
 
-def _row(run: Run, values: dict[str, Any], one: Service) -> dict[str, Any]:
+def _row(run: Run, values: dict[str, Any], service: Service) -> dict[str, Any]:
     row = {"scenario": run.scenario, "profile": run.raw["profile"], **values}
-    row |= {name: run.raw[name] for name in _MADE} | {"service": one.name}
-    row |= row_of(one.raw, (), _FOUND)
-    row["nines"] = one.nines.estimate
-    failover = one.raw["failover_s"] or {"p50": None, "p99": None}
+    row |= {name: run.raw[name] for name in _PROVENANCE_COLUMNS} | {"service": service.name}
+    row |= row_of(service.raw, (), _ESTIMATE_COLUMNS)
+    row["nines"] = service.nines.estimate
+    failover = service.raw["failover_s"] or {"p50": None, "p99": None}
     row |= {"failover_p50_s": failover["p50"], "failover_p99_s": failover["p99"]}
     return row | {"warnings": len(run.warnings)}

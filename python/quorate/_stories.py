@@ -67,16 +67,16 @@ class Incident:
 def _incidents(raw: dict[str, Any]) -> list[Incident]:
     return [
         Incident(
-            one["t_s"],
-            one["kind"],
-            one["part"],
-            tuple(one["nodes"]),
-            tuple(one["by"]),
-            one.get("lost_seconds"),
-            one["text"]["en"],
-            one["text"]["ko"],
+            event["t_s"],
+            event["kind"],
+            event["part"],
+            tuple(event["nodes"]),
+            tuple(event["by"]),
+            event.get("lost_seconds"),
+            event["text"]["en"],
+            event["text"]["ko"],
         )
-        for one in raw.get("events", ())
+        for event in raw.get("events", ())
     ]
 
 
@@ -120,7 +120,7 @@ class Timeline:
     def services(self) -> dict[str, list[State]]:
         """The state changes of each service."""
         return {
-            name: [State(one["t_s"], one["state"], one["success"]) for one in states]
+            name: [State(change["t_s"], change["state"], change["success"]) for change in states]
             for name, states in self.raw["services"].items()
         }
 
@@ -128,7 +128,7 @@ class Timeline:
     def signals(self) -> dict[str, list[tuple[float, tuple[str, ...]]]]:
         """The changes of each signal: time in seconds, and the nodes on which it is true."""
         return {
-            name: [(one["t_s"], tuple(one["nodes"])) for one in changes]
+            name: [(change["t_s"], tuple(change["nodes"])) for change in changes]
             for name, changes in self.raw["signals"].items()
         }
 
@@ -137,14 +137,14 @@ class Timeline:
         """The rules that kept services down."""
         return [
             Reason(
-                one["t_s"],
-                one["part"],
-                one["says"],
-                tuple(one["nodes"]),
-                tuple(one["services"]),
-                one["at_end"],
+                reason["t_s"],
+                reason["part"],
+                reason["says"],
+                tuple(reason["nodes"]),
+                tuple(reason["services"]),
+                reason["at_end"],
             )
-            for one in self.raw["reasons"]
+            for reason in self.raw["reasons"]
         ]
 
     @property
@@ -158,31 +158,31 @@ class Timeline:
         return {
             name: [
                 LoadSample(
-                    one["t_s"],
-                    one["requests_per_s"],
-                    one["attempts_per_s"],
-                    one["goodput_per_s"],
-                    one["utilisation"],
-                    one["queue"],
-                    one["latency_s"],
+                    sample["t_s"],
+                    sample["requests_per_s"],
+                    sample["attempts_per_s"],
+                    sample["goodput_per_s"],
+                    sample["utilisation"],
+                    sample["queue"],
+                    sample["latency_s"],
                 )
-                for one in samples
+                for sample in samples
             ]
             for name, samples in self.raw.get("load", {}).items()
         }
 
     def outages(self, service: str) -> list[tuple[float, float]]:
         """List the outages of a service: start and end in seconds."""
-        found: list[tuple[float, float]] = []
+        outages: list[tuple[float, float]] = []
         began = None
-        for one in self.services[service]:
-            is_up = one.state in ("up", "degraded")
+        for change in self.services[service]:
+            is_up = change.state in ("up", "degraded")
             if is_up and began is not None:
-                found.append((began, one.at_s))
+                outages.append((began, change.at_s))
                 began = None
             elif not is_up and began is None:
-                began = one.at_s
-        return found if began is None else [*found, (began, self.until_s)]
+                began = change.at_s
+        return outages if began is None else [*outages, (began, self.until_s)]
 
     def downtime(self, service: str) -> float:
         """Total seconds that the service was not up."""
@@ -195,7 +195,7 @@ class Replay(Result):
     def __init__(self, raw: dict[str, Any], text: str) -> None:
         super().__init__(raw, text)
         # The JSON of a single simulation run is not wrapped in a list.
-        self.timelines = [Timeline(one) for one in raw.get("replications", [raw])]
+        self.timelines = [Timeline(timeline) for timeline in raw.get("replications", [raw])]
         """One timeline per simulation run."""
         self.scenario: str = raw.pop("scenario")
         self.script: str = raw.pop("script")
@@ -288,8 +288,8 @@ class Exploration(Result, Table):
     def losses(self) -> list[Loss]:
         """Every loss that was tried."""
         return [
-            Loss(tuple(one["lost"]), one["how"], one["services"], one["rests_within_s"])
-            for one in self.raw["survivability"]
+            Loss(tuple(loss["lost"]), loss["how"], loss["services"], loss["rests_within_s"])
+            for loss in self.raw["survivability"]
         ]
 
     @property
@@ -302,14 +302,14 @@ class Exploration(Result, Table):
         """The minimal cut sequences, shortest first."""
         return [
             CutSequence(
-                one["service"],
-                tuple(map(tuple, one["stages"])),
-                one["ends"],
-                one["probability"],
-                one["script"],
-                english(one["reason"]["text"]) if one.get("reason") else None,
+                sequence["service"],
+                tuple(map(tuple, sequence["stages"])),
+                sequence["ends"],
+                sequence["probability"],
+                sequence["script"],
+                english(sequence["reason"]["text"]) if sequence.get("reason") else None,
             )
-            for one in self.raw["minimal_cut_sequences"]
+            for sequence in self.raw["minimal_cut_sequences"]
         ]
 
     @property
@@ -317,26 +317,29 @@ class Exploration(Result, Table):
         """The harm that broken paths, gray failures and second faults do, the worst first."""
         return [
             Harm(
-                one["harm"],
-                one["subject"],
-                one["faults"]["en"],
-                one["reason"]["en"],
-                one["seconds"],
-                tuple(one["not_modelled"]),
-                one["script"],
-                one["replication"],
+                finding["harm"],
+                finding["subject"],
+                finding["faults"]["en"],
+                finding["reason"]["en"],
+                finding["seconds"],
+                tuple(finding["not_modelled"]),
+                finding["script"],
+                finding["replication"],
             )
-            for one in self.raw.get("harm", {}).get("findings", [])
+            for finding in self.raw.get("harm", {}).get("findings", [])
         ]
 
     @property
     def fault_coverage(self) -> dict[str, FaultCoverage]:
         """The extent of the search for harm, by kind of fault; empty with `order=0`."""
         return {
-            one["kind"]: FaultCoverage(
-                one["tried"], one["unknown"], one["skipped"], tuple(one["not_modelled"])
+            coverage["kind"]: FaultCoverage(
+                coverage["tried"],
+                coverage["unknown"],
+                coverage["skipped"],
+                tuple(coverage["not_modelled"]),
             )
-            for one in self.raw.get("harm", {}).get("faults", [])
+            for coverage in self.raw.get("harm", {}).get("faults", [])
         }
 
     def columns(self) -> dict[str, list[Any]]:
@@ -408,10 +411,10 @@ class Reasons(Result, Causes, Forecasted):
     def waited_for(self) -> dict[str, Estimate]:
         """Share of the downtime by what the service waited for, largest first."""
         return {
-            f"{one['part']}: {one['words']}" if "words" in one else "not over at the end": (
-                Estimate.read(one["share"], "share")
+            f"{wait['part']}: {wait['words']}" if "words" in wait else "not over at the end": (
+                Estimate.read(wait["share"], "share")
             )
-            for one in self.raw["waited_for"]
+            for wait in self.raw["waited_for"]
         }
 
     @property
@@ -419,20 +422,22 @@ class Reasons(Result, Causes, Forecasted):
         """All components that failed, most important first."""
         return [
             Component(
-                one["component"],
-                one["kind"],
-                Estimate.read(one["fussell_vesely"], "share"),
-                Estimate.read(one["birnbaum"]),
+                component["component"],
+                component["kind"],
+                Estimate.read(component["fussell_vesely"], "share"),
+                Estimate.read(component["birnbaum"]),
             )
-            for one in self.raw["importance"]
+            for component in self.raw["importance"]
         ]
 
     @property
     def influences(self) -> list[Influence]:
         """Parameter sensitivities, strongest first."""
         return [
-            Influence(one["parameter"], one["value"], Estimate.read(one["elasticity"]))
-            for one in self.raw["sensitivity"]
+            Influence(
+                influence["parameter"], influence["value"], Estimate.read(influence["elasticity"])
+            )
+            for influence in self.raw["sensitivity"]
         ]
 
 
@@ -494,9 +499,9 @@ class Outage(Result, Table):
     def waited_for(self) -> list[Wait]:
         """What the service waited for, in order."""
         names = ("from_s", "lasted_s", "node", "part", "words")
-        return [Wait(**row_of(one, names)) for one in self.raw["outage"]["waited_for"]]
+        return [Wait(**row_of(wait, names)) for wait in self.raw["outage"]["waited_for"]]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; times count from the start of the timeline."""
         names = ("t_s", "what", "name", "nodes", "state")
-        return columns_of([row_of(one, names) for one in self.raw["outage"]["timeline"]])
+        return columns_of([row_of(event, names) for event in self.raw["outage"]["timeline"]])

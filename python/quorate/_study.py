@@ -56,7 +56,7 @@ class Study:
         """The names of the measures; each also has a `_low` and a `_high` column."""
         self.diagnostics = read_diagnostics(found["diagnostics"])
         """All notes and warnings, with their codes."""
-        self.notes = [one.english for one in self.diagnostics]
+        self.notes = [diagnostic.english for diagnostic in self.diagnostics]
         """The texts of the diagnostics, e.g. how many points were reused."""
         self.assumptions = read_assumptions(found["assumptions"])
         """The failure rates, ranges and simplifications on which the points rest."""

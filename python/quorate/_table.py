@@ -11,7 +11,7 @@ from . import _engine
 if TYPE_CHECKING:
     import pandas as pd
 
-_MANY = 60
+_MAX_SHOWN_ROWS = 60
 # Columns that hold text even if all their cells are missing; all others then hold numbers.
 _TEXT_COLUMNS = frozenset(
     {
@@ -93,7 +93,7 @@ class Table:
         import pandas as pd
 
         columns = self.columns()
-        # A column of numbers stays one where all of them are missing.
+        # Keep a numeric column numeric even if all its values are missing.
         numbers = [name for name, values in columns.items() if _kind(name, values) == "number"]
         return pd.DataFrame(columns).astype(dict.fromkeys(numbers, "float64"))
 
@@ -137,14 +137,14 @@ def columns_of(
 
 def as_text(head: Sequence[str], rows: Sequence[Sequence[str]]) -> str:
     """Format a table for a terminal."""
-    shown = [list(head), *map(list, rows[:_MANY])]
-    widths = [max(len(row[at]) for row in shown) for at in range(len(head))]
+    shown = [list(head), *map(list, rows[:_MAX_SHOWN_ROWS])]
+    widths = [max(len(row[column]) for row in shown) for column in range(len(head))]
     lines = [
         "  ".join(cell.ljust(width) for cell, width in zip(row, widths, strict=True)).rstrip()
         for row in shown
     ]
     lines.insert(1, "-" * max(map(len, lines)))
-    return "\n".join([*lines, *_rest(rows)])
+    return "\n".join([*lines, *_truncation_note(rows)])
 
 
 def as_html(head: Sequence[str], rows: Sequence[Sequence[str]], remarks: Iterable[str] = ()) -> str:
@@ -154,11 +154,11 @@ def as_html(head: Sequence[str], rows: Sequence[Sequence[str]], remarks: Iterabl
         inner = "".join(f'<{tag} style="text-align:left">{escape(cell)}</{tag}>' for cell in cells)
         return f"<tr>{inner}</tr>"
 
-    body = "".join(line(row, "td") for row in rows[:_MANY])
-    below = "".join(f"<p>{escape(remark)}</p>" for remark in [*_rest(rows), *remarks])
+    body = "".join(line(row, "td") for row in rows[:_MAX_SHOWN_ROWS])
+    below = "".join(f"<p>{escape(remark)}</p>" for remark in [*_truncation_note(rows), *remarks])
     return f"<table><thead>{line(head, 'th')}</thead><tbody>{body}</tbody></table>{below}"
 
 
-def _rest(rows: Sequence[object]) -> list[str]:
-    more = len(rows) - _MANY
+def _truncation_note(rows: Sequence[object]) -> list[str]:
+    more = len(rows) - _MAX_SHOWN_ROWS
     return [f"... and {more} more rows"] if more > 0 else []

@@ -13,7 +13,7 @@ Scenario: TypeAlias = "str | os.PathLike[str] | Mapping[str, Any]"
 """A path, a shipped design (`"@full-copy/4-node"`), a TOML string, or a dictionary."""
 
 
-def written(what: Scenario) -> dict[str, Any]:
+def source_of(what: Scenario) -> dict[str, Any]:
     """Describe the source of a scenario or fault script for the engine."""
     if isinstance(what, Mapping):
         return {"table": plain(what, "")}
@@ -21,7 +21,7 @@ def written(what: Scenario) -> dict[str, Any]:
     if not isinstance(text, str):
         message = f"a scenario must be a path, a string or a dictionary, not {type(what).__name__}"
         raise TypeError(message)
-    # No path has a line break in it; what is set in one line could also be a strange name.
+    # A single line with `=` is TOML too, unless a file has that name.
     is_text = "\n" in text or ("=" in text and not Path(text).exists())
     if isinstance(what, str) and is_text:
         return {"text": text}
@@ -46,7 +46,7 @@ def argument(value: object, path: str) -> str:
 
 
 def whole(name: str, value: int | None, least: int = 0, most: int = 2**64 - 1) -> int | None:
-    """Convert an integer of any library to one that the engine can read and then validate."""
+    """Convert any integer type, such as numpy's, to an `int`; the default range is Rust's `u64`."""
     if value is None:
         return None
     number = operator.index(value)
@@ -64,17 +64,17 @@ def plain(value: object, path: str) -> Any:  # noqa: ANN401
         message = f"{path} is None, which TOML cannot represent: omit it"
         raise ValueError(message)
     if isinstance(value, Mapping):
-        return {str(key): plain(one, f"{path}.{key}".lstrip(".")) for key, one in value.items()}
+        return {str(key): plain(entry, f"{path}.{key}".lstrip(".")) for key, entry in value.items()}
     if isinstance(value, os.PathLike):
         return os.fspath(value)
-    # Numbers of numpy and pandas.
+    # Unwrap numpy and pandas scalars.
     item = getattr(value, "item", None)
     if callable(item) and getattr(value, "ndim", 0) == 0:
         return plain(item(), path)
     if isinstance(value, str):
         return str(value)
     if isinstance(value, Iterable):
-        return [plain(one, path) for one in value]
+        return [plain(entry, path) for entry in value]
     message = f"{path} is a {type(value).__name__}, which TOML cannot represent"
     raise TypeError(message)
 
@@ -83,10 +83,10 @@ def _toml(value: object) -> str:
     if isinstance(value, bool):
         return str(value).lower()
     if isinstance(value, str):
-        # Strings of JSON are strings of TOML, but for this one character.
+        # A JSON string is valid TOML, except that TOML requires DEL to be escaped.
         return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")
     if isinstance(value, dict):
-        pairs = (f"{_toml(key)} = {_toml(one)}" for key, one in value.items())
+        pairs = (f"{_toml(key)} = {_toml(entry)}" for key, entry in value.items())
         return "{ " + ", ".join(pairs) + " }"
     if isinstance(value, list):
         return "[" + ", ".join(map(_toml, value)) + "]"

@@ -35,32 +35,32 @@ class Verification(Result, Table):
     @property
     def engines(self) -> dict[str, str | None]:
         """For each engine, why it has no result; `None` if it has one."""
-        return {one["engine"]: one["because"] for one in self.raw["engines"]}
+        return {engine["engine"]: engine["because"] for engine in self.raw["engines"]}
 
     @property
     def notes(self) -> list[str]:
         """The notes of all engines, in English."""
-        return [note for one in self.raw["engines"] for note in one.get("notes", ())]
+        return [note for engine in self.raw["engines"] for note in engine.get("notes", ())]
 
     @property
     def checks(self) -> list[CrossCheck]:
         """All quantities that were compared."""
         return [
             CrossCheck(
-                one["of"],
-                one["quantity"],
-                {found["engine"]: Estimate.read(found["value"]) for found in one["found"]},
-                tuple((a, b) for a, b in one["disagree"]),
+                check["of"],
+                check["quantity"],
+                {result["engine"]: Estimate.read(result["value"]) for result in check["found"]},
+                tuple((a, b) for a, b in check["disagree"]),
             )
-            for one in self.raw["comparisons"]
+            for check in self.raw["comparisons"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
         """Return the columns by name; unknown values are `None`."""
         rows = [
-            row_of(one, ("of", "quantity")) | row_of(found, ("engine",), ("value",))
-            for one in self.raw["comparisons"]
-            for found in one["found"]
+            row_of(check, ("of", "quantity")) | row_of(result, ("engine",), ("value",))
+            for check in self.raw["comparisons"]
+            for result in check["found"]
         ]
         return columns_of(rows, row_of({}, ("of", "quantity", "engine"), ("value",)))
 
@@ -114,18 +114,18 @@ class Claims(Result, Table):
         """All claims, in the order of the files."""
         return [
             Claim(
-                one["document"],
-                one["id"],
-                one["text"],
-                one["verdict"],
-                one["because"],
-                one.get("condition"),
-                one["counterexample"] and _counterexample(one["counterexample"]),
-                one["nearest_change"] and one["nearest_change"]["if"],
-                one.get("gray_failure", {}).get("if"),
-                tuple(one.get("unknown_if", ())),
+                claim["document"],
+                claim["id"],
+                claim["text"],
+                claim["verdict"],
+                claim["because"],
+                claim.get("condition"),
+                claim["counterexample"] and _counterexample(claim["counterexample"]),
+                claim["nearest_change"] and claim["nearest_change"]["if"],
+                claim.get("gray_failure", {}).get("if"),
+                tuple(claim.get("unknown_if", ())),
             )
-            for one in self.raw["claims"]
+            for claim in self.raw["claims"]
         ]
 
     def columns(self) -> dict[str, list[Any]]:
