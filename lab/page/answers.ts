@@ -1,4 +1,4 @@
-// What the engine answers (src/lab/request.rs). Machines are numbers: their places in `nodes`.
+// The engine's requests and responses (src/lab/request.rs). A machine is its index in `nodes`.
 
 import type { CourseQuestion } from "./course/answers";
 import type { DesignQuestion, Summary } from "./design/types";
@@ -10,7 +10,7 @@ export type Subject =
   | { exercise: string; variation: number }
   | { text: string; name: string };
 
-/** What can be asked. */
+/** A request to the engine. */
 export type Question = { language: string; profile?: string } & (
   | CourseQuestion
   | DesignQuestion
@@ -61,7 +61,7 @@ export interface Daemon {
   process: string | null;
 }
 
-/** What a daemon is on one machine, in that daemon's words. */
+/** A daemon's role on one machine, in that daemon's terminology. */
 export interface Role {
   says: string;
   tone: Tone;
@@ -82,7 +82,7 @@ export interface Voter {
 export interface Side {
   /** The machines on this side; empty if no voter runs. */
   nodes: number[];
-  /** Everybody in `total`, and whether this side has their votes. */
+  /** Every voter in `total`, and whether this side has its votes. */
   voters: (Voter & { counts: boolean })[];
   votes: number;
   total: number;
@@ -144,11 +144,11 @@ export type State = "up" | "degraded" | "read_only" | "down";
 export interface Seen {
   state: State;
   success: number;
-  /** `is_rule`: nobody gets round it; else the software may be about to help itself. */
+  /** `is_rule`: a protocol rule blocks the service; otherwise it may be about to recover. */
   why: { part: string; says: string; nodes: number[]; is_rule: boolean } | null;
 }
 
-/** What runs until something changes. */
+/** A running timer whose expiry changes the state. */
 export interface Wait {
   from_s: number;
   until_s: number;
@@ -189,7 +189,7 @@ export interface GrayFault {
   delay_s?: number;
 }
 
-/** What is new at an instant. */
+/** The changes at one instant. */
 export interface Frame {
   t_s: number;
   faults: number[];
@@ -269,7 +269,7 @@ export interface Studied {
   diagnostics: Diagnostic[];
 }
 
-/** Why there is no answer. */
+/** The error of a failed request. */
 export interface Problem {
   message: string;
   place?: {

@@ -8,10 +8,10 @@ export function Diagnostics({ all, isFolded }: { all: Diagnostic[]; isFolded?: b
     return null;
   }
   const texts = (list: Diagnostic[]) => [
-    ...new Set(list.map((one) => one.text[words.code as Code])),
+    ...new Set(list.map((diagnostic) => diagnostic.text[words.code as Code])),
   ];
-  const isNote = (one: Diagnostic) => isFolded || one.severity === "note";
-  const warnings = texts(all.filter((one) => !isNote(one)));
+  const isNote = (diagnostic: Diagnostic) => isFolded || diagnostic.severity === "note";
+  const warnings = texts(all.filter((diagnostic) => !isNote(diagnostic)));
   const notes = texts(all.filter(isNote));
   return (
     <div class="diagnostics">

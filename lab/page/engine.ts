@@ -1,10 +1,10 @@
-// The way to the engine: inside this page (WebAssembly in a worker) if it is there, else the results
-// that were packed into the page, else the program that serves it.
+// Sends requests over the first available transport: embedded WebAssembly in a worker, results
+// that were packed into the page, or HTTP to the program that serves it.
 
 import type { Problem, Question } from "./answers";
 import { IS_RECORDED, recorded } from "./exercises/recorded";
 
-/** The engine has answered that something is wrong. */
+/** An error response from the engine. */
 class Refused extends Error {
   constructor(readonly problem: Problem) {
     super(problem.message);
@@ -60,7 +60,7 @@ function inWorker({ workerUrl, module }: Embedded, signal?: AbortSignal): Transp
 }
 
 /** The program stops its work when the connection closes. */
-function served(signal: AbortSignal | null): Transport {
+function overHttp(signal: AbortSignal | null): Transport {
   return async (body, report) => {
     const headers = { "Content-Type": "application/json", "Quorate-Job": crypto.randomUUID() };
     let isPending = true;
@@ -90,7 +90,7 @@ async function connect(signal?: AbortSignal): Promise<Transport> {
   }
   return IS_RECORDED
     ? async (request) => JSON.stringify(recorded(JSON.parse(request)))
-    : served(signal ?? null);
+    : overHttp(signal ?? null);
 }
 
 const [foreground, background] = [connect(), connect()];
@@ -149,13 +149,13 @@ export function problemOf(error: unknown): Problem {
 /** Waits for a response, which is dropped once the returned function has been called. */
 export function latest<T>(
   answer: Promise<T>,
-  got: (answer: T) => void,
-  failed: (problem: Problem) => void,
+  onAnswer: (answer: T) => void,
+  onProblem: (problem: Problem) => void,
 ): () => void {
   let isStale = false;
   answer.then(
-    (answer) => isStale || got(answer),
-    (error) => isStale || failed(problemOf(error)),
+    (answer) => isStale || onAnswer(answer),
+    (error) => isStale || onProblem(problemOf(error)),
   );
   return () => {
     isStale = true;

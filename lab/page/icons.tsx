@@ -1,4 +1,4 @@
-// Signs that look the same wherever fonts have none for them.
+// SVG icons, because not every font has these symbols.
 
 const PATHS = {
   power: "M12 3v9M7 6.5a8 8 0 1 0 10 0",

@@ -1,4 +1,4 @@
-/** Lets somebody save a text as a file. */
+/** Downloads a text as a file. */
 export function save(name: string, text: string, type = "text/plain"): void {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(new Blob([text], { type }));
@@ -7,10 +7,10 @@ export function save(name: string, text: string, type = "text/plain"): void {
   URL.revokeObjectURL(link.href);
 }
 
-/** Private windows and some pages from a disk keep nothing: this lasts as long as the page. */
+/** An in-memory fallback, because private windows and some local files have no storage. */
 const memory = new Map<string, string>();
 
-/** What somebody has said or chosen before. */
+/** Reads a stored value. */
 export const kept = {
   get(name: string): string | null {
     try {
@@ -24,7 +24,7 @@ export const kept = {
     try {
       localStorage.setItem(name, value);
     } catch {
-      // It is remembered above.
+      // The in-memory fallback has the value.
     }
   },
 };

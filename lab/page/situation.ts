@@ -1,5 +1,4 @@
-// What somebody has done to a cluster so far: a fault script that grows, and a link that brings others
-// to the same place.
+// The user's actions on a cluster, and their encoding as a fault script or a shareable link.
 
 import type { Subject } from "./answers";
 
@@ -27,7 +26,7 @@ export function script({ script = "", acts }: Situation): string {
   return [script, ...faults].filter((part) => part.trim()).join("\n");
 }
 
-/** A situation, and the second at which somebody looks at it. */
+/** A situation with a playback position in seconds. */
 export interface Place extends Situation {
   now?: number;
   /** The clock starts at once. */
@@ -53,7 +52,7 @@ async function through(
   return new Uint8Array(await new Response(stream).arrayBuffer());
 }
 
-/** The part of a link behind #. */
+/** Encodes a URL fragment: an exercise's name, or else deflated JSON in base64url. */
 export async function link(target: Target): Promise<string> {
   if ("task" in target && target.task.text === undefined) {
     const { name, variation } = target.task;
@@ -65,7 +64,7 @@ export async function link(target: Target): Promise<string> {
   return btoa(letters).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
 }
 
-/** What such a part says; one that was written by hand is plain JSON. */
+/** Decodes a URL fragment. It also accepts plain JSON, for links written by hand. */
 export async function linked(hash: string): Promise<Target | { place: "broken" } | undefined> {
   const part = hash.replace(/^#/, "");
   if (!part) {

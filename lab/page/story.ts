@@ -1,4 +1,4 @@
-// What the engine has played, as whole states: how everything stands from an instant on.
+// Accumulates the engine's frames, which hold only changes, into full snapshots of the cluster.
 
 import type {
   Diagnostic,
@@ -20,10 +20,10 @@ export interface Active extends GrayFault {
   on: number[];
 }
 
-/** How things stand from `t` on. */
+/** The state of the cluster from second `t` until the next moment. */
 export interface Moment {
   t: number;
-  /** What somebody did then, in words. */
+  /** Descriptions of the faults injected at `t`. */
   faults: string[];
   signals: Readonly<Record<string, Nodes>>;
   /** For each machine those that it has a path to. */
@@ -32,7 +32,7 @@ export interface Moment {
   wired: Readonly<Record<string, Nodes>>;
   gray: readonly Active[];
   services: Readonly<Record<string, Seen>>;
-  /** Services that are another way than before. */
+  /** The services whose status changed at `t`. */
   changed: readonly string[];
   /** By index in `Topology.daemons`, then by machine. */
   roles: Readonly<Record<number, Record<number, Role>>>;
@@ -51,7 +51,7 @@ export interface Moment {
 
 export interface Story {
   moments: readonly Moment[];
-  /** What was waited for, in the order in which it ended. */
+  /** The timers that ran, in order of expiry. */
   waits: readonly Wait[];
   /** Was it cut off because something repeats for ever? */
   goesOn: boolean;
@@ -64,10 +64,10 @@ export interface Story {
 }
 
 /** The most changes that are shown after the last fault. */
-const MOST = 400;
+const MAX_FRAMES_AFTER_FAULT = 400;
 
 /** Seconds of calm at the end of a story. */
-const REST = 60;
+const IDLE_TAIL_S = 60;
 
 /** Accumulates the engine's frames. The result lasts at least until the second `atLeast`. */
 export function story(played: Played, atLeast: number): Story {
@@ -92,16 +92,16 @@ export function story(played: Played, atLeast: number): Story {
   const affected: Record<string, number[]> = {};
   const lastFault = played.frames.findLastIndex((frame) => frame.faults.length > 0);
   const lastNeeded = played.frames.findLastIndex((frame) => frame.t_s <= atLeast);
-  const end = Math.max(lastFault + MOST, lastNeeded) + 1;
+  const end = Math.max(lastFault + MAX_FRAMES_AFTER_FAULT, lastNeeded) + 1;
   for (const frame of played.frames.slice(0, end)) {
     const signals = updated(before.signals, frame.signals);
     Object.assign(affected, frame.gray);
     const gray = (played.gray ?? []).map((fault, index) => {
       // A restart ends a refusal.
-      const is = (signal: string, node: number) =>
+      const hasSignal = (signal: string, node: number) =>
         signals[`proc.${fault.process}${signal}`]?.has(node);
       const holds = (node: number) =>
-        fault.kind !== "refuse" || (is("", node) && !is(".accepting", node));
+        fault.kind !== "refuse" || (hasSignal("", node) && !hasSignal(".accepting", node));
       return { ...fault, on: (affected[index] ?? []).filter(holds) };
     });
     const reach = [...before.reach];
@@ -127,8 +127,11 @@ export function story(played: Played, atLeast: number): Story {
     };
     moments.push(before);
   }
-  // Somebody who sees that nothing happens any more has waited for a while.
-  const t = Math.min(Math.max(before.t + REST, atLeast), played.frames[end]?.t_s ?? played.until_s);
+  // End with some idle time, which shows that the cluster is stable.
+  const t = Math.min(
+    Math.max(before.t + IDLE_TAIL_S, atLeast),
+    played.frames[end]?.t_s ?? played.until_s,
+  );
   moments.push({ ...before, t, faults: [], changed: [], harm: harmAt(before, t) });
   const repeats = before.gray.some(
     ({ kind, loss }) => kind === "flap" || kind === "pauses" || loss,
@@ -156,8 +159,8 @@ function updated(old: Moment["signals"], changes: Record<string, number[]> = {})
   return sets;
 }
 
-/** The place of the last moment that is not later than `now`. */
-export function placeAt(moments: readonly Moment[], now: number): number {
+/** The index of the last moment at or before `now`, by binary search. */
+export function momentIndexAt(moments: readonly Moment[], now: number): number {
   let [low, high] = [0, moments.length - 1];
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);

@@ -30,7 +30,7 @@ function answer(question: string): string {
     const room = engine.question(bytes.length);
     new Uint8Array(engine.memory.buffer, room, bytes.length).set(bytes);
     const place = engine.answer();
-    // The memory may have grown, and the old buffer is gone then.
+    // The memory may have grown, which detaches the old buffer.
     return new TextDecoder().decode(new Uint8Array(engine.memory.buffer, place, engine.length()));
   } catch (error) {
     // A trap leaves the instance unusable.

@@ -13,7 +13,7 @@ import { ANYTHING, usePermit } from "./permit";
 import { requestsOf, useMotion } from "./traffic";
 import { TEXTS } from "./words";
 
-/** Does something to the cluster; several things happen at the same moment. */
+/** Injects faults or repairs, all at the same instant. */
 export type Do = (...fields: Act["fields"][]) => void;
 
 interface Props extends View {

@@ -19,10 +19,10 @@ import { type Line, type Point, routes, separates } from "./routes";
 import { messagesOf, type Requests, Traffic } from "./traffic";
 import { TEXTS } from "./words";
 
-/** A line that is shorter was a click. */
-const SHORTEST_LINE = 40;
+/** A shorter drag counts as a click. */
+const MIN_DRAG_PX = 40;
 /** The links of more machines are drawn faintly. */
-const MOST_WITH_BOLD_LINKS = 5;
+const MAX_NODES_WITH_BOLD_LINKS = 5;
 
 export interface View {
   topology: Topology;
@@ -71,7 +71,7 @@ export function Drawing(props: Props) {
   );
 
   const [line, setLine] = useState<Line>();
-  const isLong = ([a, b]: Line) => Math.hypot(b.x - a.x, b.y - a.y) > SHORTEST_LINE;
+  const isLong = ([a, b]: Line) => Math.hypot(b.x - a.x, b.y - a.y) > MIN_DRAG_PX;
   const point = (event: PointerEvent): Point => {
     const box = scene.current?.getBoundingClientRect();
     return { x: event.clientX - (box?.left ?? 0), y: event.clientY - (box?.top ?? 0) };
@@ -134,7 +134,7 @@ export function Drawing(props: Props) {
   return (
     <div class="frame" ref={frame}>
       <div
-        class={`scene as-${plan.shape} ${topology.nodes.length > MOST_WITH_BOLD_LINKS ? "dense" : ""}`}
+        class={`scene as-${plan.shape} ${topology.nodes.length > MAX_NODES_WITH_BOLD_LINKS ? "dense" : ""}`}
         data-locked={props.isLocked}
         ref={scene}
         style={{ fontSize: fontSize(plan, room) }}

@@ -37,7 +37,7 @@ export function Enclosure({ topology, moment, groups, count, act, isLocked, chil
     const { name } = group;
     // A name such as site1 already tells the kind.
     const caption = (full: string) => (name.toLowerCase().includes(group.kind) ? name : full);
-    const kind = topology.components.find((one) => one === group)?.kind;
+    const kind = topology.components.find((component) => component === group)?.kind;
     if (kind) {
       const works = isWorking(moment, name);
       return {

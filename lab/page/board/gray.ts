@@ -83,6 +83,7 @@ export function restore(topology: Topology, moment: Moment, a: End, b: number): 
 /** The pause of a node, or of one of its processes. */
 export function pauseOf(moment: Moment, node: number, process: string | null): Active | undefined {
   return moment.gray.find(
-    (one) => one.kind.startsWith("pause") && one.process === process && one.on.includes(node),
+    (fault) =>
+      fault.kind.startsWith("pause") && fault.process === process && fault.on.includes(node),
   );
 }

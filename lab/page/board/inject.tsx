@@ -55,7 +55,7 @@ function step(topology: Topology, name: string, kind: GrayKind, values: Values):
     const link = direction === "incoming" ? [peer, name] : [name, peer];
     return { ...what, link, ...(direction && { one_way: direction !== "both" }) };
   }
-  const hosts = topology.processes.find((one) => spread && one.name === process)?.nodes ?? [];
+  const hosts = topology.processes.find((entry) => spread && entry.name === process)?.nodes ?? [];
   return {
     ...what,
     nodes: [...new Set([name, ...hosts.map((host) => nameOfEnd(topology, host))])],
@@ -72,15 +72,15 @@ export function Inject({ topology, moment, node, act }: Props & { node: number }
   const permit = usePermit();
   // The resources of a cluster manager have no such signal, and no gray failures.
   const processes = topology.processes
-    .filter((one) => one.nodes.includes(node) && `proc.${one.name}` in moment.signals)
-    .map((one) => [one.name, one.name]);
+    .filter((process) => process.nodes.includes(node) && `proc.${process.name}` in moment.signals)
+    .map((process) => [process.name, process.name]);
   const kinds = (Object.keys(SETTINGS) as GrayKind[])
     .filter((kind) => !("peer" in SETTINGS[kind]) || topology.nodes.length <= MAX_NETWORK_NODES)
     .filter((kind) => SETTINGS[kind] !== OF_PROCESS || processes.length > 0)
     .filter((kind) => permit(step(topology, name, kind, {})));
   const [wanted, setKind] = useState<GrayKind>();
   const [chosen, setChosen] = useState<Values>({});
-  const kind = kinds.find((one) => one === wanted) ?? kinds[0];
+  const kind = kinds.find((offered) => offered === wanted) ?? kinds[0];
   if (!kind) {
     return null;
   }

@@ -9,7 +9,7 @@ export interface Size {
   height: number;
 }
 
-/** The size is the least that it needs, in em. */
+/** `width` and `height` are its minimum size, in em. */
 export interface Layout extends Size {
   /** A `list` has too many machines for links. */
   shape: "row" | "rows" | "columns" | "list";
@@ -18,8 +18,8 @@ export interface Layout extends Size {
   lanes: Item[][];
 }
 
-const MOST_WITH_LINKS = 12;
-const NARROW = 560;
+const MAX_NODES_WITH_LINKS = 12;
+const NARROW_PX = 560;
 /** In pixels. */
 const FONT = { least: 11, compact: 12, comfortable: 13, usual: 15, most: 20 };
 /** In em, as in board.css. */
@@ -35,7 +35,7 @@ const EM = {
 };
 
 export function hasLinks(topology: Topology): boolean {
-  return topology.nodes.length <= MOST_WITH_LINKS;
+  return topology.nodes.length <= MAX_NODES_WITH_LINKS;
 }
 
 export function daemonsOn(topology: Topology, node: number) {
@@ -80,14 +80,15 @@ function halves<T extends Item>(items: T[]): T[][][] {
     .sort((a, b) => longest(a) - longest(b));
 }
 
-function fit(layout: Size, room: Size): number {
+function fittingFontSize(layout: Size, room: Size): number {
   return Math.min(room.width / layout.width, room.height / layout.height);
 }
 
+/** Prefers lanes that keep each group whole; splits groups only if the font would be too small. */
 export function layout(topology: Topology, room: Size): Layout {
   const count = topology.nodes.length;
-  const all = groupsOf(topology);
-  const { groups, items } = enclose([...topology.nodes.keys()], all);
+  const allGroups = groupsOf(topology);
+  const { groups, items } = enclose([...topology.nodes.keys()], allGroups);
   const arrange = (shape: Layout["shape"], lanes: Item[][]): Layout => {
     const sizes = lanes.map((lane) => sizeOf(topology, lane));
     const beside = (shape === "rows" ? EM.users : 0) + (groups.length > 0 ? EM.padding : 0);
@@ -100,24 +101,28 @@ export function layout(topology: Topology, room: Size): Layout {
     return arrange("list", [items]);
   }
   const row = arrange("row", [items]);
-  const whole = halves(items);
-  const columns = whole[0] ? arrange("columns", whole[0]) : row;
-  if (room.width < NARROW) {
+  const splitsBetweenGroups = halves(items);
+  const columns = splitsBetweenGroups[0] ? arrange("columns", splitsBetweenGroups[0]) : row;
+  if (room.width < NARROW_PX) {
     return columns;
   }
-  const inner = all.filter((group) => !groups.includes(group));
-  const inPieces = halves(items.flatMap(nodesOf)).map((lanes) =>
-    lanes.map((nodes) => enclose(nodes, inner)).map((one) => (one.groups[0] ? [one] : one.items)),
+  const inner = allGroups.filter((group) => !groups.includes(group));
+  const splitsThroughGroups = halves(items.flatMap(nodesOf)).map((lanes) =>
+    lanes
+      .map((nodes) => enclose(nodes, inner))
+      .map((enclosure) => (enclosure.groups[0] ? [enclosure] : enclosure.items)),
   );
   const inRows = (ways: Item[][][]) => ways.map((lanes) => arrange("rows", lanes));
   const best = (options: Layout[]) =>
-    options.find((one) => fit(one, room) >= FONT.comfortable) ??
-    options.sort((a, b) => fit(b, room) - fit(a, room)).find((one) => fit(one, room) >= FONT.least);
-  const preferred = count > 2 ? [...inRows(whole), row] : [row];
+    options.find((option) => fittingFontSize(option, room) >= FONT.comfortable) ??
+    options
+      .sort((a, b) => fittingFontSize(b, room) - fittingFontSize(a, room))
+      .find((option) => fittingFontSize(option, room) >= FONT.least);
+  const preferred = count > 2 ? [...inRows(splitsBetweenGroups), row] : [row];
   return (
     best(preferred) ??
-    best(inRows(inPieces)) ??
-    preferred.find((one) => one.width * FONT.least <= room.width) ??
+    best(inRows(splitsThroughGroups)) ??
+    preferred.find((option) => option.width * FONT.least <= room.width) ??
     columns
   );
 }
@@ -125,8 +130,8 @@ export function layout(topology: Topology, room: Size): Layout {
 /** In pixels. What does not fit at the least size scrolls. */
 export function fontSize(layout: Layout, room: Size): number {
   if (layout.shape === "list" || layout.shape === "columns") {
-    return room.width < NARROW ? FONT.compact : FONT.comfortable;
+    return room.width < NARROW_PX ? FONT.compact : FONT.comfortable;
   }
   const most = Math.min(FONT.most, Math.max(FONT.usual, room.width / 68));
-  return Math.max(FONT.least, Math.floor(2 * Math.min(most, fit(layout, room))) / 2);
+  return Math.max(FONT.least, Math.floor(2 * Math.min(most, fittingFontSize(layout, room))) / 2);
 }

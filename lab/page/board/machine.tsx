@@ -52,7 +52,7 @@ export function Machine(props: Props) {
   const pause = pauseOf(moment, node, null);
   // Cables show the network faults, and the state shows a pause while it lasts.
   const faults = moment.gray.filter(
-    (one) => !one.direction && one.on.includes(node) && !(isFrozen && one === pause),
+    (fault) => !fault.direction && fault.on.includes(node) && !(isFrozen && fault === pause),
   );
   const state = !isOn
     ? wait?.part === "node"

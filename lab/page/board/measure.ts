@@ -51,13 +51,13 @@ export function useBoxes(scene: RefObject<HTMLElement>, layout: Layout): Record<
     if (!element || layout.shape === "list") {
       return;
     }
-    const all = [...element.querySelectorAll<HTMLElement>("[data-box]")];
-    return watch([element, ...all], () => {
+    const children = [...element.querySelectorAll<HTMLElement>("[data-box]")];
+    return watch([element, ...children], () => {
       const origin = element.getBoundingClientRect();
-      const entries = all.map((one) => {
-        const { x, y, width, height } = one.getBoundingClientRect();
+      const entries = children.map((child) => {
+        const { x, y, width, height } = child.getBoundingClientRect();
         const centre = { x: x - origin.x + width / 2, y: y - origin.y + height / 2 };
-        return [one.dataset.box, { ...centre, width, height }];
+        return [child.dataset.box, { ...centre, width, height }];
       });
       setBoxes(keepIfEqual(Object.fromEntries(entries)));
     });

@@ -31,18 +31,18 @@ function connectedComponents<T>(ends: T[], areApart: (a: T, b: T) => boolean): T
   return groups;
 }
 
-/** The parts into which the network has fallen, the one of the users first. */
+/** The connected components of the network, the users' side first. */
 export function parts(topology: Topology, moment: Moment): Part[] {
   // The machines of a failed site are gone, not on a side of their own.
   const gone = topology.components.flatMap(({ kind, name, nodes }) =>
     kind === "site" && !isWorking(moment, name) ? nodes : [],
   );
   const present = [...topology.nodes.keys()].filter((node) => !gone.includes(node));
-  const found = connectedComponents(present, (a, b) => isCut(moment, a, b)).map((nodes) => ({
+  const sides = connectedComponents(present, (a, b) => isCut(moment, a, b)).map((nodes) => ({
     nodes: nodes.sort((a, b) => a - b),
     users: nodes.some((node) => !isCut(moment, USERS, node)),
   }));
-  return found.sort((a, b) => Number(b.users) - Number(a.users));
+  return sides.sort((a, b) => Number(b.users) - Number(a.users));
 }
 
 /** Sides are told apart by shape and letter. */

@@ -1,4 +1,4 @@
-// The course of each link between the measured cards, in pixels.
+// The path of each link between the measured cards, in pixels.
 
 import type { End } from "../answers";
 import { USERS } from "./gray";
@@ -25,7 +25,7 @@ export interface Route {
 }
 
 /** Neighbours with this much room between them are joined directly. */
-const DIRECT = 44;
+const MIN_DIRECT_GAP = 44;
 
 const transpose = ({ x, y }: Point): Point => ({ x: y, y: x });
 
@@ -79,13 +79,13 @@ export function routes(layout: Layout, boxes: Record<string, Box>): Route[] {
       return straight(from, to);
     }
     // Before the browser has laid out both lanes, the cards of either can face the same way.
-    const apart = Math.abs(b.place - a.place);
+    const distance = Math.abs(b.place - a.place);
     const [left, right] = [a.x + a.width / 2, b.x - b.width / 2];
-    if (apart === 1 && right - left >= DIRECT) {
+    if (distance === 1 && right - left >= MIN_DIRECT_GAP) {
       const { y } = a.height < b.height ? a : b;
       return straight({ x: left, y }, { x: right, y });
     }
-    const depth = (layout.shape === "row" ? 1.3 : 0.8) * (apart / (apart + 2));
+    const depth = (layout.shape === "row" ? 1.3 : 0.8) * (distance / (distance + 2));
     const y = channel.y + a.facing * channel.height * (depth - 0.5);
     return [from, { ...between(from, to, 0.15), y }, { ...between(from, to, 0.85), y }, to];
   };
@@ -105,6 +105,7 @@ export function routes(layout: Layout, boxes: Record<string, Box>): Route[] {
 
 /** The point at `share` of the way from `a` to `b`, and the direction there in degrees. */
 export function along({ curve: [p, q, r, s] }: Route, share: number): Point & { angle: number } {
+  // De Casteljau's algorithm; the last segment is the tangent.
   const middle = between(q, r, share);
   const from = between(between(p, q, share), middle, share);
   const to = between(middle, between(r, s, share), share);
@@ -112,7 +113,7 @@ export function along({ curve: [p, q, r, s] }: Route, share: number): Point & { 
   return { ...between(from, to, share), angle };
 }
 
-/** A line that crosses an arc twice leaves both of its ends on one side. */
+/** Whether a line separates a route's ends: it crosses the sampled curve an odd number of times. */
 export function separates([a, b]: Line, route: Route): boolean {
   const points = Array.from({ length: 17 }, (_, step) => along(route, step / 16));
   const crossings = [...points, route.centres[1]].filter((d, index) => {

@@ -27,8 +27,8 @@ const PERIOD = 2600;
 /** An election is on the screen for less than half a second. */
 const VOTE_SPEED = 3;
 /** With more heartbeats, the senders take turns. */
-const MOST_AT_ONCE = 12;
-const STEPS = 12;
+const MAX_HEARTBEATS = 12;
+const KEYFRAME_STEPS = 12;
 
 /** Undefined for a condition that no machine serves, such as "at most one primary". */
 export function requestsOf(
@@ -38,7 +38,8 @@ export function requestsOf(
   isDropping: boolean,
 ): Requests | undefined {
   const seen = moment.services[service];
-  const serves = (one: Moment) => one.t <= moment.t && Boolean(one.serving[service]?.length);
+  const serves = (earlier: Moment) =>
+    earlier.t <= moment.t && Boolean(earlier.serving[service]?.length);
   // During an outage, users keep trying the machines that answered last.
   const nodes = (seen?.state === "down" ? moments.findLast(serves) : moment)?.serving[service];
   if (!seen || !nodes?.length) {
@@ -57,10 +58,10 @@ export function requestsOf(
 
 /** At most one of each kind on a link in each direction, whichever protocols send it. */
 export function messagesOf(moment: Moment, requests: Requests | undefined): Map<string, Message> {
-  const all = new Map<string, Message>();
+  const messages = new Map<string, Message>();
   const add = (kind: Message["kind"], pairs: [End, number][]) => {
     for (const [from, to] of pairs) {
-      all.set(`${kind} ${from} ${to}`, { kind, from, to });
+      messages.set(`${kind} ${from} ${to}`, { kind, from, to });
     }
   };
   for (const { heartbeats, vote_requests } of Object.values(moment.messages)) {
@@ -71,7 +72,7 @@ export function messagesOf(moment: Moment, requests: Requests | undefined): Map<
   add("request", requests?.outcome === "all" ? [] : sent);
   add("request", requests?.calls ?? []);
   add("failed", requests?.outcome === "served" ? [] : sent);
-  return all;
+  return messages;
 }
 
 /** Whether messages move: the system's preference, until the user chooses. */
@@ -97,7 +98,7 @@ export function Traffic({ moment, routes, requests, moves }: Props) {
   const messages = messagesOf(moment, requests);
   const heartbeats = [...messages.values()].filter(({ kind }) => kind === "heartbeat");
   const senders = [...new Set(heartbeats.map(({ from }) => from))];
-  const turns = moves ? Math.ceil(heartbeats.length / MOST_AT_ONCE) : 1;
+  const turns = moves ? Math.ceil(heartbeats.length / MAX_HEARTBEATS) : 1;
   const [round, setRound] = useState(0);
   useEffect(() => {
     const timer = turns > 1 ? setInterval(() => setRound((round) => round + 1), PERIOD) : undefined;
@@ -153,10 +154,10 @@ function Packet({ kind, route, isBack, isLost, moves, end }: Flight) {
     if (!moves) {
       return;
     }
-    const frames = Array.from({ length: STEPS + 1 }, (_, step) => ({
-      transform: transformAt(route, isBack, (end * step) / STEPS),
-      opacity: step % STEPS === 0 ? 0 : 1,
-      offset: (TRAVEL / PERIOD) * (step / STEPS),
+    const frames = Array.from({ length: KEYFRAME_STEPS + 1 }, (_, step) => ({
+      transform: transformAt(route, isBack, (end * step) / KEYFRAME_STEPS),
+      opacity: step % KEYFRAME_STEPS === 0 ? 0 : 1,
+      offset: (TRAVEL / PERIOD) * (step / KEYFRAME_STEPS),
     }));
     const animation = element.current?.animate([...frames, { ...frames.at(-1), offset: 1 }], {
       duration: kind === "vote" ? PERIOD / VOTE_SPEED : PERIOD,
@@ -165,13 +166,13 @@ function Packet({ kind, route, isBack, isLost, moves, end }: Flight) {
     return () => animation?.cancel();
   }, [kind, route, isBack, moves, end]);
   const { x, y } = along(route, end);
-  const rest = end * (kind === "heartbeat" ? 0.25 : kind === "request" ? 0.68 : 0.42);
+  const staticPosition = end * (kind === "heartbeat" ? 0.25 : kind === "request" ? 0.68 : 0.42);
   return (
     <>
       <i
         ref={element}
         class={`packet ${kind === "failed" ? "request" : kind} ${isLost ? "lost" : ""}`}
-        style={{ transform: transformAt(route, isBack, rest) }}
+        style={{ transform: transformAt(route, isBack, staticPosition) }}
       />
       {kind === "failed" && <i class="packet failed" style={{ left: x, top: y }} />}
     </>

@@ -15,10 +15,10 @@ interface Props {
 }
 
 /** The same faults in the same order, at whatever times. */
-function areSame(one: Act[], other: Act[]): boolean {
+function areSame(left: Act[], right: Act[]): boolean {
   const text = (acts: Act[]) =>
     JSON.stringify(acts.map(({ fields }) => Object.entries(fields).sort()));
-  return text(one) === text(other);
+  return text(left) === text(right);
 }
 
 export function Narration({ step, simulation, finish }: Props) {

@@ -39,8 +39,8 @@ export function Canvas({ drawing, draft }: Props) {
   const byHost = grouped(drawing.machines, (machine) => machine.host);
   /** Machines that span the same tiers share a rack. */
   const racks = (machines: Machine[]) =>
-    [...grouped(machines, (machine) => rowsOf(machine, drawing).join())].map(([key, own]) => {
-      const [first, last] = rowsOf(own[0], drawing);
+    [...grouped(machines, (machine) => rowsOf(machine, drawing).join())].map(([key, rack]) => {
+      const [first, last] = rowsOf(rack[0], drawing);
       // Grid lines count from the end, which a site and a host have in common.
       const line = (row: number) => row - architecture.tiers.length - 1;
       return (
@@ -49,7 +49,7 @@ export function Canvas({ drawing, draft }: Props) {
           class={first < last ? "rack tall" : "rack"}
           style={{ gridRow: `${line(first)} / ${line(last + 1)}` }}
         >
-          {own.map((machine) => (
+          {rack.map((machine) => (
             <Card
               key={machine.name}
               machine={machine}

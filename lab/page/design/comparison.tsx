@@ -34,8 +34,8 @@ export function Comparison({ columns, open, remove }: Props) {
   const title = (pin: Pin) => compared?.names[sound.indexOf(pin)] ?? pin.title;
   const sliders = columns.flatMap(({ pin }) => pin.drawing.sliders);
   const differing = ({ drawing }: Pin) =>
-    drawing.sliders.filter((own) =>
-      sliders.some(({ id, value }) => id === own.id && value !== own.value),
+    drawing.sliders.filter((slider) =>
+      sliders.some(({ id, value }) => id === slider.id && value !== slider.value),
     );
   return (
     <section class="comparison" id="comparison">

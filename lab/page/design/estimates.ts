@@ -41,8 +41,12 @@ export function useEstimates(sources: Source[]): Outcome[] {
     const { signal } = controller;
     const estimate = async ({ name, text }: Source, stage: Estimated["stage"]) => {
       const key = keyOf({ name, text });
-      const known = cache.get(key);
-      if (signal.aborted || known?.estimate?.stage === "refined" || (known && stage === "first")) {
+      const cached = cache.get(key);
+      if (
+        signal.aborted ||
+        cached?.estimate?.stage === "refined" ||
+        (cached && stage === "first")
+      ) {
         return;
       }
       const question = { ask: "estimate", language, subject: { name, text }, stage } as const;
@@ -92,7 +96,7 @@ export function useComparison(sources: Source[], sizes?: string): Decided {
     file: fileName({ name, text }),
   }));
   const key = JSON.stringify([language, designs, sizes]);
-  const [known, setKnown] = useState<Decided & { key: string }>();
+  const [comparison, setComparison] = useState<Decided & { key: string }>();
 
   useLayoutEffect(() => {
     const controller = new AbortController();
@@ -108,13 +112,15 @@ export function useComparison(sources: Source[], sizes?: string): Decided {
         report: true,
         ...(sizes && { sizes }),
       } as const;
-      const answer = ask.compared<Compared>(question, signal, (done) => setKnown({ key, done }));
+      const answer = ask.compared<Compared>(question, signal, (done) =>
+        setComparison({ key, done }),
+      );
       const decided = await answer.then(
         (compared) => ({ compared }),
         (error) => ({ problem: problemOf(error) }),
       );
       if (!signal.aborted) {
-        setKnown({ key, ...decided });
+        setComparison({ key, ...decided });
       }
     };
     setTimeout(() => {
@@ -123,5 +129,5 @@ export function useComparison(sources: Source[], sizes?: string): Decided {
     return () => controller.abort();
   }, [key]);
 
-  return known?.key === key ? known : {};
+  return comparison?.key === key ? comparison : {};
 }

@@ -71,14 +71,14 @@ function Variation(props: Props & { vary(variation: number): void }) {
 
   // Both requests are repeated in a new language, which must neither replay nor count again.
   useEffect(() => {
-    const got = (found: Asked) => {
-      if (found.variation !== asked?.variation) {
-        play(found);
+    const onResponse = (response: Asked) => {
+      if (response.variation !== asked?.variation) {
+        play(response);
       }
-      setAsked(found);
-      props.onAsked?.(found);
+      setAsked(response);
+      props.onAsked?.(response);
     };
-    return latest(ask<Asked>({ ...request, ask: "exercise" }), got, setProblem);
+    return latest(ask<Asked>({ ...request, ask: "exercise" }), onResponse, setProblem);
   }, [language, request.student]);
   useEffect(() => {
     if (said !== undefined) {
@@ -177,7 +177,7 @@ function Verdict({ asked, said, graded, again }: VerdictProps) {
         {correct ? `✓ ${texts.right}` : `✕ ${texts.wrong}`} {texts.the_answer}: {graded.says}
       </p>
       <p class="soft">
-        {texts.answer}: {asked.choices.find((one) => one.said === said)?.label ?? said}
+        {texts.answer}: {asked.choices.find((choice) => choice.said === said)?.label ?? said}
       </p>
       <p>{graded.explanation}</p>
       <ul class="workings">

@@ -24,7 +24,7 @@ export function Form({ asked, answer }: { asked: Asked; answer(said: string): vo
   }
   const none = choices.at(-1)?.said;
   const toggle = (said: string) => {
-    const others = checked.filter((one) => one !== said && one !== none && said !== none);
+    const others = checked.filter((choice) => choice !== said && choice !== none && said !== none);
     setChecked(checked.includes(said) ? others : [...others, said]);
   };
   const given = isSet ? checked.join(", ") : typed.trim();

@@ -47,12 +47,16 @@ export function Exercises({ menu, open, close }: Props) {
   const { results } = useShell();
   const answered = first(results);
   const entry = (name: string) => {
-    const own = PACKED.find((one) => one.name === name);
+    const packed = PACKED.find((task) => task.name === name);
     const correct = answered.get(name);
     return (
       <li key={name}>
         <button type="button" onClick={() => open({ name })}>
-          {own ? <OwnTitle task={own} /> : menu.exercises.find((one) => one.name === name)?.title}{" "}
+          {packed ? (
+            <OwnTitle task={packed} />
+          ) : (
+            menu.exercises.find((exercise) => exercise.name === name)?.title
+          )}{" "}
           {correct !== undefined && (
             <b
               class={correct ? "good" : "bad"}

@@ -55,8 +55,8 @@ function judge({ asked, graded, accepted }: Variation, said: string): Judged {
   }
   if (asked.ask.what === "nodes") {
     const names = said === asked.choices.at(-1)?.said ? [] : said.split(", ");
-    const isIt = (set: string[]) => set.toSorted().join() === names.toSorted().join();
-    return { ...verdict, correct: accepted.sets.some(isIt) };
+    const matches = (set: string[]) => set.toSorted().join() === names.toSorted().join();
+    return { ...verdict, correct: accepted.sets.some(matches) };
   }
   const number = numberIn(said, asked.ask.what);
   if (number === undefined) {
@@ -84,9 +84,10 @@ function find(question: Question, files: Record<string, Variation[]>): object | 
         .sort((a, b) => b.until_s - a.until_s)[0];
     case "exercise":
     case "answer": {
-      const all = files[question.name] ?? [];
-      const number = question.variation ?? variationOf(question.student ?? "", all.length || 1);
-      const variation = all[(number - 1) % all.length];
+      const variations = files[question.name] ?? [];
+      const number =
+        question.variation ?? variationOf(question.student ?? "", variations.length || 1);
+      const variation = variations[(number - 1) % variations.length];
       return (
         variation && (question.ask === "answer" ? judge(variation, question.said) : variation.asked)
       );

@@ -1,4 +1,4 @@
-// What somebody has answered, kept in the browser until he saves it for the teacher.
+// A student's answers, kept in the browser until they are saved for the teacher.
 
 import { kept } from "../save";
 
@@ -20,7 +20,7 @@ export function results(): Results {
   }
 }
 
-/** Keeps them for the next time. */
+/** Stores the answers for the next visit. */
 export function keep(results: Results): void {
   kept.set(RESULTS, JSON.stringify(results));
 }

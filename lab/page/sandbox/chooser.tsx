@@ -29,7 +29,7 @@ export function Chooser({ menu, open, close }: Props) {
     }),
   ];
   const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = entries.filter(({ group, title, about, subject }) => {
+  const matches = entries.filter(({ group, title, about, subject }) => {
     const text = [group, title, about, ...Object.values(subject)].join(" ").toLowerCase();
     return terms.every((term) => text.includes(term));
   });
@@ -59,9 +59,9 @@ export function Chooser({ menu, open, close }: Props) {
         />{" "}
         <span class="soft">{words.file_hint}</span>
       </p>
-      {found.length === 0 && <p role="status">{texts.no_match}</p>}
-      {[...new Set(found.map(({ group }) => group))].map((name, index) => {
-        const members = found.filter(({ group }) => group === name);
+      {matches.length === 0 && <p role="status">{texts.no_match}</p>}
+      {[...new Set(matches.map(({ group }) => group))].map((name, index) => {
+        const members = matches.filter(({ group }) => group === name);
         return (
           <details key={name} class="menu-group" open={index === 0 || terms.length > 0}>
             <summary>

@@ -21,7 +21,7 @@ import { TEXTS } from "./words";
 
 const START: Situation = { subject: { template: "etcd" }, acts: [] };
 /** A page without an engine cannot play further faults. */
-const NOTHING = () => false;
+const PERMIT_NOTHING = () => false;
 
 type Window = "choose" | "exercises" | "study" | "share";
 
@@ -32,7 +32,7 @@ export function Sandbox() {
   const { navigate, route, menu } = useShell();
   const simulation = useSimulation();
   const { situation, topology, moment, clock, service, show } = simulation;
-  const [window_, setWindow] = useState<Window | undefined>(
+  const [dialog, setDialog] = useState<Window | undefined>(
     PACKED.length > 0 && !location.href.includes("#") ? "exercises" : undefined,
   );
   const [task, setTask] = useState<Task>();
@@ -45,7 +45,7 @@ export function Sandbox() {
     setTask(task);
     setAsked(undefined);
     setTurn((turn) => turn + 1);
-    setWindow(undefined);
+    setDialog(undefined);
   }, []);
   const open = useCallback(
     (subject: Subject) => {
@@ -66,9 +66,9 @@ export function Sandbox() {
     if (IS_RECORDED) {
       return setTask(PACKED[0]);
     }
-    const found = place === "broken" ? undefined : place;
+    const linked = place === "broken" ? undefined : place;
     setTask(undefined);
-    show(found ?? START, { now: found?.now ?? 0, runs: found?.runs ?? false });
+    show(linked ?? START, { now: linked?.now ?? 0, runs: linked?.runs ?? false });
   }, [place, route.task, show, openTask]);
   useEffect(() => {
     const over = (event: DragEvent) => event.preventDefault();
@@ -91,8 +91,8 @@ export function Sandbox() {
   const isAsked = task !== undefined && isUnanswered(simulation);
   const next = task && asked && menu && !isAsked && following(task, menu);
   const template = subject && "template" in subject ? subject : undefined;
-  const known = menu?.templates.find((one) => one.template === template?.template);
-  const count = template?.nodes ?? known?.nodes ?? 1;
+  const menuEntry = menu?.templates.find((entry) => entry.template === template?.template);
+  const count = template?.nodes ?? menuEntry?.nodes ?? 1;
   // In some templates, the count sizes only one group of nodes.
   const total = topology?.nodes.length ?? count;
   const titleOf = (): string => {
@@ -102,17 +102,17 @@ export function Sandbox() {
     const design = subject && "design" in subject ? subject.design : undefined;
     return (template && words.titles[template.template]) ?? design ?? topology?.name ?? "";
   };
-  const [least, most] = known?.range ?? [1, 1];
+  const [minNodes, maxNodes] = menuEntry?.range ?? [1, 1];
   const resize = (nodes: number) => template && open({ template: template.template, nodes });
-  const windows = ["exercises", "study", "share"] as const;
-  const tools = windows
+  const dialogs = ["exercises", "study", "share"] as const;
+  const tools = dialogs
     .filter((name) => !IS_RECORDED || name !== "study")
     .map((name) => (
       <button
         key={name}
         type="button"
         disabled={isAsked && name === "study"}
-        onClick={() => setWindow(name)}
+        onClick={() => setDialog(name)}
       >
         {words[name]}
       </button>
@@ -122,17 +122,17 @@ export function Sandbox() {
     <>
       <Header tools={tools}>
         <h1>
-          <button type="button" onClick={() => setWindow(IS_RECORDED ? "exercises" : "choose")}>
+          <button type="button" onClick={() => setDialog(IS_RECORDED ? "exercises" : "choose")}>
             {titleOf() || words.lab} <span aria-hidden="true">▾</span>
             <span class="hidden">{words.choose}</span>
           </button>
         </h1>
-        {known && least < most && (
+        {menuEntry && minNodes < maxNodes && (
           <div class="count">
             <button
               type="button"
               aria-label={words.fewer}
-              disabled={count <= least}
+              disabled={count <= minNodes}
               onClick={() => resize(count - 1)}
             >
               −
@@ -141,7 +141,7 @@ export function Sandbox() {
             <button
               type="button"
               aria-label={words.more}
-              disabled={count >= most}
+              disabled={count >= maxNodes}
               onClick={() => resize(count + 1)}
             >
               +
@@ -153,7 +153,7 @@ export function Sandbox() {
         simulation={simulation}
         isLocked={isAsked}
         isGuided={task !== undefined}
-        permit={IS_RECORDED ? NOTHING : undefined}
+        permit={IS_RECORDED ? PERMIT_NOTHING : undefined}
       >
         {place === "broken" && <Problem problem={{ message: words.broken_link }} />}
         {task && (
@@ -161,7 +161,7 @@ export function Sandbox() {
             key={turn}
             simulation={simulation}
             task={task}
-            asksName={route.task !== undefined && window_ !== "exercises"}
+            asksName={route.task !== undefined && dialog !== "exercises"}
             onAsked={setAsked}
           >
             {next && (
@@ -199,13 +199,13 @@ export function Sandbox() {
             </section>
           )}
       </Stage>
-      {menu && window_ === "choose" && (
-        <Chooser menu={menu} open={open} close={() => setWindow(undefined)} />
+      {menu && dialog === "choose" && (
+        <Chooser menu={menu} open={open} close={() => setDialog(undefined)} />
       )}
-      {menu && window_ === "exercises" && (
-        <Exercises menu={menu} open={openTask} close={() => setWindow(undefined)} />
+      {menu && dialog === "exercises" && (
+        <Exercises menu={menu} open={openTask} close={() => setDialog(undefined)} />
       )}
-      {menu && subject && window_ === "study" && (
+      {menu && subject && dialog === "study" && (
         <Studies
           menu={menu}
           subject={subject}
@@ -214,18 +214,18 @@ export function Sandbox() {
           service={service}
           studies={studies}
           keep={setStudies}
-          close={() => setWindow(undefined)}
+          close={() => setDialog(undefined)}
         />
       )}
-      {task && asked && window_ === "share" && (
-        <ShareQuestion task={task} asked={asked} close={() => setWindow(undefined)} />
+      {task && asked && dialog === "share" && (
+        <ShareQuestion task={task} asked={asked} close={() => setDialog(undefined)} />
       )}
-      {!task && topology && situation && window_ === "share" && (
+      {!task && topology && situation && dialog === "share" && (
         <Share
           topology={topology}
           place={{ ...situation, now: clock.now, runs: false }}
           set={simulation.story?.set}
-          close={() => setWindow(undefined)}
+          close={() => setDialog(undefined)}
         />
       )}
     </>

@@ -1,4 +1,4 @@
-// How others get to the same situation: by a link, or by two files for the command line.
+// Shares the cluster and its faults, as a link or as two files for the command line.
 
 import { useState } from "preact/hooks";
 import type { Topology } from "../answers";
@@ -20,7 +20,7 @@ function CopyLink({ target, label }: { target: Target; label: string }) {
     try {
       await navigator.clipboard.writeText(address);
     } catch {
-      // Pages from a disk may not write there: the address can be copied from the field.
+      // A local file may have no clipboard access; the link can still be copied from the field.
     }
     setCopied(address);
   };

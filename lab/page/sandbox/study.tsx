@@ -18,7 +18,7 @@ const LONG = { "run.replications": "100000" };
 
 export interface Study {
   title: string;
-  found: Studied;
+  result: Studied;
 }
 
 interface Props {
@@ -42,7 +42,7 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
     const title = chosen === menu.default_profile ? name : `${name} (${chosen})`;
     setState("busy");
     try {
-      const found = await ask<Studied>({
+      const result = await ask<Studied>({
         ask: "study",
         language: words.code,
         profile: chosen,
@@ -51,8 +51,8 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
         // A full forecast would keep a class waiting.
         ...(!isLong && "template" in subject && chosen !== "none" && { effort: "quick" }),
       });
-      const others = studies.filter((one) => one.title !== title);
-      keep([...others, { title, found }]);
+      const others = studies.filter((other) => other.title !== title);
+      keep([...others, { title, result }]);
       setState("idle");
     } catch (error) {
       setState(problemOf(error).message);
@@ -62,9 +62,9 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
     study(subject, title);
   }, []);
   const template = "template" in subject ? subject.template : undefined;
-  const known = menu.templates.find((one) => one.template === template);
+  const menuEntry = menu.templates.find((entry) => entry.template === template);
   const counts = [1, 2, 3, 4, 5, 7].filter(
-    (count) => known && count >= known.range[0] && count <= known.range[1],
+    (count) => menuEntry && count >= menuEntry.range[0] && count <= menuEntry.range[1],
   );
   return (
     <Dialog title={words.study} close={close}>
@@ -110,32 +110,32 @@ export function Studies({ menu, subject, title, countsAll, service, studies, kee
       <p class="soft">{words.nines_text}</p>
       <p role="status">{state === "busy" ? words.studying : state === "idle" ? "" : state}</p>
       <div class="studies">
-        {studies.map(({ title, found }) => (
+        {studies.map(({ title, result }) => (
           <article key={title}>
             <header>
               <h3>{title}</h3>
               <button
                 type="button"
                 aria-label={words.remove(title)}
-                onClick={() => keep(studies.filter((one) => one.title !== title))}
+                onClick={() => keep(studies.filter((other) => other.title !== title))}
               >
                 ✕
               </button>
             </header>
-            <Verdict summary={found.summary} />
-            {found.services.map((one) => (
+            <Verdict summary={result.summary} />
+            {result.services.map((figures) => (
               <Result
-                key={one.name}
-                service={{ ...one, ...one.forecast }}
-                isMain={one.name === service}
+                key={figures.name}
+                service={{ ...figures, ...figures.forecast }}
+                isMain={figures.name === service}
               />
             ))}
-            <Diagnostics all={found.diagnostics} />
+            <Diagnostics all={result.diagnostics} />
             <p class="soft">
-              {words.profile}: {found.profile ?? words.no_profile}.{" "}
-              {found.services.some(({ forecast }) => forecast)
+              {words.profile}: {result.profile ?? words.no_profile}.{" "}
+              {result.services.some(({ forecast }) => forecast)
                 ? words.forecast_text
-                : words.study_text(found.years.toLocaleString(words.code), found.engine)}
+                : words.study_text(result.years.toLocaleString(words.code), result.engine)}
             </p>
           </article>
         ))}

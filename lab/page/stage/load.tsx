@@ -59,7 +59,7 @@ export function Load({ samples, sample, end }: Props) {
   const longest = Math.max(sample.requests_per_s, 1, ...past.map(({ queue }) => queue));
   const x = ({ t_s }: Sample) => (CHART.width * Math.min(1, t_s / end)).toFixed(1);
   const points = past.map(
-    (one) => `${x(one)},${(CHART.height * (1 - one.queue / longest)).toFixed(1)}`,
+    (point) => `${x(point)},${(CHART.height * (1 - point.queue / longest)).toFixed(1)}`,
   );
   return (
     <section class="load" aria-label={texts.title} data-dropping={isDropping(sample)}>

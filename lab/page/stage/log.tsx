@@ -3,12 +3,12 @@
 import { useMemo } from "preact/hooks";
 import type { Topology } from "../answers";
 import { label } from "../board/gray";
-import { has, type Moment, placeAt, type Story } from "../story";
+import { has, type Moment, momentIndexAt, type Story } from "../story";
 import { clock as clockTime, useWords } from "../words";
 import { serviceLabel } from "./outages";
 
-/** What is new at a moment, in lines. */
-function news(
+/** The log lines for the changes since the previous moment. */
+function linesAt(
   topology: Topology,
   moment: Moment,
   before: Moment | undefined,
@@ -28,7 +28,9 @@ function news(
   // A gray failure may spread or end without a step of the script.
   if (before && moment.faults.length === 0) {
     const texts = ({ gray }: Moment) =>
-      gray.flatMap((one) => one.on.map((node) => `${topology.nodes[node]}: ${label(one, words)}`));
+      gray.flatMap((fault) =>
+        fault.on.map((node) => `${topology.nodes[node]}: ${label(fault, words)}`),
+      );
     const [old, now] = [texts(before), texts(moment)];
     for (const text of now.filter((text) => !old.includes(text))) {
       lines.push({ kind: "bad", text });
@@ -39,8 +41,8 @@ function news(
   }
   for (const service of moment.changed) {
     const seen = moment.services[service];
-    const isAnother = seen?.state !== before?.services[service]?.state;
-    if (seen && before && (isAnother || seen.why?.is_rule)) {
+    const hasChanged = seen?.state !== before?.services[service]?.state;
+    if (seen && before && (hasChanged || seen.why?.is_rule)) {
       const state = words.is(serviceLabel(topology, service), words.states[seen.state]);
       lines.push({
         kind: seen.state,
@@ -60,22 +62,22 @@ export function Log({ topology, story, now }: { topology: Topology; story: Story
         .map((moment, at) => ({
           at,
           t: moment.t,
-          lines: news(topology, moment, moments[at - 1], words),
+          lines: linesAt(topology, moment, moments[at - 1], words),
         }))
         .filter(({ lines }) => lines.length > 0)
         .reverse(),
     [topology, moments, words],
   );
-  const place = placeAt(moments, now);
-  const told = entries.filter(({ at }) => at <= place);
-  if (told.length === 0) {
+  const current = momentIndexAt(moments, now);
+  const past = entries.filter(({ at }) => at <= current);
+  if (past.length === 0) {
     return null;
   }
   return (
     <section class="log">
       <h2>{words.happened}</h2>
       <ol reversed>
-        {told.map(({ t, lines }) => (
+        {past.map(({ t, lines }) => (
           <li key={t}>
             <time>{clockTime(t)}</time>
             <ul>

@@ -1,7 +1,7 @@
 // The outages of a service up to the current time.
 
 import type { State, Topology } from "../answers";
-import { type Moment, placeAt, type Story } from "../story";
+import { type Moment, momentIndexAt, type Story } from "../story";
 import { isDropping } from "./load";
 
 /** From best to worst. */
@@ -15,33 +15,33 @@ export interface Outage {
 }
 
 export function outages(moments: readonly Moment[], service: string, now: number): Outage[] {
-  const found: Outage[] = [];
-  moments.slice(0, placeAt(moments, now) + 1).forEach(({ t, services }, index) => {
+  const periods: Outage[] = [];
+  moments.slice(0, momentIndexAt(moments, now) + 1).forEach(({ t, services }, index) => {
     const state = services[service]?.state ?? "up";
     const until = Math.max(t, Math.min(now, moments[index + 1]?.t ?? t));
-    const last = found.at(-1);
+    const last = periods.at(-1);
     if (last?.state === state && last.until === t) {
       last.until = until;
     } else if (state !== "up") {
-      found.push({ from: t, until, state });
+      periods.push({ from: t, until, state });
     }
   });
-  return found;
+  return periods;
 }
 
 /** The periods so far with a split brain, or in which the service dropped requests. */
 export function alarms({ moments, load }: Story, service: string, now: number): [number, number][] {
   const spans = (changes: [number, boolean][]) => {
-    const found: [number, number][] = [];
+    const periods: [number, number][] = [];
     changes.forEach(([t, holds], index) => {
-      const [last, until] = [found.at(-1), Math.min(now, changes[index + 1]?.[0] ?? now)];
+      const [last, until] = [periods.at(-1), Math.min(now, changes[index + 1]?.[0] ?? now)];
       if (holds && last?.[1] === t) {
         last[1] = until;
       } else if (holds && t < now) {
-        found.push([t, until]);
+        periods.push([t, until]);
       }
     });
-    return found;
+    return periods;
   };
   return [
     ...spans(moments.map(({ t, harm }) => [t, harm.split_brain === true])),
@@ -62,7 +62,7 @@ export function downtime(outages: Outage[]): number {
 
 /** The service in the worst state now; among equals, the one with the most downtime so far. */
 export function worstService(moments: readonly Moment[], now: number): string {
-  const services = Object.entries(moments[placeAt(moments, now)]?.services ?? {});
+  const services = Object.entries(moments[momentIndexAt(moments, now)]?.services ?? {});
   const ranked = services.map(([name, { state }]) => ({
     name,
     severity: SEVERITY.indexOf(state),

@@ -1,13 +1,13 @@
-// The clock of the page: time passes, stands, or goes where somebody puts it.
+// The playback clock: play, pause, seek and step.
 
 import { useCallback, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type Moment, placeAt, type Story } from "../story";
+import { type Moment, momentIndexAt, type Story } from "../story";
 
-/** `auto`: as long as it takes to read what changes, and no longer; else so many times real time. */
+/** A multiple of real time, or `auto`, which shows each change just long enough to read it. */
 export type Pace = "auto" | "1" | "10" | "60";
 export const PACES: Pace[] = ["auto", "1", "10", "60"];
 
-/** Seconds for which somebody looks at a change of the service, and at any other. */
+/** Real seconds for which `auto` shows a fault or service change, and any other change. */
 const READING = { service: 1.3, other: 0.45 };
 
 export interface Clock {
@@ -22,12 +22,12 @@ export interface Clock {
   setPace(pace: Pace): void;
 }
 
-/** The seconds that pass on the board in a second before the screen. */
+/** Simulated seconds per real second. */
 function speed(moments: readonly Moment[], now: number, pace: Pace): number {
   if (pace !== "auto") {
     return Number(pace);
   }
-  const place = placeAt(moments, now);
+  const place = momentIndexAt(moments, now);
   const [here, next] = [moments[place], moments[place + 1]];
   if (!here || !next) {
     return 1;
@@ -59,7 +59,7 @@ export function useClock(story: Story | undefined): Clock {
       before = time;
       const advanced = latest.current + passed * speed(moments, latest.current, pace);
       // The speed that skips idle time would also skip a short outage after it.
-      const change = moments[placeAt(moments, latest.current) + 1]?.t ?? end;
+      const change = moments[momentIndexAt(moments, latest.current) + 1]?.t ?? end;
       const next = pace === "auto" ? Math.min(advanced, change) : advanced;
       go(Math.min(next, end));
       if (next < end) {

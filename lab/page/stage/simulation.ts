@@ -5,7 +5,7 @@ import type { Played, Problem, Topology } from "../answers";
 import type { Do } from "../board/board";
 import { ask, latest } from "../engine";
 import { type Situation, script } from "../situation";
-import { type Moment, placeAt, type Story, story as told } from "../story";
+import { story as buildStory, type Moment, momentIndexAt, type Story } from "../story";
 import { useWords } from "../words";
 import { worstService } from "./outages";
 import { type Clock, useClock } from "./play";
@@ -104,7 +104,7 @@ export function useSimulation(): Simulation {
       (played) => {
         setBusy(false);
         setProblem(undefined);
-        setStory(told(played, until ?? now));
+        setStory(buildStory(played, until ?? now));
         // A change of language leaves the clock alone.
         if (cued.current !== situation) {
           cued.current = situation;
@@ -120,7 +120,7 @@ export function useSimulation(): Simulation {
     );
   }, [situation, language, go, play]);
 
-  const act: Do = (...things) => {
+  const act: Do = (...faults) => {
     if (!situation) {
       return;
     }
@@ -129,14 +129,14 @@ export function useSimulation(): Simulation {
     const before = situation.acts.filter((act) => act.at <= now);
     const isSameMoment = isTogether && before.at(-1)?.at === now;
     const at = isSameMoment ? now : Math.floor(now) + 1;
-    const acts = things.map((fields) => ({ at, fields }));
+    const acts = faults.map((fields) => ({ at, fields }));
     show({ ...situation, acts: [...before, ...acts] }, { now: at / 1000, runs: !isTogether });
   };
   const undo = (count: number) => {
     if (situation?.acts.length) {
       const left = Math.max(0, situation.acts.length - count);
       const acts = situation.acts.slice(0, left);
-      // Just before it was done.
+      // Rewind to 1 ms before the first undone action, or to the start if none remains.
       const at = left > 0 ? (situation.acts[left]?.at ?? 1) - 1 : 0;
       show({ ...situation, acts }, { now: at / 1000, runs: false });
     }
@@ -147,7 +147,7 @@ export function useSimulation(): Simulation {
     play(!clock.isPlaying);
   };
 
-  const moment = story?.moments[placeAt(story.moments, clock.now)];
+  const moment = story?.moments[momentIndexAt(story.moments, clock.now)];
 
   return {
     situation,

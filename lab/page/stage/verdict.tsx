@@ -7,7 +7,7 @@ import { isDropping, isOverloaded } from "./load";
 import { downtime, type Outage, serviceLabel, timeIn } from "./outages";
 import { TEXTS } from "./words";
 
-/** So that no state is told by colour alone. */
+/** Symbols, so that states differ by more than colour. */
 const SIGNS: Record<State, string> = { up: "✓", degraded: "◐", read_only: "◑", down: "✕" };
 
 /** The running nodes that a gray failure affects. A link counts only while both ends run. */
@@ -55,7 +55,7 @@ export function Verdict({
   }
   const { why } = seen;
   const nodes = why?.nodes.map((node) => topology.nodes[node]) ?? [];
-  const needs = topology.services.find((one) => one.name === service)?.needs;
+  const needs = topology.services.find((entry) => entry.name === service)?.needs;
   const harm = harmAt(moment, now);
   /** What is wrong with a service that answers. */
   const alarm = (name: string): string | undefined => {

@@ -219,5 +219,5 @@ export const en = {
   durations: { ms: "ms", s: "s", min: "min", h: "h", d: "days", y: "yr" },
 };
 
-/** What a language has to say. */
+/** The texts that each language must provide. */
 export type Words = typeof en;

@@ -10,7 +10,7 @@ export type Code = keyof typeof LANGUAGES;
 
 export const Language = createContext<Words>(en);
 
-/** The words of the language that somebody has chosen. */
+/** The texts of the selected language. */
 export function useWords(): Words {
   return useContext(Language);
 }
@@ -37,7 +37,7 @@ export function duration(seconds: number, words: Words): string {
   return "∞";
 }
 
-/** Three digits at most, and no more than one behind the point. */
+/** Three digits at most, with no more than one decimal place. */
 export function digits(number: number): string {
   return number < 9.95 ? String(Math.round(number * 10) / 10) : String(Math.round(number));
 }
@@ -54,7 +54,7 @@ export function clock(seconds: number): string {
   return h > 0 ? `${h}:${rest}` : rest;
 }
 
-/** The current language's half of a view's own texts. */
+/** A view's texts in the current language. */
 export function useTexts<T>(texts: Record<Code, T>): T {
   return texts[useWords().code as Code];
 }
