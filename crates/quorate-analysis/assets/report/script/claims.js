@@ -1,10 +1,10 @@
 // The claims of a document, each with its verdict and its counterexample.
 const VERDICTS = ["supported", "refuted", "depends", "undecided", "unbound"];
 const claims = () => {
-  const all = results("claims").flatMap((found) => found.claims);
-  if (!all.length) return null;
+  const allClaims = results("claims").flatMap((result) => result.claims);
+  if (!allClaims.length) return null;
   const list = make("div");
-  const one = (claim) => {
+  const claimItem = (claim) => {
     const inside = make("div", { class: "inside" });
     const item = make("details", { class: "claim" }, make("summary", {}, make("span", {}, claim.id),
       make("span", { class: `badge ${claim.verdict}` }, word(claim.verdict)), make("span", { class: "text" }, claim.text)), inside);
@@ -16,7 +16,7 @@ const claims = () => {
         // A reason includes these two.
         ...(claim.reason ? [] : [line("condition", claim.condition), line("decided_by", claim.decided_by)]),
         claim.holds?.length ? make("p", { class: "soft" }, `${word("tested")}: `, make("code", {}, claim.holds.join("  |  "))) : null,
-        [claim.source, claim.section].filter((text) => text).length ? make("p", { class: "soft" }, [claim.source, claim.section].filter((text) => text).join(", ")) : null].filter((e) => e));
+        [claim.source, claim.section].filter((text) => text).length ? make("p", { class: "soft" }, [claim.source, claim.section].filter((text) => text).join(", ")) : null].filter((element) => element));
       const example = claim.counterexample;
       if (example) {
         inside.append(make("h3", {}, word("counterexample")));
@@ -27,10 +27,10 @@ const claims = () => {
     item.addEventListener("toggle", () => item.open && open());
     return item;
   };
-  const fill = () => list.replaceChildren(...all.filter((claim) => state.verdict === null || claim.verdict === state.verdict).map(one));
+  const fill = () => list.replaceChildren(...allClaims.filter((claim) => state.verdict === null || claim.verdict === state.verdict).map(claimItem));
   const filters = make("div", { class: "steps filters", role: "group" });
   const button = (verdict, count) => make("button", { type: "button", "aria-pressed": String(state.verdict === verdict), on: { click: () => { state.verdict = verdict; buttons(); fill(); } } }, `${verdict === null ? word("all") : word(verdict)} ${count}`);
-  const buttons = () => filters.replaceChildren(button(null, all.length), ...VERDICTS.map((v) => [v, all.filter((claim) => claim.verdict === v).length]).filter(([, count]) => count).map(([v, count]) => button(v, count)));
+  const buttons = () => filters.replaceChildren(button(null, allClaims.length), ...VERDICTS.map((verdict) => [verdict, allClaims.filter((claim) => claim.verdict === verdict).length]).filter(([, count]) => count).map(([verdict, count]) => button(verdict, count)));
   buttons();
   fill();
   return section("claims", filters, list);

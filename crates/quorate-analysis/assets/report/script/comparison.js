@@ -4,7 +4,7 @@ const comparison = () => {
   const file = data.figure ? `data:image/svg+xml;charset=utf-8,${encodeURIComponent(data.figure)}` : null;
   const groups = shownServices.map((service) => ({
     heading: label(service),
-    rows: designs.filter((design) => Object.hasOwn(design.services, service)).map((design) => chartRow(design, service, called(design))),
+    rows: designs.filter((design) => Object.hasOwn(design.services, service)).map((design) => chartRow(design, service, designLabel(design))),
   }));
   const rows = groups.flatMap((group) => group.rows);
   const hasForecasts = rows.some((row) => row.forecast);
@@ -23,6 +23,7 @@ const ninesChart = (groups) => {
   if (!shares.length) return null;
   const low = Math.max(0, Math.floor(-Math.log10(Math.max(...shares)) + 1e-9));
   const high = Math.max(low + 1, Math.ceil(-Math.log10(Math.min(...shares)) - 1e-6));
+  // The position of an unavailability on the axis from `low` to `high` nines, in percent.
   const left = (share) => Math.min(100, Math.max(0, (100 * ((share > 0 ? -Math.log10(share) : Infinity) - low)) / (high - low)));
   const tickStep = Math.ceil((high - low) / 8);
   const ticks = Array.from({ length: high - low + 1 }, (_, i) => low + i).filter((nines) => (nines - low) % tickStep === 0);
@@ -42,7 +43,7 @@ const ninesChart = (groups) => {
 };
 // The chart of the first page.
 const sheetChart = ({ title, bars }) => {
-  const rows = bars.map(([index, service]) => chartRow(designs[index], service, designs.length > 1 ? called(designs[index]) : label(service)));
+  const rows = bars.map(([index, service]) => chartRow(designs[index], service, designs.length > 1 ? designLabel(designs[index]) : label(service)));
   return make("div", { class: "block chart" }, make("h2", {}, title), ninesChart([{ rows }]),
     make("p", { class: "legend" }, word("chart_legend"), rows.some((row) => row.claimed) ? ` ${word("chart_claim")}` : null));
 };

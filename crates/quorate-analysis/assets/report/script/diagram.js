@@ -1,4 +1,6 @@
 // The diagram of a design: a column for each server, and a bar for each system that runs on it.
+// `columns` and `rows` limit the servers and bars; `row`, `font` and `gap` are sizes in SVG units.
+// Text is compressed by up to the factor `squeeze` before it is truncated.
 const DIAGRAM = { columns: 6, rows: 7, row: 14, font: 9, gap: 3, squeeze: 1.4 };
 
 // One column for each server; in a large design, one for each kind of server.
@@ -19,24 +21,24 @@ const barsOf = (columns) => {
   const on = (field) => [...new Set(columns.flatMap((column) => column[field]))].map((name) => ({ name, runs: (column) => column[field].includes(name) }));
   const [systems, processes] = [on("systems"), on("processes")];
   const isCrowded = systems.length + processes.length > DIAGRAM.rows;
-  const alike = new Map();
+  const processesByBar = new Map();
   for (const process of processes) {
     const key = isCrowded ? columns.map(process.runs).join() : process.name;
-    alike.set(key, [...(alike.get(key) ?? []), process]);
+    processesByBar.set(key, [...(processesByBar.get(key) ?? []), process]);
   }
-  const merged = [...alike.values()].map((all) => {
-    const shortest = all.reduce((a, b) => (b.name.length < a.name.length ? b : a));
-    return { ...shortest, name: all.length > 1 ? word("and_more", shortest.name, all.length - 1) : shortest.name, isProcess: true };
+  const merged = [...processesByBar.values()].map((group) => {
+    const shortest = group.reduce((a, b) => (b.name.length < a.name.length ? b : a));
+    return { ...shortest, name: group.length > 1 ? word("and_more", shortest.name, group.length - 1) : shortest.name, isProcess: true };
   });
   return [...systems, ...merged];
 };
 
 const diagram = ({ title, nodes, shared }, width) => {
   const { row, font, gap } = DIAGRAM;
-  const all = columnsOf(nodes, width);
-  const columns = all.slice(0, DIAGRAM.columns + 2);
-  const every = barsOf(columns);
-  const shown = every.slice(0, DIAGRAM.rows);
+  const allColumns = columnsOf(nodes, width);
+  const columns = allColumns.slice(0, DIAGRAM.columns + 2);
+  const allBars = barsOf(columns);
+  const shown = allBars.slice(0, DIAGRAM.rows);
   const hasSites = columns.some((column) => column.site !== null);
   // A column that stands for several servers is wider.
   const weights = columns.map((column) => Math.min(column.count, 1.4));
@@ -48,13 +50,14 @@ const diagram = ({ title, nodes, shared }, width) => {
   const top = hasSites ? row + 1 : 1;
   const barsTop = top + 2 * row + 2;
   const bottom = barsTop + shown.length * row + 1;
-  const length = (s) => [...s].reduce((sum, c) => sum + (c > "\u10ff" ? 1 : 0.54) * font, 0);
+  // An estimate: characters from Hangul (U+1100) on count as full-width.
+  const textWidth = (s) => [...s].reduce((sum, c) => sum + (c > "\u10ff" ? 1 : 0.54) * font, 0);
   // Text is centred, kept inside the picture, and cut where it would be unreadable when squeezed.
   const text = (content, from, to, y, room = to - from, kind = "") => {
-    let cut = length(content) > DIAGRAM.squeeze * room ? content.replace(/^site[_-]| with .*/, "") : content;
-    while (length(cut) > DIAGRAM.squeeze * room && cut.length > 2) cut = `${cut.slice(0, -2)}\u2026`;
-    const half = Math.min(length(cut), room) / 2;
-    const squeezed = length(cut) > room ? { textLength: room, lengthAdjust: "spacingAndGlyphs" } : {};
+    let cut = textWidth(content) > DIAGRAM.squeeze * room ? content.replace(/^site[_-]| with .*/, "") : content;
+    while (textWidth(cut) > DIAGRAM.squeeze * room && cut.length > 2) cut = `${cut.slice(0, -2)}\u2026`;
+    const half = Math.min(textWidth(cut), room) / 2;
+    const squeezed = textWidth(cut) > room ? { textLength: room, lengthAdjust: "spacingAndGlyphs" } : {};
     return svg("text", { x: Math.min(Math.max((from + to) / 2, half), width - half), y, class: kind, ...squeezed }, cut, svg("title", {}, content));
   };
   const box = (kind, from, to, y, height) => svg("rect", { class: kind, x: from, y, width: to - from, height, rx: 2.5 });
@@ -70,8 +73,8 @@ const diagram = ({ title, nodes, shared }, width) => {
     const column = columns[first];
     const name = column.count > 1 ? `${nameOf(column)} \u00d7${column.count}` : nameOf(column);
     // The icon already says "server", and a number fits the narrowest column.
-    const isNumbered = columns.every((one) => one.group === "server" && one.count === 1 && !one.witness);
-    const fits = isNumbered || length(name) <= DIAGRAM.squeeze * (step - inset - 4);
+    const isNumbered = columns.every((other) => other.group === "server" && other.count === 1 && !other.witness);
+    const fits = isNumbered || textWidth(name) <= DIAGRAM.squeeze * (step - inset - 4);
     const spans = fits ? Array.from({ length: last - first + 1 }, (_, i) => [first + i, first + i]) : [[first, last]];
     return spans.map(([a, b]) => text(isNumbered ? String(a + 1) : name, left(a) + 2, right(b) - 2, top + 2 * row - 4, undefined, "dim"));
   });
@@ -84,13 +87,13 @@ const diagram = ({ title, nodes, shared }, width) => {
   });
   const link = bottom + 7;
   const links = shared ? [svg("path", { class: "icon link", d: `${columns.map((_, i) => `M${(left(i) + right(i)) / 2} ${bottom}V${link}`).join("")}M${left(0) + 3} ${link}H${right(columns.length - 1) - 3}` })] : [];
-  const omitted = all.slice(columns.length).reduce((sum, kind) => sum + kind.count, 0);
-  const notes = [shared, omitted ? word("more_servers", omitted) : "", every.length > shown.length ? word("more_systems", every.length - shown.length) : ""].filter(Boolean);
+  const omitted = allColumns.slice(columns.length).reduce((sum, kind) => sum + kind.count, 0);
+  const notes = [shared, omitted ? word("more_servers", omitted) : "", allBars.length > shown.length ? word("more_systems", allBars.length - shown.length) : ""].filter(Boolean);
   const description = nodes.map((kind) => `${nameOf(kind)} \u00d7${kind.count}: ${[...kind.systems, ...kind.processes].join(", ")}`).join("; ");
   const picture = svg("svg", { viewBox: `0 0 ${width} ${(shared ? link : bottom) + 4}`, role: "img", "aria-label": description }, sites, links, servers, names, systems);
   return make("figure", { class: "diagram", style: `--width:${width}` }, make("figcaption", {}, title), picture, notes.length ? make("div", { class: "soft" }, notes.join("; ")) : null);
 };
-const diagrams = (all) => {
-  const width = Math.min(260, Math.floor(690 / all.length) - 10);
-  return make("div", { class: "diagrams" }, all.map((one) => diagram(one, width)));
+const diagrams = (layouts) => {
+  const width = Math.min(260, Math.floor(690 / layouts.length) - 10);
+  return make("div", { class: "diagrams" }, layouts.map((layout) => diagram(layout, width)));
 };

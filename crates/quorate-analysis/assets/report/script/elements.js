@@ -1,13 +1,13 @@
-// Elements. Texts are set as text, never as markup.
+// Builds HTML and SVG elements. Texts are set as text, never as markup.
 // Results name a size by its override, `nodes=3`, which only a command should show.
-const withDesignNames = (text) => text.replace(/[\w.]+=\d+(\+witness)?/g, (name) => own(summary().names, name));
+const withDesignNames = (text) => text.replace(/[\w.]+=\d+(\+witness)?/g, (name) => lookupOrKey(summary().names, name));
 const make = (tag, attributes = {}, ...children) => {
   const element = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
-    if (name === "on") for (const [event, f] of Object.entries(value)) element.addEventListener(event, f);
+    if (name === "on") for (const [event, listener] of Object.entries(value)) element.addEventListener(event, listener);
     else if (value !== null && value !== undefined && value !== false) element.setAttribute(name, value);
   }
-  element.append(...children.flat(Infinity).filter((child) => child !== null && child !== undefined).map((c) => (c instanceof Node ? c : tag === "pre" ? String(c) : withDesignNames(String(c)))));
+  element.append(...children.flat(Infinity).filter((child) => child !== null && child !== undefined).map((child) => (child instanceof Node ? child : tag === "pre" ? String(child) : withDesignNames(String(child)))));
   return element;
 };
 const section = (id, ...children) => make("section", { "aria-labelledby": "h-" + id }, make("h2", { id: "h-" + id }, word(id)), ...children);

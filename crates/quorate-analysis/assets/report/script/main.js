@@ -11,7 +11,7 @@ const controls = () => {
     button("theme", isDark ? word("light") : word("dark"), () => { root.dataset.theme = isDark ? "light" : "dark"; draw("theme"); }),
     button("print", word("print"), () => window.print())];
 };
-// `focused` is the control that caused it, which keeps the keyboard focus.
+// `focused` is the id of the control that caused the redraw, which keeps the keyboard focus.
 const draw = (focused) => {
   root.lang = state.language;
   if (sheetTitle() !== data.title) document.title = sheetTitle();

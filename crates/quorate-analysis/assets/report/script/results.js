@@ -1,16 +1,16 @@
 // The saved results that the details are drawn from. A study has none.
 // All results of a kind, each with the name that tells it apart.
-const results = (kind) => [data[kind], ...(data.more ?? []).filter((one) => one.kind === kind).map((one) => one.result)]
+const results = (kind) => [data[kind], ...(data.more ?? []).filter((entry) => entry.kind === kind).map((entry) => entry.result)]
   .filter((result) => result).map((result, i) => ({ ...result, scenario: data.names[kind]?.[i] ?? result.scenario }));
 // A static model does not compete, and has no colour.
 let colours = 0;
 const designs = (data.designs ?? []).map(({ name, by_requests, claim, kind, result, place }) => {
-  const found = results(kind)[result];
-  const run = place === null ? found : found.designs[place];
+  const saved = results(kind)[result];
+  const run = place === null ? saved : saved.designs[place];
   return { ...run, scenario: name, by_requests, claim, style: claim ? null : colours++ };
 });
 const services = [...new Set(designs.flatMap((design) => Object.keys(design.services)))];
-// Those that the command was asked to show.
+// The services that the command selected; all are shown if it selected none.
 const asked = new Set(designs.flatMap((design) => design.settings?.service ?? []));
 const shownServices = services.filter((service) => asked.size === 0 || asked.has(service));
 state.service = data.service ?? data.summary.en.service ?? shownServices[0] ?? null;
@@ -24,4 +24,4 @@ const marker = (design) => {
   picture.append(svg("path", { d: shape, fill: designColour(design) }));
   return picture;
 };
-const called = (design) => make("span", { class: "design" }, marker(design), design.scenario);
+const designLabel = (design) => make("span", { class: "design" }, marker(design), design.scenario);

@@ -1,7 +1,7 @@
 // Lays out the sections that the program has composed: the blocks of `report::document`.
 const columnTitle = (text) => {
   const design = designs.find(({ scenario }) => scenario === text);
-  return design ? called(design) : capitalised(text);
+  return design ? designLabel(design) : capitalised(text);
 };
 const blockTable = ({ header, rows, bars }) => {
   // A column is aligned as numbers if all its cells are short figures.

@@ -10,8 +10,8 @@ const breakable = (text) => text.split(/(?<=[._])(?=[a-z])/).map((part, i) => [i
 const headContent = (cell) => [breakable(cell.text), cell.note ? make("div", { class: "note" }, cell.note) : null];
 const cellContent = (cell) => [make("span", { class: cell.text.length <= 12 ? "value short" : "value" }, unbroken(cell.text)),
   cell.note ? [" ", make("span", { class: "note" }, unbroken(cell.note))] : null];
-const sheetTable = ({ title, header, text_columns: texts, rows, foot, legend }, heading = "h2") => {
-  const kind = (cell, i) => `${cell.tone} ${i < texts ? "words" : "number"}`;
+const sheetTable = ({ title, header, text_columns: textColumns, rows, foot, legend }, heading = "h2") => {
+  const kind = (cell, i) => `${cell.tone} ${i < textColumns ? "words" : "number"}`;
   // The last cell of a short row belongs to no column, and takes the rest of the width.
   const line = (cells) => make("tr", {}, cells.map((cell, i) => {
     const span = i === cells.length - 1 ? header.length - i : 1;
@@ -43,23 +43,23 @@ const sheetList = ({ title, items, remark, command }) => make("div", { class: "b
   command ? sheetCommand(remark, command) : remark ? make("p", { class: items.length ? "legend" : null }, remark) : null);
 // Without a title from the user or from a claims file, the data have only the names of the designs.
 const sheetTitle = () => {
-  const all = data.designs?.length ? data.designs : [...new Set(Object.values(data.names ?? {}).flat())].sort().map((name) => ({ name }));
-  if (!all.length || data.title !== all.map((one) => one.name).join(", ")) return data.title;
+  const named = data.designs?.length ? data.designs : [...new Set(Object.values(data.names ?? {}).flat())].sort().map((name) => ({ name }));
+  if (!named.length || data.title !== named.map((design) => design.name).join(", ")) return data.title;
   const source = Object.keys(summary().names).length && designs[0].settings?.files?.[0];
   if (source) return word("title_of_sizes", source.replace(/^.*[/\\]|\.toml$/g, ""));
-  const real = all.filter((one) => !one.claim);
-  return real.length === 1 ? word("title_of_one", real[0].name) : word("title_of_several", real.length);
+  const competing = named.filter((design) => !design.claim);
+  return competing.length === 1 ? word("title_of_one", competing[0].name) : word("title_of_several", competing.length);
 };
 const longDate = (date, timeZone) => date.toLocaleDateString(state.language === "en" ? "en-GB" : state.language, { dateStyle: "long", timeZone });
 // A page that must be the same on every day has no date of its own.
 const dateText = () => (root.dataset.date ? longDate(new Date(root.dataset.date), "UTC") : word("opened", longDate(new Date())));
 // A capacity plan counts days. Where their start is known, the answer also gives the dates.
 const withDates = (text) => {
-  const plan = data.more?.some((one) => one.kind === "capacity") ? null : data.capacity;
+  const plan = data.more?.some((entry) => entry.kind === "capacity") ? null : data.capacity;
   const start = plan && (plan.series_end ?? root.dataset.date);
   if (!start) return text;
   const date = (days) => new Date(Date.parse(start) + (Number(days.replaceAll(",", "")) + (plan.after_days ?? 0)) * 86400e3);
-  return text.replace(/(?:by|on) day ([1-9](?:,?\d)*)|([1-9](?:,?\d)*)일차/g, (all, en, ko) => `${all} (${longDate(date(en ?? ko), "UTC")})`);
+  return text.replace(/(?:by|on) day ([1-9](?:,?\d)*)|([1-9](?:,?\d)*)일차/g, (match, en, ko) => `${match} (${longDate(date(en ?? ko), "UTC")})`);
 };
 
 const sheet = () => {
@@ -69,16 +69,16 @@ const sheet = () => {
   const lists = [...summary().lists.filter((list) => !commands.includes(list)), ...(doubts ? [doubts] : [])];
   const [headline, ...answers] = summary().answers.map((answer) => ({ ...answer, text: withDates(answer.text) }));
   // Plain sentences form a paragraph; one with a verdict stands alone.
-  const paragraphs = answers.reduce((all, answer) => {
-    if (answer.tone === "plain" && all.at(-1)?.tone === "plain") all.at(-1).text += ` ${answer.text}`; else all.push({ ...answer });
-    return all;
+  const paragraphs = answers.reduce((merged, answer) => {
+    if (answer.tone === "plain" && merged.at(-1)?.tone === "plain") merged.at(-1).text += ` ${answer.text}`; else merged.push({ ...answer });
+    return merged;
   }, []);
   return make("article", { class: "sheet" },
     make("header", {}, make("div", {}, make("div", { class: "kicker" }, data.study ? word("study") : word("report")), make("h1", {}, sheetTitle())),
       make("time", { datetime: root.dataset.date }, dateText())),
-    make("div", { class: `answer ${headline.tone}` }, make("p", { class: "headline" }, unbroken(headline.text)), paragraphs.map((one) => make("p", { class: one.tone }, unbroken(one.text)))),
+    make("div", { class: `answer ${headline.tone}` }, make("p", { class: "headline" }, unbroken(headline.text)), paragraphs.map((paragraph) => make("p", { class: paragraph.tone }, unbroken(paragraph.text)))),
     panels.length ? sheetPanels(tables[0].header.slice(1), panels) : null,
-    tables.map((one, i) => [sheetTable(one), i === 0 && chart && !panels.length ? sheetChart(chart) : null]),
+    tables.map((table, i) => [sheetTable(table), i === 0 && chart && !panels.length ? sheetChart(chart) : null]),
     drawn.length ? make("div", { class: panels.length ? "block chart" : "block" }, make("h2", {}, word("diagrams")), diagrams(drawn)) : null,
     lists.length ? make("div", { class: lists.length === 2 && !lists[1].items.length ? "lists uneven" : "lists" }, lists.map(sheetList)) : null,
     make("div", { class: "screen" }, commands.map(sheetList)),
@@ -98,14 +98,14 @@ const fitToPaper = (page) => {
     copy.classList.toggle("bare", isBare);
     copy.classList.toggle("compact", isCompact);
     copy.style.fontSize = `${size}pt`;
-    const isTooWide = [...copy.querySelectorAll(".scroll")].some((one) => one.scrollWidth > one.clientWidth + 1);
+    const isTooWide = [...copy.querySelectorAll(".scroll")].some((table) => table.scrollWidth > table.clientWidth + 1);
     return !isTooWide && copy.offsetHeight <= (PAPER.heightMm * 96) / 25.4;
   };
   const layouts = PAPER.sizesPt.flatMap((size) => [false, true].map((isCompact) => ({ size, isCompact })));
   // The roomy layout is easier to read, and worth a smaller font down to the usual size of print.
-  const roomy = layouts.filter((one) => !one.isCompact && one.size >= PAPER.usualPt);
-  const bare = (all) => (page.querySelector(".chart") ? all.map((one) => ({ ...one, isBare: true })) : all);
-  const usual = layouts.filter((one) => one.size >= PAPER.usualPt);
+  const roomy = layouts.filter((layout) => !layout.isCompact && layout.size >= PAPER.usualPt);
+  const bare = (candidates) => (page.querySelector(".chart") ? candidates.map((layout) => ({ ...layout, isBare: true })) : candidates);
+  const usual = layouts.filter((layout) => layout.size >= PAPER.usualPt);
   const { size, isCompact = false, isBare = !size } = [...roomy, ...usual, ...bare(roomy), ...bare(layouts)].find(fits) ?? {};
   paper.remove();
   page.classList.toggle("compact", isCompact);
@@ -115,5 +115,5 @@ const fitToPaper = (page) => {
 };
 const allAssumptions = () => summary().all_assumptions.map(({ title, items, remark }) => [make("h3", {}, title),
   remark ? make("p", { class: "soft" }, remark) : null, make("ul", { class: remark ? "columns" : null }, items.map((item) => make("li", {}, item.text)))]);
-const appendix = () => (summary().appendix.length ? section("appendix", summary().appendix.map((one) => sheetTable(one, "h3")),
+const appendix = () => (summary().appendix.length ? section("appendix", summary().appendix.map((table) => sheetTable(table, "h3")),
   data.study ? [make("p", { class: "soft" }, word("study_rows")), allAssumptions()] : null) : null);

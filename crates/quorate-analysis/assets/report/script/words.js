@@ -9,19 +9,20 @@ const YEAR_S = 8766 * 3600;
 const summary = () => data.summary[state.language];
 // A study has none.
 const sections = () => data.sections?.[state.language];
-const own = (table, key) => (table && Object.hasOwn(table, key) ? table[key] : key);
+const lookupOrKey = (table, key) => (table && Object.hasOwn(table, key) ? table[key] : key);
 // A text of a saved result in the language of the page.
-const phrase = (text) => own(state.language === "ko" ? data.korean : data.english, text);
-const label = (service) => own(summary().labels, service);
+const phrase = (text) => lookupOrKey(state.language === "ko" ? data.korean : data.english, text);
+const label = (service) => lookupOrKey(summary().labels, service);
 const quoted = (service) => `\u201c${label(service)}\u201d`;
 // In Korean, a leading Latin letter belongs to a name.
 const capitalised = (text) => (state.language === "en" ? text.charAt(0).toUpperCase() + text.slice(1) : text);
+// A localised string, with `values` in place of {0}, {1} and so on.
 const word = (key, ...values) => {
   const entry = strings[key];
   const text = entry ? (entry[state.language] ?? entry.en) : key;
   return text.replace(/\{(\d)\}/g, (_, i) => values[i] ?? "");
 };
-const known = (key) => word(key.replaceAll(" ", "_"));
+const stateWord = (key) => word(key.replaceAll(" ", "_"));
 const digits = (x, n) => {
   if (!Number.isFinite(x)) return "\u221e";
   if (x === 0) return "0";
