@@ -10,7 +10,7 @@ from ._ask import Progress, ask
 from ._options import Duration, FilePath, Settings, Share, design, given
 from ._result import Result
 from ._table import Table, columns_of, row_of
-from ._values import Scenario, plain, read_overrides
+from ._values import Scenario, plain, read_overrides, whole
 
 Lost = int | Literal["zone", "region"]
 DayRange = tuple[float | None, float | None]
@@ -188,14 +188,14 @@ def capacity(
     `cost` replaces the built-in price list. The other arguments are those of `load`.
     """
     options = given(
-        lost=lost,
+        lost=whole("lost", lost),
         years=years,
         lead_time=None if lead_time is None else _lead_times(lead_time),
         cover=cover,
         cost=cost,
         limit=limit,
         how=how,
-        seed=seed,
+        seed=whole("seed", seed),
     )
     subject = design(scenario, set, profile)
     return Capacity(*ask("capacity", progress, design=subject, options=options))
