@@ -108,13 +108,7 @@ pub fn replications(designs: &[RunOutcome]) -> String {
                 let forecast = forecast_values(result)
                     .into_iter()
                     .take(forecast_columns.len())
-                    .map(|share| {
-                        if share.is_nan() {
-                            String::new()
-                        } else {
-                            share.to_string()
-                        }
-                    });
+                    .map(|share| number_cell((!share.is_nan()).then_some(share)));
                 rows.add(cells.into_iter().chain(forecast));
             }
         }

@@ -169,43 +169,34 @@ impl Columns {
     /// The first line of the file.
     pub fn header(&self) -> ::csv::StringRecord {
         let ends = ["", "_low", "_high"];
-        let with_ends = |name: &&str| ends.map(|end| format!("{name}{end}"));
-        let measures = self.measures.iter().flat_map(with_ends);
-
-        let fixed = |names: &[&str]| {
-            names
-                .iter()
-                .map(|name| (*name).to_owned())
-                .collect::<Vec<_>>()
-        };
-        fixed(&FRONT)
-            .into_iter()
-            .chain(self.paths.iter().map(|path| column_name(path)))
-            .chain(fixed(&PROVENANCE))
-            .chain(measures)
-            .chain(["warnings".to_owned()])
-            .chain(
-                self.extras
-                    .columns()
-                    .map(|(name, suffix)| format!("{name}{suffix}")),
-            )
-            .collect()
+        let mut names = Vec::from(FRONT.map(str::to_owned));
+        names.extend(self.paths.iter().map(|path| column_name(path)));
+        names.extend(PROVENANCE.map(str::to_owned));
+        for name in self.measures() {
+            names.extend(ends.map(|end| format!("{name}{end}")));
+        }
+        names.push("warnings".to_owned());
+        for (name, suffix) in self.extras.columns() {
+            names.push(format!("{name}{suffix}"));
+        }
+        names.into_iter().collect()
     }
 
     /// The rows of a finished point.
-    pub fn rows(&self, values: &[String], making: &Provenance, run: &RunOutcome) -> Vec<Row> {
+    pub fn rows(&self, values: &[String], provenance: &Provenance, run: &RunOutcome) -> Vec<Row> {
         let made = Provenance {
-            fingerprint: making.fingerprint.clone(),
+            fingerprint: provenance.fingerprint.clone(),
             engine: run.engine,
             generator: run.generator,
             seed: run.seed,
             horizon_years: run.horizon_years,
             replications: run.replications,
             confidence: run.confidence,
-            ..*making
+            ..*provenance
         };
         let head = head(
-            (&run.scenario, run.profile.as_deref()),
+            &run.scenario,
+            run.profile.as_deref(),
             values,
             &made,
             run.events,
@@ -215,7 +206,7 @@ impl Columns {
             let last = [run.warnings.len().to_string()]
                 .into_iter()
                 .chain(self.extras.values(run, service).map(number));
-            self.row(&head, name, (&names, &estimates(service)), last)
+            self.row(&head, name, &names, &estimates(service), last)
         };
         run.services.iter().map(row).collect()
     }
@@ -224,13 +215,14 @@ impl Columns {
     pub fn scripted_rows(
         &self,
         values: &[String],
-        making: &Provenance,
+        provenance: &Provenance,
         run: &Scripted,
     ) -> Vec<Row> {
         let head = head(
-            (&run.scenario, run.profile.as_deref()),
+            &run.scenario,
+            run.profile.as_deref(),
             values,
-            making,
+            provenance,
             run.events,
         );
         run.services
@@ -245,7 +237,8 @@ impl Columns {
                 self.row(
                     &head,
                     &service.name,
-                    (&SCRIPT_MEASURES, &estimates),
+                    &SCRIPT_MEASURES,
+                    &estimates,
                     ["0".to_owned()],
                 )
             })
@@ -256,7 +249,8 @@ impl Columns {
         &self,
         head: &[String],
         service: &str,
-        (names, estimates): (&[&str], &[[f64; 3]]),
+        names: &[&str],
+        estimates: &[[f64; 3]],
         last: impl IntoIterator<Item = String>,
     ) -> Row {
         let mut cells = vec![service.to_owned()];
@@ -337,10 +331,7 @@ impl Columns {
         let mut index = 0;
         // Where the file has each of our columns, and how many it has.
         let (mut indices, mut width) = (Vec::new(), 0);
-        loop {
-            if !reader.read_record(&mut record)? {
-                return Ok(());
-            }
+        while reader.read_record(&mut record)? {
             if self.variant(&record).is_some() {
                 let locate = |(index, name)| match record.get(index) {
                     Some(column) if column == name => Some(index),
@@ -364,12 +355,14 @@ impl Columns {
             }
             index += 1;
         }
+        Ok(())
     }
 }
 
 /// The cells before the service.
 fn head(
-    (scenario, profile): (&str, Option<&str>),
+    scenario: &str,
+    profile: Option<&str>,
     values: &[String],
     made: &Provenance,
     events: u64,
@@ -408,7 +401,7 @@ fn column_name(path: &str) -> String {
 }
 
 /// A number that reads back as the same number; what is unknown is empty.
-fn number(value: f64) -> String {
+pub(crate) fn number(value: f64) -> String {
     match value.is_finite() {
         true => value.to_string(),
         false => String::new(),
@@ -487,7 +480,7 @@ impl Row {
                 .iter()
                 .all(|name| self.made(name).parse::<u64>().is_ok())
             && self.made("confidence").parse::<f64>().is_ok()
-            && (FRONT.len() + self.paths + PROVENANCE.len()..columns).all(|at| {
+            && (self.measures_at()..columns).all(|at| {
                 ["", "true", "false"]
                     .iter()
                     .any(|word| self.cell(at).eq_ignore_ascii_case(word))
@@ -507,8 +500,14 @@ impl Row {
         !matches!(self.cell(self.warnings_at()), "" | "0")
     }
 
+    /// The column of the first measure.
+    fn measures_at(&self) -> usize {
+        FRONT.len() + self.paths + PROVENANCE.len()
+    }
+
+    /// The column of the number of warnings, which the optional columns follow.
     fn warnings_at(&self) -> usize {
-        FRONT.len() + self.paths + PROVENANCE.len() + 3 * self.measures.len()
+        self.measures_at() + 3 * self.measures.len()
     }
 
     /// The name of the scenario.
@@ -545,9 +544,7 @@ impl Row {
     /// The estimate of a measure; NaN if the row lacks it.
     pub fn found(&self, name: &str) -> Estimate {
         let at = self.measures.iter().position(|column| *column == name);
-        let first = at.map_or(self.ends.len(), |at| {
-            FRONT.len() + self.paths + PROVENANCE.len() + 3 * at
-        });
+        let first = at.map_or(self.ends.len(), |at| self.measures_at() + 3 * at);
         let number = |at: usize| self.cell(at).parse().unwrap_or(f64::NAN);
         Estimate {
             estimate: number(first),
@@ -558,26 +555,51 @@ impl Row {
     }
 
     /// Whether a computation with these inputs would reproduce the row.
-    pub fn is_made_by(&self, making: &Provenance) -> bool {
-        let rel_err = making.rel_err.map(number).unwrap_or_default();
+    pub fn is_made_by(&self, provenance: &Provenance) -> bool {
+        let rel_err = provenance.rel_err.map(number).unwrap_or_default();
         let replications: u64 = self.made("replications").parse().unwrap_or(0);
-        let enough = match making.rel_err {
-            Some(_) if making.replications > 0 => replications >= making.replications,
-            _ => replications == making.replications,
+        let enough = match provenance.rel_err {
+            Some(_) if provenance.replications > 0 => replications >= provenance.replications,
+            _ => replications == provenance.replications,
         };
         let expected = [
             ("version", env!("CARGO_PKG_VERSION").to_owned()),
-            ("fingerprint", making.fingerprint.clone()),
-            ("engine", making.engine.to_owned()),
-            ("generator", making.generator.to_owned()),
-            ("seed", making.seed.to_string()),
-            ("horizon_years", number(making.horizon_years)),
-            ("warm_up_s", number(making.warm_up_s)),
+            ("fingerprint", provenance.fingerprint.clone()),
+            ("engine", provenance.engine.to_owned()),
+            ("generator", provenance.generator.to_owned()),
+            ("seed", provenance.seed.to_string()),
+            ("horizon_years", number(provenance.horizon_years)),
+            ("warm_up_s", number(provenance.warm_up_s)),
             ("rel_err", rel_err),
-            ("confidence", number(making.confidence)),
+            ("confidence", number(provenance.confidence)),
         ];
         enough && expected.iter().all(|(name, text)| self.made(name) == text)
     }
+}
+
+/// The measures and forecasts of a row, as the JSON of its service.
+fn service_json(row: &Row) -> Value {
+    let measures = row
+        .measures
+        .iter()
+        .filter(|name| !name.starts_with("failover"));
+    let mut estimates: serde_json::Map<String, Value> = measures
+        .map(|name| ((*name).to_owned(), json!(row.found(name))))
+        .collect();
+    for (index, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
+        if let Some([low, median, high]) = row.forecast_at(index) {
+            let mut range = json!({ "low": low, "median": median, "high": high });
+            if let Some(cells) = row
+                .extra_cells(["expected_unavailability", "expected_failed_share"][index])
+                .filter(|_| !row.lacks_mean())
+            {
+                range["mean"] = json!(cells(0));
+                range["mean_interval"] = json!([cells(1), cells(2)]);
+            }
+            estimates.insert(key.to_owned(), range);
+        }
+    }
+    Value::Object(estimates)
 }
 
 /// Rebuilds the JSON of a run from its stored rows, with the keys of a full result.
@@ -589,29 +611,7 @@ pub fn remembered(rows: &[Row]) -> Value {
     let real = |name: &str| first.made(name).parse::<f64>().ok();
     let services: serde_json::Map<String, Value> = rows
         .iter()
-        .map(|row| {
-            let measures = row
-                .measures
-                .iter()
-                .filter(|name| !name.starts_with("failover"));
-            let mut estimates: serde_json::Map<String, Value> = measures
-                .map(|name| ((*name).to_owned(), json!(row.found(name))))
-                .collect();
-            for (index, key) in ["forecast", "request_forecast"].into_iter().enumerate() {
-                if let Some([low, median, high]) = row.forecast_at(index) {
-                    let mut range = json!({ "low": low, "median": median, "high": high });
-                    if let Some(cells) = row
-                        .extra_cells(["expected_unavailability", "expected_failed_share"][index])
-                        .filter(|_| !row.lacks_mean())
-                    {
-                        range["mean"] = json!(cells(0));
-                        range["mean_interval"] = json!([cells(1), cells(2)]);
-                    }
-                    estimates.insert(key.to_owned(), range);
-                }
-            }
-            (row.service().to_owned(), Value::Object(estimates))
-        })
+        .map(|row| (row.service().to_owned(), service_json(row)))
         .collect();
     json!({
         "schema": SCHEMA,

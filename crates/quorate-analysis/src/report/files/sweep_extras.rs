@@ -164,15 +164,10 @@ impl Extra {
             Extra::RpoInterval => rpo_interval(&run.disaster_recovery).into(),
             Extra::FailoverSuccess => {
                 let crashes = service.crashes.as_ref().filter(|crashes| crashes.count > 0);
-                crashes
-                    .map_or(UNKNOWN, |crashes| {
-                        ends(&proportion(
-                            crashes.failover.count,
-                            crashes.count,
-                            run.confidence,
-                        ))
-                    })
-                    .into()
+                let rate = crashes.map(|crashes| {
+                    proportion(crashes.failover.count, crashes.count, run.confidence)
+                });
+                rate.as_ref().map_or(UNKNOWN, ends).into()
             }
             Extra::LostWrites => service
                 .expected_lost_writes()
@@ -193,7 +188,7 @@ impl Extra {
     }
 }
 
-/// A set of groups.
+/// A set of groups, with one bit for each.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Extras(u32);
 
@@ -207,7 +202,7 @@ impl Extras {
     }
 
     pub(super) fn in_header(header: &::csv::StringRecord) -> Extras {
-        Extras::those(|extra| header.iter().any(|column| column == extra.layout().0[0]))
+        Extras::those(|extra| header.iter().any(|column| column == extra.figures()[0]))
     }
 
     pub fn has(self, extra: Extra) -> bool {

@@ -21,14 +21,9 @@ impl Columns {
 
 impl Row {
     fn extra_at(&self, name: &str) -> Option<usize> {
-        Some(
-            self.warnings_at()
-                + 1
-                + self
-                    .extras
-                    .columns()
-                    .position(|(column, _)| column == name)?,
-        )
+        let mut columns = self.extras.columns();
+        let offset = columns.position(|(column, _)| column == name)?;
+        Some(self.warnings_at() + 1 + offset)
     }
 
     /// A copy of the row with these figures set. Those without a column are ignored.
@@ -139,6 +134,7 @@ impl Row {
             .or(self.forecast_at(0))
     }
 
+    /// The forecast by time (0) or by requests (1).
     pub(super) fn forecast_at(&self, index: usize) -> Option<[f64; 3]> {
         let cells = self.extra_cells(["forecast_low", "request_forecast_low"][index])?;
         Some([cells(0)?, cells(1)?, cells(2)?])
