@@ -5,11 +5,18 @@
 pub fn distinct<T: PartialEq>(items: impl IntoIterator<Item = T>) -> Vec<T> {
     let mut kept = Vec::new();
     for item in items {
-        if !kept.contains(&item) {
-            kept.push(item);
-        }
+        find_or_push(&mut kept, item);
     }
     kept
+}
+
+/// The index of an item in a list. A new item is appended.
+pub(crate) fn find_or_push<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
+    let existing = list.iter().position(|other| *other == item);
+    existing.unwrap_or_else(|| {
+        list.push(item);
+        list.len() - 1
+    })
 }
 
 /// The members of the group with this key. A new key gets an empty group at the end.

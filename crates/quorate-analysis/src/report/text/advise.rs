@@ -26,6 +26,7 @@ use crate::scenario::safety::DataRisk;
 use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 
+/// Minutes in a year.
 const MINUTES: f64 = Nanos::SECONDS_PER_YEAR / 60.0;
 
 /// Single changes of a design, ranked by what they save. `Display` gives the text for people.
@@ -178,6 +179,13 @@ pub struct ServiceChange {
 }
 
 impl AdviceReport {
+    /// The ranked service without any change.
+    pub(crate) fn ranked_baseline(&self) -> Option<&BaselineService> {
+        let mut services = self.baseline.iter();
+        let (_, baseline) = services.find(|(name, _)| *name == self.service)?;
+        Some(baseline)
+    }
+
     /// The causes of the ranked service's downtime over the ranges, if it has a forecast.
     pub(crate) fn expected_causes(&self) -> Option<&Causes> {
         Some(&self.forecast.as_ref()?.expected.as_ref()?.causes)
@@ -186,7 +194,7 @@ impl AdviceReport {
     /// Ranks the changes by one service; by default, the one with the most downtime.
     pub fn new(advice: Advice, service: Option<&str>, currency: &str) -> AdviceReport {
         let run = &advice.baseline;
-        let is_chosen = service.is_none();
+        let is_default_service = service.is_none();
         let ranked_by = Meaning::of(advice.ranks_by_requests);
         let service = service.map_or_else(|| worst(run), str::to_owned);
         let remarks = run.remarks_on(&service);
@@ -236,7 +244,7 @@ impl AdviceReport {
         };
         report.diagnose(remarks);
         report.note_recommendation();
-        if is_chosen {
+        if is_default_service {
             report.note_default_service();
         }
         report

@@ -6,6 +6,7 @@ use crate::analysis::backtest::{
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
+use crate::report::grouping::distinct;
 use crate::report::text::numbers::grouped;
 
 /// The names that fit in a table cell.
@@ -23,17 +24,11 @@ pub(crate) fn some_of(names: impl IntoIterator<Item = String>) -> String {
 
 /// The nodes whose outages lie behind an outage of a service, each with its cause.
 pub(crate) fn causes(outage: &BacktestOutage) -> String {
-    let mut causes: Vec<String> = Vec::new();
-    for fault in &outage.caused_by {
-        let text = match &fault.cause {
-            Some(cause) => format!("{} ({cause})", fault.node),
-            None => fault.node.clone(),
-        };
-        if !causes.contains(&text) {
-            causes.push(text);
-        }
-    }
-    some_of(causes)
+    let causes = outage.caused_by.iter().map(|fault| match &fault.cause {
+        Some(cause) => format!("{} ({cause})", fault.node),
+        None => fault.node.clone(),
+    });
+    some_of(distinct(causes))
 }
 
 /// The recorded nodes of a run.

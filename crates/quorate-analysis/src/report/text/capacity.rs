@@ -108,12 +108,9 @@ fn is_at_limit(row: &Headroom) -> bool {
     row.headroom.map(percent) == Some(0.0) && row.shortfall_days.map(day) == Some(0.0)
 }
 
-/// The answer: when the capacity runs out, and what to do first.
-pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
-    let Some(row) = plan.planned_loss() else {
-        return Vec::new();
-    };
-    let verdict = match (plan.first_shortfall_reason, plan.first_shortfall_days) {
+/// When the capacity runs out under the planned loss, or why it does not.
+fn shortfall(plan: &CapacityPlan, row: &Headroom) -> Diagnostic {
+    match (plan.first_shortfall_reason, plan.first_shortfall_days) {
         (ShortfallReason::ServiceDown, _) if row.lost_nodes.is_empty() => {
             message("capacity-verdict-never-up").services(&row.down)
         }
@@ -135,8 +132,16 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
             message("capacity-verdict-runs-out-on").value("days", day(days))
         }
         (_, Some(days)) => message("capacity-verdict-runs-out").value("days", day(days)),
+    }
+}
+
+/// The answer: when the capacity runs out, and what to do first.
+pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
+    let Some(row) = plan.planned_loss() else {
+        return Vec::new();
     };
-    let verdict = (verdict.value("design", &plan.scenario)).value("loss", loss(plan.lost));
+    let verdict =
+        (shortfall(plan, row).value("design", &plan.scenario)).value("loss", loss(plan.lost));
     let mut all = vec![verdict];
     if let Some(range) = &plan.first_shortfall_range_days
         && row.down.is_empty()

@@ -11,6 +11,7 @@ use crate::experiment::replay::Timeline;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
+use crate::report::grouping::distinct;
 use crate::runner::outcome::SCHEMA;
 use crate::scenario::claims::Binding;
 use reasons::{because, condition, decided_by};
@@ -287,12 +288,7 @@ impl ClaimReport {
             .iter()
             .flat_map(measured)
             .flat_map(|value| &value.note);
-        let mut diagnostics: Vec<Diagnostic> = Vec::new();
-        for diagnostic in notes.chain(&what_decides) {
-            if !diagnostics.contains(diagnostic) {
-                diagnostics.push(diagnostic.clone());
-            }
-        }
+        let diagnostics = distinct(notes.chain(&what_decides).cloned());
         ClaimReport {
             document: document.to_owned(),
             id: claim.id.clone(),

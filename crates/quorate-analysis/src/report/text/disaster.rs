@@ -33,9 +33,7 @@ pub(crate) fn objective_name(objective: Objective) -> Diagnostic {
 /// An objective after one cause, or why there is none.
 fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> String {
     match objective.of(cause) {
-        Some(seconds) if cause.cause == DisasterKind::Failover => {
-            numbers::duration(&forecast::rough(seconds))
-        }
+        Some(seconds) if cause.cause == DisasterKind::Failover => forecast::duration(seconds),
         Some(seconds) => numbers::exact_duration(seconds),
         None if cause.cause == DisasterKind::Failover && objective == Objective::Rto => {
             NONE.to_owned()

@@ -45,17 +45,12 @@ pub(super) fn header() -> [Diagnostic; 5] {
 /// The MTBF, the MTTR and the downtime, each with its label.
 pub(super) fn rows(fit: &Fit, language: Language) -> [(Diagnostic, [String; 4]); 3] {
     let row = |label: &str, fitted: Fitted, unit_hours: f64| {
-        let bounds = |Bounds { low, high }| {
-            range(
-                &hours(low * unit_hours),
-                &hours(high * unit_hours),
-                language,
-            )
-        };
-        let observed = fitted.observed.map(|value| hours(value * unit_hours));
+        let time = |value: f64| hours(value * unit_hours);
+        let bounds = |Bounds { low, high }| range(&time(low), &time(high), language);
+        let observed = fitted.observed.map(time);
         let cells = [
             observed.unwrap_or("-".to_owned()),
-            hours(fitted.estimate * unit_hours),
+            time(fitted.estimate),
             bounds(fitted.recorded),
             bounds(fitted.future),
         ];

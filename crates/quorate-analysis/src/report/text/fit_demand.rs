@@ -96,16 +96,23 @@ pub(crate) fn source(fit: &DemandFit) -> Diagnostic {
 
 /// The busiest hour of the day, and the weekend.
 pub(crate) fn shape(fit: &DemandFit) -> Option<Diagnostic> {
-    let of_day = 24 / fit.shape_step_hours;
+    let slots_per_day = 24 / fit.shape_step_hours;
     let factors = Vec::from_iter(fit.shape.iter().map(|slot| slot.estimate));
-    let of_hour = |slot: &usize| factors.iter().skip(*slot).step_by(of_day).sum::<f64>();
-    let busiest = (0..of_day).max_by(|a, b| of_hour(a).total_cmp(&of_hour(b)))?;
-    let hour = (of_day > 1).then(|| {
+    let of_hour = |slot: &usize| {
+        factors
+            .iter()
+            .skip(*slot)
+            .step_by(slots_per_day)
+            .sum::<f64>()
+    };
+    let busiest = (0..slots_per_day).max_by(|a, b| of_hour(a).total_cmp(&of_hour(b)))?;
+    let hour = (slots_per_day > 1).then(|| {
         let time = format!("{:02}:00 {}", busiest * fit.shape_step_hours, fit.time_zone);
         message("demand-busiest-time").value("time", time)
     });
-    let weekend = (factors.len() == 7 * of_day).then(|| {
-        let (weekdays, weekend) = factors.split_at(5 * of_day);
+    let weekend = (factors.len() == 7 * slots_per_day).then(|| {
+        let (weekdays, weekend) = factors.split_at(5 * slots_per_day);
+        // The mean of two days over the mean of five.
         let share = 2.5 * weekend.iter().sum::<f64>() / weekdays.iter().sum::<f64>();
         message("demand-weekend").value("share", share)
     });

@@ -89,7 +89,7 @@ fn ends(first: String, second: String, language: Language) -> String {
     }
 }
 
-/// A value of which two digits are shown.
+/// A value of which two digits are shown. Its tiny interval keeps it from counting as exact.
 pub fn rough(value: f64) -> Estimate {
     Estimate {
         low: value - 1e-4 * value.abs(),
@@ -98,9 +98,14 @@ pub fn rough(value: f64) -> Estimate {
     }
 }
 
+/// A length of time with two digits: `19 s`.
+pub(crate) fn duration(seconds: f64) -> String {
+    numbers::duration(&rough(seconds))
+}
+
 /// An unavailability as downtime per year: `19 s`.
 pub fn downtime(unavailability: f64) -> String {
-    numbers::duration(&rough(unavailability * Nanos::SECONDS_PER_YEAR))
+    duration(unavailability * Nanos::SECONDS_PER_YEAR)
 }
 
 /// The mean of a forecast as downtime per year, with the digits that its interval supports.

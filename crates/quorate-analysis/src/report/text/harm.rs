@@ -5,6 +5,7 @@ use crate::analysis::explore::harm::{
 };
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::document::{Details, Document};
+use crate::report::grouping::distinct;
 use std::fmt;
 
 /// One finding, whose subjects have these display names.
@@ -37,12 +38,8 @@ pub(super) fn extent(
         (!names.is_empty()).then(|| sentence.value("kinds", names))
     };
     let is_begun = |fault: &FaultCoverage| fault.tried + fault.unknown > 0;
-    let mut subjects: Vec<&Vec<String>> = Vec::new();
-    for fault in &search.faults {
-        if !fault.not_modelled.is_empty() && !subjects.contains(&&fault.not_modelled) {
-            subjects.push(&fault.not_modelled);
-        }
-    }
+    let mut subjects = distinct(search.faults.iter().map(|fault| &fault.not_modelled));
+    subjects.retain(|names| !names.is_empty());
     let unknown = Vec::from_iter(subjects.into_iter().filter_map(|names| {
         let reaction = message("harm-reaction").value("subjects", list(names));
         with_kinds(reaction, &|fault| fault.not_modelled == *names)

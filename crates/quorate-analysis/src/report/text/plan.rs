@@ -14,7 +14,7 @@ use crate::analysis::plan::probability::CentralRun;
 use crate::analysis::plan::{Assessed, NEGLIGIBLE, Planned, TargetKind, Targets, Unknown};
 use crate::analysis::planning_year::BusiestDay;
 use crate::analysis::uncertain::TargetForecast;
-use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::diagnostic::{Diagnosed, Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::experiment::loss_scope::LossScope;
 use crate::experiment::lost::Lost;
@@ -387,11 +387,6 @@ impl PlanReport {
         tied.find(|design| figure(design) * (1.0 - NEGLIGIBLE) <= lowest)
     }
 
-    /// The designs worth comparing, the cheapest first.
-    pub(crate) fn shown(&self) -> Vec<&DesignReport> {
-        shortlist::of(self)
-    }
-
     fn find_failure(&self) -> Option<Diagnostic> {
         let mut designs = self.designs.iter();
         let none_ran = self
@@ -506,6 +501,19 @@ impl DesignReport {
             _ => self.sizes(", "),
         };
         [&[size], &self.changes[..]].concat().join(" + ")
+    }
+
+    /// `3 nodes`, or the size of each group if there are several.
+    pub(crate) fn size_text(&self, wording: Wording) -> String {
+        if self.groups.len() < 2 {
+            let size = message("plan-size").value("count", self.nodes);
+            return size.text(wording);
+        }
+        let sizes = self.groups.iter().map(|(group, count)| {
+            let size = message("plan-group-size").value("group", group);
+            size.value("count", count).text(wording)
+        });
+        sizes.collect::<Vec<_>>().join(", ")
     }
 
     fn sizes(&self, separator: &str) -> String {

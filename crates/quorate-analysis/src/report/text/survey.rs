@@ -46,18 +46,12 @@ pub(crate) fn input_name(survey: &Survey, input: &Input, language: Language) -> 
     } else {
         ""
     };
-    settings::with_unit(
-        &input.path,
-        (
-            currency,
-            if input.is_continuous {
-                input.unit()
-            } else {
-                ""
-            },
-        ),
-        language,
-    )
+    let unit = if input.is_continuous {
+        input.unit()
+    } else {
+        ""
+    };
+    settings::with_unit(&input.path, (currency, unit), language)
 }
 
 /// A coordinate to two digits, without that unit.
@@ -65,9 +59,7 @@ pub(crate) fn coordinate(input: &Input, at: f64, language: Language) -> String {
     match &input.values[0] {
         _ if input.is_availability => forecast::availability(1.0 - at),
         value if value.ends_with('%') => forecast::percent(at),
-        value if units::mean_s(value).is_ok() => {
-            language.times(&numbers::duration(&forecast::rough(at)))
-        }
+        value if units::mean_s(value).is_ok() => language.times(&forecast::duration(at)),
         _ => forecast::number(at),
     }
 }
@@ -120,28 +112,25 @@ pub(crate) fn reasons(survey: &Survey, choices: &[Choice]) -> Vec<Diagnostic> {
             .map(|choice| choice.design),
     );
     let fragile = Vec::from_iter(fragile.into_iter().map(|size| named(survey, size)));
-    let if_any = |holds: fn(&Choice) -> bool, sentence: Diagnostic| {
-        choices.iter().any(holds).then_some(sentence)
-    };
-    let risk = survey.unsafe_size().map(|(size, risk)| {
-        message("survey-unsafe")
-            .value("design", named(survey, Some(size)))
-            .value("rule", &risk.code)
-    });
-    [
-        risk,
-        (!fragile.is_empty()).then(|| message("survey-no-failover").value("list", &fragile)),
-        if_any(|choice| choice.has_overloaded, message("survey-overloaded")),
-        overload_with_one_lost(survey),
-        if_any(
-            |choice| choice.is_by_lost_writes,
-            message("survey-by-lost-writes"),
-        ),
-        if_any(|choice| choice.loses_writes, message("survey-loses-writes")),
-    ]
-    .into_iter()
-    .flatten()
-    .collect()
+    let mut reasons = Vec::new();
+    if let Some((size, risk)) = survey.unsafe_size() {
+        let sentence = message("survey-unsafe").value("design", named(survey, Some(size)));
+        reasons.push(sentence.value("rule", &risk.code));
+    }
+    if !fragile.is_empty() {
+        reasons.push(message("survey-no-failover").value("list", &fragile));
+    }
+    if choices.iter().any(|choice| choice.has_overloaded) {
+        reasons.push(message("survey-overloaded"));
+    }
+    reasons.extend(overload_with_one_lost(survey));
+    if choices.iter().any(|choice| choice.is_by_lost_writes) {
+        reasons.push(message("survey-by-lost-writes"));
+    }
+    if choices.iter().any(|choice| choice.loses_writes) {
+        reasons.push(message("survey-loses-writes"));
+    }
+    reasons
 }
 
 fn first_winner(survey: &Survey) -> Option<&Candidate> {
@@ -178,16 +167,13 @@ pub fn table(survey: &Survey, max_rows: usize, wording: Wording) -> SummaryTable
         None => (cases(survey, max_rows, wording), survey.choices().count()),
     };
     let has_close = table.rows.iter().flatten().any(|cell| cell.ends_with(" *"));
-    let legend = [
-        has_close.then(|| message("survey-legend-close")),
-        (count > max_rows).then(|| message("survey-legend-more").value("count", count - max_rows)),
-    ];
-    table.legend.extend(
-        legend
-            .into_iter()
-            .flatten()
-            .map(|sentence| decision::sentences(&[sentence], wording)),
-    );
+    let mut add_legend = |text| table.legend.push(decision::sentences(&[text], wording));
+    if has_close {
+        add_legend(message("survey-legend-close"));
+    }
+    if count > max_rows {
+        add_legend(message("survey-legend-more").value("count", count - max_rows));
+    }
     table
 }
 
@@ -256,6 +242,7 @@ fn boundaries(
             .take(max_rows)
             .map(|key| (key, cells(survey, along, key, language))),
     );
+    // The flag sorts the column "none will do" last.
     let columns = BTreeSet::from_iter(
         rows.iter()
             .flat_map(|(_, cells)| cells.keys().map(|size| (size.is_none(), *size))),

@@ -65,7 +65,7 @@ impl LatencyTarget {
 /// A computed latency with the two digits that a queueing model supports, or a dash.
 pub(crate) fn latency(seconds: Option<f64>) -> String {
     match seconds {
-        Some(seconds) if seconds.is_finite() => numbers::duration(&forecast::rough(seconds)),
+        Some(seconds) if seconds.is_finite() => forecast::duration(seconds),
         Some(_) => "\u{221e}".to_owned(),
         None => "-".to_owned(),
     }

@@ -41,12 +41,15 @@ impl AdviceReport {
                         || change.cost_per_year.is_some_and(|cost| cost <= 0.0))
             }
         });
+        // A change that risks data stays only if the best result without such a change is
+        // materially worse.
         let harmless = candidates.iter().filter(|change| !risks_data(&change.id));
         let without_risk = harmless.map(|change| left(change)).fold(now, f64::min);
         candidates.retain(|change| {
             !risks_data(&change.id) || is_materially_worse(without_risk, left(change))
         });
         if self.downtime_cost_per_hour.is_some() {
+            // `price_downtime` has sorted the changes by their net saving.
             return candidates.first().copied();
         }
         let max_saving = candidates
@@ -97,8 +100,8 @@ impl AdviceReport {
         if let Some(forecast) = &self.forecast {
             return forecast.of(by_requests).mean;
         }
-        let service = self.baseline.iter().find(|(name, _)| *name == self.service);
-        let downtime = service.map(|(_, now)| now.downtime_minutes_per_year.scaled(1.0 / MINUTES));
+        let service = self.ranked_baseline();
+        let downtime = service.map(|now| now.downtime_minutes_per_year.scaled(1.0 / MINUTES));
         self.failed_share
             .filter(|_| by_requests)
             .or(downtime)

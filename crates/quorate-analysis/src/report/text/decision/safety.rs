@@ -61,10 +61,8 @@ fn with_savings(
     other: &DesignFigures,
 ) -> Diagnostic {
     let saved_s = other.judged_s() - design.judged_s();
-    let time = (saved_s > 0.0).then(|| {
-        message("decision-saved-downtime")
-            .value("time", numbers::duration(&forecast::rough(saved_s)))
-    });
+    let time = (saved_s > 0.0)
+        .then(|| message("decision-saved-downtime").value("time", forecast::duration(saved_s)));
     let costs = other
         .cost_per_year
         .zip(design.cost_per_year)

@@ -10,6 +10,7 @@ use crate::analysis::decision::{
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
+use crate::report::grouping::distinct;
 use crate::report::text::disaster;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::listed;
@@ -53,7 +54,9 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     table.add_node_loss();
     table.add_load();
     table.add_disaster_recovery();
-    table.add_outcomes();
+    table.add_data_risks();
+    table.add_lost_writes();
+    table.add_targets();
     let figures = table.rows.len();
     table.add_costs();
     (table.rows[figures..].iter_mut()).for_each(|row| row.is_cost = true);
@@ -69,7 +72,7 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     table.rows
 }
 
-fn has_ranges(decision: &Decision) -> bool {
+pub(crate) fn has_ranges(decision: &Decision) -> bool {
     (decision.designs.iter()).any(|design| design.downtime_range_s.is_some())
 }
 
@@ -82,64 +85,45 @@ pub(crate) fn value_rule(has_targets: bool) -> Diagnostic {
 }
 
 pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
-    let has_targets = decision
-        .designs
-        .iter()
-        .any(|design| design.targets.is_some());
+    let designs = || decision.designs.iter();
+    let has_targets = designs().any(|design| design.targets.is_some());
     let rule = match decision.rule {
         DecisionRule::Targets => message("decision-rule-targets"),
         DecisionRule::TotalCost => message("decision-rule-total").value("targets", has_targets),
         DecisionRule::Value => value_rule(has_targets),
     };
-    let is_ideal =
-        |design: &&DesignFigures| !design.is_ranked && design.downtime_s_per_year.is_some();
-    let ideal = Vec::from_iter(decision.designs.iter().filter(is_ideal).map(name));
-    let ideal = (!ideal.is_empty()).then(|| {
-        (message("compare-legend-static").value("count", ideal.len()))
-            .value("designs", listed(&ideal))
-    });
-    let needs_power = decision
-        .designs
-        .iter()
-        .filter(|design| design.tolerates_only_crashes);
-    let needs_power = Vec::from_iter(needs_power.map(name));
-    let needs_power = (!needs_power.is_empty())
-        .then(|| message("decision-only-crashes").value("designs", listed(&needs_power)));
-    let parts = BTreeSet::from_iter(decision.designs.iter().flat_map(|design| &design.unpriced));
-    let unpriced = (!parts.is_empty()).then(|| message("decision-unpriced").value("parts", parts));
-    let mut failures = Vec::new();
-    for warning in decision
-        .designs
-        .iter()
-        .flat_map(|design| &design.diagnostics)
-    {
-        let concerned = decision
-            .designs
-            .iter()
-            .filter(|design| design.diagnostics.contains(warning));
-        let sentence = message("decision-about-design")
-            .value("designs", listed(&Vec::from_iter(concerned.map(name))))
-            .value("text", warning);
-        if !failures.contains(&sentence) {
-            failures.push(sentence);
-        }
+    let mut legend = vec![rule];
+    if designs().any(|design| design.loses_by_lost_writes) {
+        legend.push(message("decision-rule-losses"));
     }
-    [rule]
-        .into_iter()
-        .chain(
-            decision
-                .designs
-                .iter()
-                .any(|design| design.loses_by_lost_writes)
-                .then(|| message("decision-rule-losses")),
-        )
-        .chain(ideal)
-        .chain(needs_power)
-        .chain(unpriced)
-        .chain(failures)
-        .collect()
+    let names_where = |test: &dyn Fn(&DesignFigures) -> bool| -> Vec<Diagnostic> {
+        designs().filter(|design| test(design)).map(name).collect()
+    };
+    let static_models =
+        names_where(&|design| !design.is_ranked && design.downtime_s_per_year.is_some());
+    if !static_models.is_empty() {
+        let sentence = message("compare-legend-static").value("count", static_models.len());
+        legend.push(sentence.value("designs", listed(&static_models)));
+    }
+    let crash_only = names_where(&|design| design.tolerates_only_crashes);
+    if !crash_only.is_empty() {
+        legend.push(message("decision-only-crashes").value("designs", listed(&crash_only)));
+    }
+    let unpriced = BTreeSet::from_iter(designs().flat_map(|design| &design.unpriced));
+    if !unpriced.is_empty() {
+        legend.push(message("decision-unpriced").value("parts", unpriced));
+    }
+    let warnings = designs().flat_map(|design| &design.diagnostics);
+    legend.extend(distinct(warnings.map(|warning| {
+        let concerned = names_where(&|design| design.diagnostics.contains(warning));
+        message("decision-about-design")
+            .value("designs", listed(&concerned))
+            .value("text", warning)
+    })));
+    legend
 }
 
+/// One text as the full and the brief title.
 fn both(title: Diagnostic) -> [Diagnostic; 2] {
     [title.clone(), title]
 }
@@ -176,14 +160,16 @@ impl Table<'_> {
         }
     }
 
+    fn row_titled(&mut self, brief: &Diagnostic) -> Option<&mut Row> {
+        let brief = brief.text(self.wording);
+        self.rows.iter_mut().find(|row| row.brief == brief)
+    }
+
     /// Gives the row with this brief title shorter cells.
     fn narrow(&mut self, brief: &Diagnostic, cell: impl Fn(&DesignFigures) -> Option<String>) {
-        if let Some(row) = self
-            .rows
-            .iter_mut()
-            .find(|row| row.brief == brief.text(self.wording))
-        {
-            let cells = self.decision.designs.iter().zip(&row.cells);
+        let decision = self.decision;
+        if let Some(row) = self.row_titled(brief) {
+            let cells = decision.designs.iter().zip(&row.cells);
             row.narrow = cells
                 .map(|(design, wide)| cell(design).unwrap_or_else(|| wide.clone()))
                 .collect();
@@ -219,6 +205,7 @@ impl Table<'_> {
         }
     }
 
+    /// Sets the bar length of the rows that a report also draws.
     fn mark_panels(&mut self) {
         let downtime = match self.decision.is_by_requests {
             true => message("column-failed-requests"),
@@ -227,11 +214,7 @@ impl Table<'_> {
         let cost =
             message("decision-cost-brief").value("example", self.decision.has_example_prices);
         let mut mark = |brief: Diagnostic, length| {
-            if let Some(row) = self
-                .rows
-                .iter_mut()
-                .find(|row| row.brief == brief.text(self.wording))
-            {
+            if let Some(row) = self.row_titled(&brief) {
                 row.length = Some(length);
             }
         };
@@ -341,9 +324,7 @@ impl Table<'_> {
                 None => design
                     .failures_tolerated
                     .map(|_| message("decision-none").text(wording)),
-                Some(seconds) => {
-                    (seconds > 0.0).then(|| numbers::duration(&forecast::rough(seconds)))
-                }
+                Some(seconds) => (seconds > 0.0).then(|| forecast::duration(seconds)),
             }
         });
     }
@@ -421,7 +402,7 @@ impl Table<'_> {
         }
     }
 
-    fn add_outcomes(&mut self) {
+    fn add_data_risks(&mut self) {
         self.add(
             Safety,
             [
@@ -434,7 +415,9 @@ impl Table<'_> {
                 (!codes.is_empty()).then(|| Vec::from_iter(codes).join(" "))
             },
         );
+    }
 
+    fn add_lost_writes(&mut self) {
         let (wording, title) = (self.wording, message("decision-lost-writes"));
         let losses = || self.decision.designs.iter().map(DesignFigures::lost_writes);
         let decides = losses().any(|loss| losses().any(|other| loses_materially_more(loss, other)));
@@ -466,7 +449,10 @@ impl Table<'_> {
                 .filter(|lost| lost.data_loss_events.estimate > 0.0)
                 .map(numbers::mean_loss)
         });
-        let title = message("decision-targets");
+    }
+
+    fn add_targets(&mut self) {
+        let (wording, title) = (self.wording, message("decision-targets"));
         self.add(Decisive, both(title), |design| {
             let status = match design.targets? {
                 TargetStatus::Met => message("decision-met"),
@@ -551,7 +537,11 @@ impl Table<'_> {
             weight: Minor,
             cells: other.downtime_s_per_year.iter().map(cell).collect(),
         });
-        // Where the deciding service cannot fail over, one that can shows how the designs differ in that.
+        self.add_service_failover(other);
+    }
+
+    /// Where the deciding service cannot fail over, the first that can shows how the designs differ.
+    fn add_service_failover(&mut self, other: &OtherService) {
         let timed = |times: &mut dyn Iterator<Item = FailoverTime>| {
             times.filter(|time| time.p50.is_some()).count()
         };
@@ -594,7 +584,7 @@ pub(crate) fn failover_time(times: Option<FailoverTime>, wording: Wording) -> St
     let Some(times) = times else {
         return message("decision-unknown").text(wording);
     };
-    let time = |seconds: f64| numbers::duration(&forecast::rough(seconds));
+    let time = forecast::duration;
     match (times.p50, times.p99) {
         (None, _) => message("decision-no-failover").text(wording),
         (_, Some(0.0)) => message("decision-instant").text(wording),

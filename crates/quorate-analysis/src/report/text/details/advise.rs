@@ -47,16 +47,12 @@ impl Details for AdviceReport {
 }
 
 fn add_baseline(document: &mut Document, report: &AdviceReport) {
-    if let Some((name, now)) = report
-        .baseline
-        .iter()
-        .find(|(name, _)| *name == report.service)
-    {
+    if let Some(now) = report.ranked_baseline() {
         document.sentence(
             message("details-advise-baseline")
                 .value("design", &report.scenario)
                 .value("has_ranges", report.forecast.is_some())
-                .value("name", name)
+                .value("name", &report.service)
                 .value("downtime", 60.0 * now.downtime_minutes_per_year.estimate),
         );
         document.sentences(causes::sentence(&now.causes, document.language()));

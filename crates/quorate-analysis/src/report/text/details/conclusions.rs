@@ -4,6 +4,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::causes;
 use crate::report::document::Document;
+use crate::report::grouping::distinct;
 use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::comparison::{Comparison, is_claim};
 use crate::report::text::decision::sentences;
@@ -43,16 +44,8 @@ fn worst_service(run: &RunOutcome) -> Option<&(String, ServiceOutcome)> {
 
 /// Adds a sentence for each claimed availability, on the services that claim it.
 fn add_claims(document: &mut Document, design: &RunOutcome) {
-    let mut done = Vec::new();
-    for claim in design
-        .services
-        .iter()
-        .filter_map(|(_, service)| service.claimed)
-    {
-        if done.contains(&claim) {
-            continue;
-        }
-        done.push(claim);
+    let services = design.services.iter();
+    for claim in distinct(services.filter_map(|(_, service)| service.claimed)) {
         let services = design
             .services
             .iter()

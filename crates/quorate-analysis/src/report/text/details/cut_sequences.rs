@@ -6,6 +6,7 @@ use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{CutSequence, Return};
 use crate::model::measure::Condition;
 use crate::report::document::{Document, cells, headings};
+use crate::report::grouping::find_or_push;
 use crate::sort::Sort;
 
 /// The rows for each service beyond those of a new cluster. They repeat those with small variations.
@@ -100,14 +101,7 @@ fn grouped<'a>(rows: impl Iterator<Item = Row<'a>>, service: &str) -> Vec<(Row<'
 
 /// Returns the mark of a footnote, which is added if it is new.
 fn footnote(all: &mut Vec<String>, text: String) -> String {
-    let index = all
-        .iter()
-        .position(|earlier| *earlier == text)
-        .unwrap_or(all.len());
-    if index == all.len() {
-        all.push(text);
-    }
-    format!("[{}]", index + 1)
+    format!("[{}]", find_or_push(all, text) + 1)
 }
 
 impl Row<'_> {

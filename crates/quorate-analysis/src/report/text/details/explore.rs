@@ -266,24 +266,14 @@ impl Service<'_> {
             .collect();
         let others = (windows.len() > 1)
             .then(|| message("details-explore-more-pairs").value("count", windows.len() - 1));
+        let shortest_s = windows.iter().map(|window| window.shortest_s);
+        let longest_s = windows.iter().map(|window| window.longest_s);
         Some(
             message("details-explore-window")
                 .value("pair", braces(&windows.first()?.lost))
                 .value("others", others.as_slice())
-                .value(
-                    "min",
-                    windows
-                        .iter()
-                        .map(|window| window.shortest_s)
-                        .reduce(f64::min),
-                )
-                .value(
-                    "max",
-                    windows
-                        .iter()
-                        .map(|window| window.longest_s)
-                        .reduce(f64::max),
-                ),
+                .value("min", shortest_s.reduce(f64::min))
+                .value("max", longest_s.reduce(f64::max)),
         )
     }
 

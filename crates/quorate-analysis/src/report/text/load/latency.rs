@@ -3,6 +3,7 @@
 use crate::diagnostic::{Diagnostic, message};
 use crate::estimate::Estimate;
 use crate::experiment::load::ServiceRow;
+use crate::report::files::sweep;
 use crate::report::text::numbers;
 use crate::runner::latency::LatencyObjectiveOutcome;
 use crate::runner::target::TargetStatus;
@@ -65,8 +66,5 @@ pub(super) fn cells(service: &ServiceRow) -> impl Iterator<Item = String> {
     let missed = (service.latency_objective).map_or([f64::NAN; 2], |goal| {
         [goal.missed_share, goal.peak_missed_share]
     });
-    times.chain(missed).map(|value| match value.is_finite() {
-        true => value.to_string(),
-        false => String::new(),
-    })
+    times.chain(missed).map(sweep::number)
 }

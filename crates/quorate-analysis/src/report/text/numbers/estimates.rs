@@ -43,6 +43,11 @@ pub(crate) fn number(value: &Estimate) -> String {
     if is_bound(value) {
         return format!("< {}", Place::of_bound(value.high).up(value.high));
     }
+    supported_digits(value)
+}
+
+/// The estimate, rounded to the last digit that its interval supports.
+fn supported_digits(value: &Estimate) -> String {
     let text = Place::of(value).nearest(value.estimate);
     if is_exact(value) { trimmed(text) } else { text }
 }
@@ -134,13 +139,7 @@ pub(crate) fn signed_duration(seconds: &Estimate) -> String {
     }
     let (unit, name) = unit_for(seconds.estimate.abs());
     let value = seconds.scaled(1.0 / unit);
-    let text = Place::of(&value).nearest(value.estimate);
-    let text = if is_exact(&value) {
-        trimmed(text)
-    } else {
-        text
-    };
-    format!("{} {name}", signed(text))
+    format!("{} {name}", signed(supported_digits(&value)))
 }
 
 /// An availability, from the unavailability: `99.9987%`, `> 99.9995%`. It is rounded down, so it

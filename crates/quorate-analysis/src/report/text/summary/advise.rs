@@ -7,8 +7,9 @@ use crate::analysis::advise::over_ranges::Helps;
 use crate::analysis::decision::downtime_cost;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
+use crate::report::grouping::find_or_push;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
-use crate::report::text::advise::{AdviceReport, BaselineService, ChangeReport};
+use crate::report::text::advise::{AdviceReport, ChangeReport};
 use crate::report::text::forecast;
 use crate::report::text::numbers::{self, money};
 use crate::report::text::target::Meaning;
@@ -47,7 +48,9 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
         let cause = request_cause(excess, advice.service());
         summary.cause(&message("advise-main-cause").value("cause", cause));
     }
-    let now = advice.now().filter(|_| report.ranked_by == Meaning::Time);
+    let now = report
+        .ranked_baseline()
+        .filter(|_| report.ranked_by == Meaning::Time);
     if let Some(cause) = now.and_then(|now| {
         causes::main_cause(report.expected_causes().unwrap_or(&now.causes), language)
     }) {
@@ -93,17 +96,12 @@ impl Advice<'_> {
         self.design.label(&self.report.service, self.language)
     }
 
-    fn now(&self) -> Option<&BaselineService> {
-        let mut services = self.report.baseline.iter();
-        let (_, now) = services.find(|(name, _)| *name == self.report.service)?;
-        Some(now)
-    }
-
     /// The downtime or the failed requests of the unchanged design.
     fn before(&self) -> String {
         match self.report.ranked_by {
             Meaning::Time => self
-                .now()
+                .report
+                .ranked_baseline()
                 .map(|now| duration(&now.downtime_minutes_per_year)),
             Meaning::Requests => self.report.failed_share.as_ref().map(numbers::percentage),
         }
@@ -329,11 +327,7 @@ impl Advice<'_> {
         for change in self.helpful.iter().take(ROWS) {
             let mut title = self.title(change);
             for effect in self.side_effects(change, summary) {
-                let index = notes.iter().position(|note| *note == effect);
-                let index = index.unwrap_or_else(|| {
-                    notes.push(effect);
-                    notes.len() - 1
-                });
+                let index = find_or_push(&mut notes, effect);
                 title += &format!(" [{}]", index + 1);
             }
             let [saved, after] = match has_ranges {

@@ -30,7 +30,7 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
             Tone::Neutral,
             &headline(result, worst).value("service", label),
         );
-        describe_example(&mut summary, result, (label, worst));
+        describe_example(&mut summary, result, label, worst);
     }
     let table = table(&summary, result, scenario, language);
     summary.table(table);
@@ -95,7 +95,8 @@ fn compare(summary: &mut Summary, result: &Backtest) {
 fn describe_example(
     summary: &mut Summary,
     result: &Backtest,
-    (label, service): (&str, &BacktestService),
+    label: &str,
+    service: &BacktestService,
 ) {
     let run = &service.example;
     if run.outage_count == 0 {

@@ -46,11 +46,6 @@ pub fn to_explain<'a>(
         .or(services.first().copied())
 }
 
-/// The status of the claim for a service, if it has one.
-pub(super) fn status(service: &ServiceOutcome) -> Option<ClaimStatus> {
-    forecast::claim_status(service)
-}
-
 /// A status in a word or two.
 pub(super) fn status_text(status: ClaimStatus) -> Diagnostic {
     match status {
@@ -73,7 +68,7 @@ impl<'a> Claim<'a> {
         let claims = design.services.iter().filter_map(|(_, service)| {
             Some(Claim {
                 design,
-                status: status(service)?,
+                status: forecast::claim_status(service)?,
                 availability: service.claimed?,
             })
         });
@@ -96,7 +91,8 @@ impl<'a> Claim<'a> {
     pub fn services(&self) -> Vec<&'a (String, ServiceOutcome)> {
         let mut services = worst_first(self.design);
         services.retain(|(_, service)| {
-            service.claimed == Some(self.availability) && status(service) == Some(self.status)
+            service.claimed == Some(self.availability)
+                && forecast::claim_status(service) == Some(self.status)
         });
         services
     }

@@ -65,7 +65,6 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, report.interrupted);
     add_verdict(&mut summary, &claims);
-    let id = |claim: &ClaimReport| clipped(&claim.id, ID_WIDTH);
     let id_width = claims
         .iter()
         .map(|claim| display_width(&id(claim)))
@@ -81,23 +80,7 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         ..SummaryTable::default()
     };
     summary.table(table);
-    let mut budget = REASONS_WIDTH;
-    for (index, claim) in claims.iter().take(REASONS).enumerate() {
-        let reason = match wording.language() {
-            Language::Korean => &claim.reason.ko,
-            _ => &claim.reason.en,
-        };
-        if index > 0 && display_width(reason) > budget {
-            break;
-        }
-        let reason = clipped(reason, budget);
-        budget -= display_width(&reason);
-        summary.finding(
-            &message("claims-reason")
-                .value("id", id(claim))
-                .value("reason", reason),
-        );
-    }
+    add_reasons(&mut summary, &claims, wording.language());
     for claim in &claims {
         let warnings = (claim.diagnostics.iter()).filter(|note| note.severity != Severity::Note);
         for text in claim.what_decides.iter().chain(warnings) {
@@ -112,7 +95,7 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         .claims
         .iter()
         .filter(|claim| claim.gray_failure.is_some());
-    let ids = Vec::from_iter(fragile.map(|claim| clipped(&claim.id, ID_WIDTH)));
+    let ids = Vec::from_iter(fragile.map(id));
     if !ids.is_empty() {
         let ids = super::timeline::at_most(ids, wording.language());
         summary.finding(&message("claims-broken-by-gray-failure").value("ids", ids));
@@ -123,13 +106,36 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
     summary
 }
 
+fn id(claim: &ClaimReport) -> String {
+    clipped(&claim.id, ID_WIDTH)
+}
+
+/// Adds the reasons of the first claims, as far as they fit. The first is clipped if it does not.
+fn add_reasons(summary: &mut Summary, claims: &[&ClaimReport], language: Language) {
+    let mut budget = REASONS_WIDTH;
+    for (index, claim) in claims.iter().take(REASONS).enumerate() {
+        let reason = match language {
+            Language::Korean => &claim.reason.ko,
+            _ => &claim.reason.en,
+        };
+        if index > 0 && display_width(reason) > budget {
+            break;
+        }
+        let reason = clipped(reason, budget);
+        budget -= display_width(&reason);
+        summary.finding(
+            &message("claims-reason")
+                .value("id", id(claim))
+                .value("reason", reason),
+        );
+    }
+}
+
 fn add_verdict(summary: &mut Summary, claims: &[&ClaimReport]) {
     let with = |verdict| claims.iter().filter(move |claim| claim.verdict == verdict);
     let count = |verdict| with(verdict).count();
     let (total, refuted) = (claims.len(), count(Verdict::Refuted));
-    let ids = with(Verdict::Refuted)
-        .take(IDS)
-        .map(|claim| clipped(&claim.id, ID_WIDTH));
+    let ids = with(Verdict::Refuted).take(IDS).map(|claim| id(claim));
     let ids = match refuted.saturating_sub(IDS) {
         0 => message("list-whole"),
         more => message("list-cut").value("more", more),
@@ -143,7 +149,7 @@ fn add_verdict(summary: &mut Summary, claims: &[&ClaimReport]) {
     };
     let headline = match claims {
         [only] => message("claims-one")
-            .value("id", clipped(&only.id, ID_WIDTH))
+            .value("id", id(only))
             .value("verdict", label(only.verdict)),
         [] => message("claims-none"),
         _ if count(Verdict::Supported) == total => message("claims-all-supported"),

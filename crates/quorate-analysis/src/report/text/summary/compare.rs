@@ -61,6 +61,7 @@ impl<'a> Compared<'a> {
         let decision = self.decision?;
         let key = |index: &usize| {
             let design = &decision.designs[*index];
+            // The bits of non-negative floats sort like their values.
             let downtime = design
                 .downtime_s_per_year
                 .map(|time| time.estimate.abs().to_bits());
@@ -243,19 +244,7 @@ fn with_table(
         .push(sentences(&Vec::from_iter(legend), wording));
     summary.table(table);
     main_cause(&mut summary, compared, language);
-    if let Some((index, design)) = decision.featured() {
-        if design.survives_site_loss == Some(false) {
-            summary.finding(&message("decision-site-stops").value("design", name(design)));
-        }
-        if design.size > Some(1) && design.failures_tolerated == Some(0) {
-            summary.finding(&message("decision-needs-operator").value("design", name(design)));
-        }
-        let kinds = designs[index]
-            .diagnostics
-            .iter()
-            .filter(|remark| remark.is("board-witness-added"));
-        kinds.for_each(|kind| summary.finding(kind));
-    }
+    add_featured_findings(&mut summary, designs, decision);
     let others = claims.iter().skip(1).map(|(_, claim)| claim);
     let refuted = others.filter(|claim| claim.status == ClaimStatus::Fails);
     let others: Vec<_> = refuted.map(Claim::brief).collect();
@@ -264,6 +253,24 @@ fn with_table(
     }
     cautions(&mut summary, compared, language);
     summary
+}
+
+/// The weaknesses of the recommended or closest design, and any witness that was added to it.
+fn add_featured_findings(summary: &mut Summary, designs: &[RunOutcome], decision: &Decision) {
+    let Some((index, design)) = decision.featured() else {
+        return;
+    };
+    if design.survives_site_loss == Some(false) {
+        summary.finding(&message("decision-site-stops").value("design", name(design)));
+    }
+    if design.size > Some(1) && design.failures_tolerated == Some(0) {
+        summary.finding(&message("decision-needs-operator").value("design", name(design)));
+    }
+    for note in &designs[index].diagnostics {
+        if note.is("board-witness-added") {
+            summary.finding(note);
+        }
+    }
 }
 
 fn line(title: String, cells: &[String]) -> Vec<String> {

@@ -220,17 +220,11 @@ pub(super) fn largest_uncertainty(
         }
         // With more tied inputs, the sample supports no ranking.
         ref tied @ ([_, _] | [_, _, _]) => {
-            let with_share = |input: &&InputShare| {
-                format!(
-                    "{} ({})",
-                    name(input),
-                    forecast::input_share(input, language)
-                )
-            };
-            Some(
-                message("run-largest-uncertainties")
-                    .value("inputs", Vec::from_iter(tied.iter().map(with_share))),
-            )
+            let shares = tied.iter().map(|input| {
+                let share = forecast::input_share(input, language);
+                format!("{} ({share})", name(input))
+            });
+            Some(message("run-largest-uncertainties").value("inputs", Vec::from_iter(shares)))
         }
         _ => None,
     }
@@ -294,23 +288,12 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
     };
     // The verdict says that a run was interrupted.
     let remarks = design.remarks().filter(|note| !note.is("run-interrupted"));
-    let mut merged: Vec<Diagnostic> = Vec::new();
     let unplaced = design
         .diagnostics
         .iter()
         .filter(|note| is_unplaced_demand(note));
     let remarks = remarks.filter(|note| !is_superseded(note, design));
-    for remark in unplaced.chain(remarks).filter(is_shown).filter(matters) {
-        let has_same_code = |other: &&mut Diagnostic| other.code == remark.code;
-        match merged
-            .iter_mut()
-            .find(has_same_code)
-            .filter(|_| short_form(remark).is_some())
-        {
-            Some(other) => other.services.extend(remark.services.iter().cloned()),
-            None => merged.push(remark.clone()),
-        }
-    }
+    let merged = merge_by_code(unplaced.chain(remarks).filter(is_shown).filter(matters));
     let shorten = |remark: Diagnostic| {
         let services = design
             .services
@@ -348,6 +331,19 @@ fn is_superseded(warning: &Diagnostic, design: &RunOutcome) -> bool {
     (is_unseen || is_automatic && warning.code.starts_with("downtime-concentrated"))
         && !warning.services.is_empty()
         && warning.services.iter().all(has_own_basis)
+}
+
+/// Merges the warnings that have a [`short_form`] and the same code into one for all their services.
+pub(super) fn merge_by_code<'a>(warnings: impl Iterator<Item = &'a Diagnostic>) -> Vec<Diagnostic> {
+    let mut merged: Vec<Diagnostic> = Vec::new();
+    for warning in warnings {
+        let same_code = merged.iter_mut().find(|other| other.code == warning.code);
+        match same_code.filter(|_| short_form(warning).is_some()) {
+            Some(other) => other.services.extend(warning.services.iter().cloned()),
+            None => merged.push(warning.clone()),
+        }
+    }
+    merged
 }
 
 /// A one-line form of a long warning. It takes the services as `subject`.

@@ -153,6 +153,7 @@ fn fewest_lost(report: &Exploration, service: &str, ways: &[LossOrder]) -> Optio
 }
 
 fn tolerance(report: &Exploration, service: &str) -> Tolerance {
+    // The failure of a whole node has an empty kind.
     let of_nodes = |cut: &&CutSequence| cut.kinds.iter().flatten().all(String::is_empty);
     let cuts = cuts_of(report, service)
         .map(|(_, cut)| cut)

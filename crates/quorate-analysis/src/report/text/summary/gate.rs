@@ -20,10 +20,9 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
     if report.verdict != GateVerdict::Pass || checks.len() == 1 {
         summary.verdict(tone, &words.sentence(checks[0]));
     }
-    words
-        .downtime()
-        .iter()
-        .for_each(|text| summary.verdict(tone, text));
+    if let Some(downtime) = words.downtime() {
+        summary.verdict(tone, &downtime);
+    }
     let (header, mut rows) = words.table(false);
     rows.iter_mut().for_each(|row| row[0] = shortened(&row[0]));
     let legend = words.legend().into_iter();
@@ -34,9 +33,8 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
         legend: legend.map(|line| words.text(&line) + ".").collect(),
     });
     words.advice().iter().for_each(|text| summary.finding(text));
-    words
-        .cautions()
-        .iter()
-        .for_each(|text| summary.caution(text));
+    for caution in words.cautions() {
+        summary.caution(&caution);
+    }
     summary
 }

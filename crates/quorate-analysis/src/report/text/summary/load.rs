@@ -8,8 +8,8 @@ use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::experiment::load::Row;
 use crate::experiment::load::state::{State, exceeds, first_problem};
-use crate::report::text::forecast;
 use crate::report::text::numbers::exact_percent as percent;
+use crate::report::text::{forecast, recovery};
 use crate::runner::description::Description;
 
 pub(super) fn label(state: State) -> Diagnostic {
@@ -112,15 +112,7 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
             &dated(about(code, row).value("problem", why(row, state))),
         );
     }
-    if let Some(sentence) = crate::report::text::recovery::sentence(analysis) {
-        match analysis
-            .recovers_below
-            .is_some_and(|limit| limit.factor > 1.0)
-        {
-            true => summary.finding(&sentence),
-            false => summary.verdict(Tone::Bad, &sentence),
-        }
-    }
+    add_recovery(&mut summary, analysis);
     summary.table(table(analysis, &summary));
     if let Some(row) = tolerated.or(analysis.rows.first()) {
         add_headroom(&mut summary, analysis, row);
@@ -151,6 +143,17 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     }
     targets::add_cautions(&mut summary, &analysis.diagnostics, design, language);
     summary
+}
+
+/// An overload that would not end by itself at today's demand is part of the verdict.
+fn add_recovery(summary: &mut Summary, analysis: &CapacityAnalysis) {
+    let Some(sentence) = recovery::sentence(analysis) else {
+        return;
+    };
+    match analysis.recovers_below {
+        Some(limit) if limit.factor > 1.0 => summary.finding(&sentence),
+        _ => summary.verdict(Tone::Bad, &sentence),
+    }
 }
 
 /// A message with the lost nodes and the utilisation of a row.

@@ -9,7 +9,7 @@ use crate::experiment::lost::Lost;
 use crate::report::changes;
 use crate::report::text::forecast;
 use crate::report::text::numbers::{self, money, trimmed_percent};
-use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict};
+use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict, shortlist};
 use crate::report::text::target::{self, LatencyGoal};
 use crate::runner::description::Description;
 use crate::runner::inventory::Inventory;
@@ -105,8 +105,9 @@ fn table_rows<'a>(
 ) -> Vec<&'a DesignReport> {
     let is_featured = |row: &DesignReport| featured.is_some_and(|best| std::ptr::eq(best, row));
     let budget = featured.map_or(0.0, |row| row.cost_per_year);
-    let (mut rows, changed): (Vec<_>, Vec<_>) =
-        (report.shown().into_iter()).partition(|row| row.changes.is_empty());
+    let (mut rows, changed): (Vec<_>, Vec<_>) = shortlist::of(report)
+        .into_iter()
+        .partition(|row| row.changes.is_empty());
     let sizes = Inventory::from(design).sizes();
     let is_current = |row: &&DesignReport| row.changes.is_empty() && row.groups == sizes;
     if !rows.iter().any(is_current) {
@@ -166,19 +167,6 @@ impl<'a> Plan<'a> {
             .map(|(index, (_, title))| (letter(index), title.as_str()))
     }
 
-    fn size(&self, design: &DesignReport) -> String {
-        let size = |(group, count): &(String, u64)| {
-            message("plan-group-size")
-                .value("group", group)
-                .value("count", count)
-        };
-        let sizes = match &design.groups[..] {
-            [] | [_] => vec![message("plan-size").value("count", design.nodes)],
-            groups => groups.iter().map(size).collect(),
-        };
-        Vec::from_iter(sizes.iter().map(|size| size.text(self.wording))).join(", ")
-    }
-
     /// A design by name: `3 nodes with changes A and B`.
     fn name(&self, design: &DesignReport) -> String {
         let letters = self
@@ -197,9 +185,9 @@ impl<'a> Plan<'a> {
 
     fn with_changes(&self, design: &DesignReport, changes: Vec<String>) -> String {
         if changes.is_empty() {
-            return self.size(design);
+            return design.size_text(self.wording);
         }
-        let name = message("plan-with-changes").value("size", self.size(design));
+        let name = message("plan-with-changes").value("size", design.size_text(self.wording));
         name.value("changes", changes).text(self.wording)
     }
 

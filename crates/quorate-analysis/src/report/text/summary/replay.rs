@@ -149,18 +149,24 @@ impl View<'_> {
     fn add_outages(&self, summary: &mut Summary, timeline: &Timeline) {
         let outcome = |service: &String| ((self.labels)(service), timeline.course(service));
         let mut outcomes: Vec<ServiceHistory> = self.services.iter().map(outcome).collect();
-        outcomes.order_by(|a, b| b.1.outage_s().total_cmp(&a.1.outage_s()));
+        outcomes.order_by(|(_, a), (_, b)| b.outage_s().total_cmp(&a.outage_s()));
         let (hit, spared): (Vec<&ServiceHistory>, Vec<&ServiceHistory>) =
-            outcomes.iter().partition(|entry| entry.1.has_outage());
-        let (left, recovered): (Vec<&ServiceHistory>, Vec<&ServiceHistory>) =
-            hit.iter().partition(|entry| entry.1.ends_in_outage);
-        let degraded = Vec::from_iter(spared.into_iter().filter(|entry| entry.1.degraded_s > 0.0));
+            outcomes.iter().partition(|(_, course)| course.has_outage());
+        let (still_down, recovered): (Vec<&ServiceHistory>, Vec<&ServiceHistory>) =
+            hit.iter().partition(|(_, course)| course.ends_in_outage);
+        let degraded = Vec::from_iter(
+            spared
+                .into_iter()
+                .filter(|(_, course)| course.degraded_s > 0.0),
+        );
         let is_damaged = !lost_writes(timeline.incidents()).is_empty()
             || !split_brains(timeline.incidents()).is_empty();
-        let tone = match (is_damaged || !left.is_empty(), hit.len() + degraded.len()) {
-            (true, _) => Tone::Bad,
-            (false, 0) if self.failed_requests().is_empty() => Tone::Good,
-            (false, _) => Tone::Neutral,
+        let tone = if is_damaged || !still_down.is_empty() {
+            Tone::Bad
+        } else if hit.is_empty() && degraded.is_empty() && self.failed_requests().is_empty() {
+            Tone::Good
+        } else {
+            Tone::Neutral
         };
         let counted = |sentence: Diagnostic| {
             sentence
@@ -169,19 +175,18 @@ impl View<'_> {
         };
         let sentence = match hit[..] {
             [] if self.replay.services.is_empty() => message("replay-no-outage"),
-            [] => {
-                message("replay-no-selected-outage").services(outcomes.iter().map(|entry| &entry.0))
-            }
+            [] => message("replay-no-selected-outage")
+                .services(outcomes.iter().map(|(label, _)| label)),
             [(label, course)] => only_outage(label, course),
-            _ if left.is_empty() => {
+            _ if still_down.is_empty() => {
                 counted(message("replay-all-recovered")).value("list", self.list(&hit))
             }
             _ => counted(message("replay-some-not-recovered"))
-                .value("left", left.len())
-                .value("list", self.list(&left)),
+                .value("left", still_down.len())
+                .value("list", self.list(&still_down)),
         };
         summary.verdict(tone, &sentence.value("until", timeline.until_s()));
-        if !left.is_empty() && !recovered.is_empty() {
+        if !still_down.is_empty() && !recovered.is_empty() {
             let others = message("replay-others-recovered");
             summary.verdict(tone, &others.value("list", self.list(&recovered)));
         }
@@ -257,19 +262,12 @@ impl View<'_> {
             let Some((last, _)) = spans.last() else {
                 continue;
             };
+            let worst_share = spans.iter().map(|(_, share)| *share).fold(0.0, f64::max);
+            let time_s: f64 = spans.iter().map(|(span, _)| span.end - span.start).sum();
             let sentence = message("replay-partial-overload")
                 .value("service", (self.labels)(service))
-                .value(
-                    "share",
-                    spans.iter().fold(0.0, |max, (_, share)| share.max(max)),
-                )
-                .value(
-                    "time",
-                    spans
-                        .iter()
-                        .map(|(span, _)| span.end - span.start)
-                        .sum::<f64>(),
-                )
+                .value("share", worst_share)
+                .value("time", time_s)
                 .value("lasts", last.end >= timeline.until_s());
             summary.verdict(Tone::Bad, &sentence);
         }
@@ -343,12 +341,12 @@ impl View<'_> {
             let has = |run: &usize| courses.iter().any(|runs| test(&runs[*run]));
             (0..timelines.len()).filter(has).count()
         };
-        let (hit, left) = (
+        let (hit, still_down) = (
             runs_with(Course::has_outage),
             runs_with(|run| run.ends_in_outage),
         );
         let damage = damage(timelines);
-        let (tone, sentence) = match (hit, left) {
+        let (tone, sentence) = match (hit, still_down) {
             (0, _) if !self.failed_requests().is_empty() => {
                 (Tone::Neutral, message("replay-runs-without-outage"))
             }
@@ -358,7 +356,7 @@ impl View<'_> {
         };
         let tone = if damage.is_empty() { tone } else { Tone::Bad };
         let sentence = sentence.value("runs", timelines.len()).value("count", hit);
-        summary.verdict(tone, &sentence.value("left", left));
+        summary.verdict(tone, &sentence.value("left", still_down));
         self.add_failed_requests(&mut summary);
         damage.iter().for_each(|note| summary.verdict(tone, note));
         self.add_intact_data(&mut summary, timelines);
@@ -379,7 +377,7 @@ impl View<'_> {
             }
         }
         self.add_final_reasons(&mut summary, rules);
-        if left > 0 {
+        if still_down > 0 {
             self.add_idle_operators(&mut summary);
         }
         summary

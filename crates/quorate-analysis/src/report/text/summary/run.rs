@@ -28,20 +28,11 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
                 summary.verdict(claim.tone(), &claim.sentence(language));
             }
             let is_stated = claim.is_some_and(|claim| claim.deciding().0 == *name);
-            let (tone, sentence) = headline(outcome, (name, worst), is_stated, language);
+            let (tone, sentence) = headline(outcome, name, worst, is_stated, language);
             latency::add_verdict(&mut summary, outcome, language);
             summary.verdict(tone, &sentence);
             summary.table(services(&summary, outcome, language));
-            if let Some(cause) = cause_of_failed_requests(outcome, explained_name, language) {
-                summary.cause(&message("run-main-cause").value("cause", cause));
-            }
-            if let Some(cause) = causes::main_cause(explained.expected_causes(), language) {
-                let finding = match explained.failures_beyond_downtime() {
-                    Some(_) => message("run-main-cause-of-downtime"),
-                    None => message("run-main-cause"),
-                };
-                summary.cause(&finding.value("cause", cause));
-            }
+            add_causes(&mut summary, outcome, explained_name, explained, language);
             let break_even = claim.and_then(|claim| claim.break_even(language));
             for finding in design::largest_uncertainty(worst, language)
                 .iter()
@@ -72,6 +63,26 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     summary
 }
 
+/// Adds the main causes of a service's failed requests and of its downtime.
+fn add_causes(
+    summary: &mut Summary,
+    outcome: &RunOutcome,
+    name: &str,
+    explained: &ServiceOutcome,
+    language: Language,
+) {
+    if let Some(cause) = cause_of_failed_requests(outcome, name, language) {
+        summary.cause(&message("run-main-cause").value("cause", cause));
+    }
+    if let Some(cause) = causes::main_cause(explained.expected_causes(), language) {
+        let finding = match explained.failures_beyond_downtime() {
+            Some(_) => message("run-main-cause-of-downtime"),
+            None => message("run-main-cause"),
+        };
+        summary.cause(&finding.value("cause", cause));
+    }
+}
+
 /// What fails most requests of a service, where that is not its downtime.
 pub fn cause_of_failed_requests(
     outcome: &RunOutcome,
@@ -87,7 +98,8 @@ pub fn cause_of_failed_requests(
 /// given its availability.
 fn headline(
     outcome: &RunOutcome,
-    (name, service): (&str, &ServiceOutcome),
+    name: &str,
+    service: &ServiceOutcome,
     is_stated: bool,
     language: Language,
 ) -> (Tone, Diagnostic) {
@@ -112,16 +124,14 @@ fn headline(
                 };
                 (Tone::Bad, sentence.value("share", range), mean)
             }
-            None if is_stated => (
-                Tone::Neutral,
-                message("run-forecast-downtime"),
-                forecast::mean_downtime(forecast),
-            ),
-            None => (
-                Tone::Neutral,
-                message("run-forecast"),
-                forecast::mean_downtime(forecast),
-            ),
+            None => {
+                let sentence = if is_stated {
+                    message("run-forecast-downtime")
+                } else {
+                    message("run-forecast")
+                };
+                (Tone::Neutral, sentence, forecast::mean_downtime(forecast))
+            }
         };
         let sentence = (sentence.value("subject", subject).value("mean", mean))
             .value("availability", time.availability(language))
@@ -174,7 +184,7 @@ fn optional_columns() -> [OptionalColumn; 3] {
             Some(numbers::duration(&expected.unwrap_or(central)))
         }),
         (message("column-claim"), |summary, service, _| {
-            let status = summary.text(&claim::status_text(claim::status(service)?));
+            let status = summary.text(&claim::status_text(forecast::claim_status(service)?));
             Some(match service.claim_probability {
                 Some(p) => format!("{status} ({})", forecast::probability_cell(p)),
                 None => status,

@@ -113,7 +113,8 @@ pub struct Summary {
     cautions: Vec<Diagnostic>,
     assumptions: Vec<String>,
     has_brief_assumptions: bool,
-    /// Set for a first look: the rows of the table that give way first, in that order.
+    /// Set for a first look, a summary that has to fit a small terminal: the rows of the table
+    /// that may be dropped, in that order.
     pub(super) spare_rows: Option<Vec<usize>>,
 }
 
@@ -181,7 +182,7 @@ impl Summary {
     /// Adds a reason to distrust the answer, most important first. Those that do not fit are counted.
     pub fn caution(&mut self, caution: &Diagnostic) {
         let text = self.text(caution);
-        if self.cautions.iter().all(|known| self.text(known) != text) {
+        if self.cautions.iter().all(|other| self.text(other) != text) {
             self.cautions.push(caution.clone());
         }
     }
@@ -247,11 +248,11 @@ impl Summary {
     }
 
     fn sentences<'a>(&self, all: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
-        all.into_iter().map(|one| self.sentence(one)).collect()
+        all.into_iter().map(|text| self.sentence(text)).collect()
     }
 
     fn caution_sentences<'a>(&self, all: impl IntoIterator<Item = &'a Diagnostic>) -> Vec<String> {
-        let sentence = |one| self.sentence(&message("summary-caution").value("text", one));
+        let sentence = |text| self.sentence(&message("summary-caution").value("text", text));
         all.into_iter().map(sentence).collect()
     }
 
@@ -365,8 +366,8 @@ impl Summary {
             let has_more = *count < self.cautions.len();
             styled(yellow, &first(*count)).len() + usize::from(has_more) <= CAUTION_LINES
         };
-        let most = self.cautions.len().min(CAUTION_LINES);
-        let count = (1..=most).rev().find(fits).unwrap_or(most.min(1));
+        let max = self.cautions.len().min(CAUTION_LINES);
+        let count = (1..=max).rev().find(fits).unwrap_or(max.min(1));
         let (mut shown, hidden) = (first(count), self.cautions.len() - count);
         if let Some(last) = shown.last_mut().filter(|_| hidden > 0) {
             let more = self.sentence(&message("summary-more-cautions").value("count", hidden));

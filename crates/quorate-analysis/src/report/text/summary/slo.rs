@@ -38,26 +38,8 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
         summary.verdict(Tone::Bad, reason);
     }
-    let worst = lines
-        .first()
-        .and_then(|line| Some((line.service, report.latency(line.service)?)));
-    if let Some((service, budget)) = worst {
-        let sentence = budget.target.about("slo-in-time");
-        let sentence = sentence.value(
-            "in_time",
-            targets::availability(&budget.missed_share, budget.target.share),
-        );
-        summary.finding(
-            &sentence
-                .value("p99", latency(budget.p99_s))
-                .value("is_central", has_ranges),
-        );
-        if report.stated_targets.iter().any(|name| name == service) {
-            summary.finding(&targets::binding(match budget.binds {
-                true => TargetKind::Latency,
-                false => TargetKind::RequestAvailability,
-            }));
-        }
+    if let Some(worst) = lines.first() {
+        add_latency(&mut summary, report, worst.service);
     }
     let counts_requests = lines.iter().any(|line| line.measure != TIME);
     let method = simulated(report.replications, report.horizon_years);
@@ -90,6 +72,23 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
         language,
     );
     summary
+}
+
+/// Adds how a service does against its latency objective, if it has one, and which target binds.
+fn add_latency(summary: &mut Summary, report: &SloReport, service: &str) {
+    let Some(budget) = report.latency(service) else {
+        return;
+    };
+    let in_time = targets::availability(&budget.missed_share, budget.target.share);
+    let sentence = budget.target.about("slo-in-time").value("in_time", in_time);
+    let sentence = sentence.value("p99", latency(budget.p99_s));
+    summary.finding(&sentence.value("is_central", !report.forecasts.is_empty()));
+    if report.stated_targets.iter().any(|name| name == service) {
+        summary.finding(&targets::binding(match budget.binds {
+            true => TargetKind::Latency,
+            false => TargetKind::RequestAvailability,
+        }));
+    }
 }
 
 /// The codes of the headers of a table, and its rows.

@@ -1,7 +1,7 @@
 //! What the summaries of `advise`, `plan`, `solve-for`, `slo` and `load` share: targets, prices and
 //! cautions.
 
-use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, short_form};
+use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, merge_by_code, short_form};
 use super::{Summary, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::analysis::planning_year::BusiestDay;
@@ -117,14 +117,7 @@ pub(super) fn add_cautions<'a>(
             || note.is("target-service-applies")
             || IMPORTANT_NOTES.contains(&note.code.as_str()) && !note.is_about_input()
     };
-    let mut merged: Vec<Diagnostic> = Vec::new();
-    for warning in diagnostics.into_iter().filter(matters) {
-        let same_code = merged.iter_mut().find(|other| other.code == warning.code);
-        match same_code.filter(|_| short_form(warning).is_some()) {
-            Some(other) => other.services.extend(warning.services.iter().cloned()),
-            None => merged.push(warning.clone()),
-        }
-    }
+    let mut merged = merge_by_code(diagnostics.into_iter().filter(matters));
     // Warnings about the input were printed when it was read.
     merged.order_by_key(|note| note.is_about_input() && !is_unplaced_demand(note));
     for warning in merged {
