@@ -4,7 +4,7 @@ use super::Composer;
 use super::designs::Designs;
 use crate::analysis::assumptions::{Assumed, readable};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::grouping::group_entry;
+use crate::report::grouping::{find_or_push, group_entry};
 use crate::report::page::assumed;
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
@@ -213,15 +213,8 @@ fn rates(mtbf_s: Option<f64>, mttr_s: Option<f64>, words: Words) -> Diagnostic {
 fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
     let mut groups: Vec<(Diagnostic, Vec<String>)> = Vec::new();
     for nodes in &design.nodes {
-        let (text, group) = (
-            rates(nodes.mtbf_s, nodes.mttr_s, words),
-            quoted(&nodes.group),
-        );
-        match groups.iter_mut().find(|(key, _)| *key == text) {
-            Some((_, names)) if names.contains(&group) => {}
-            Some((_, names)) => names.push(group),
-            None => groups.push((text, vec![group])),
-        }
+        let text = rates(nodes.mtbf_s, nodes.mttr_s, words);
+        find_or_push(group_entry(&mut groups, text), quoted(&nodes.group));
     }
     let is_uniform = groups.len() == 1;
     let parts = groups.into_iter().map(|(text, names)| match is_uniform {
@@ -304,14 +297,14 @@ fn sources(design: &Description, included: bool) -> Vec<Diagnostic> {
     ];
     let chosen = all.into_iter().filter(|(key, _)| has(key) == included);
     let mut parts: Vec<Diagnostic> = chosen.map(|(_, text)| text).collect();
-    match included {
-        true => {
-            parts.extend(
-                has("gray_failures").then(|| Diagnostic::note("not-modelled-gray-failures")),
-            );
-            parts.extend(has("transitions").then(|| message("report-own-events")));
-        }
-        false => parts.push(message("report-anything-else")),
+    if included && has("gray_failures") {
+        parts.push(Diagnostic::note("not-modelled-gray-failures"));
+    }
+    if included && has("transitions") {
+        parts.push(message("report-own-events"));
+    }
+    if !included {
+        parts.push(message("report-anything-else"));
     }
     parts
 }

@@ -6,6 +6,7 @@ use crate::analysis::decision::Decision;
 use crate::diagnostic::message;
 use crate::report::page::sheet::{Cell, List, Panel, Sheet, Table, Tone};
 use crate::report::page::uncertain;
+use crate::report::text::decision::table::has_ranges;
 use crate::report::text::decision::{DecisionText, Row, Weight, name};
 use crate::report::text::summary::compare::{self, Compared};
 
@@ -45,9 +46,10 @@ pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>
         .all
         .iter()
         .any(|design| design.document != designs.all[0].document);
-    sheet
-        .cautions
-        .extend(has_several_sources.then(|| words.sentence(message("report-not-paired"))));
+    if has_several_sources {
+        let caution = message("report-not-paired");
+        sheet.cautions.push(words.sentence(caution));
+    }
 }
 
 pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) -> Table {
@@ -126,53 +128,33 @@ pub fn panels(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) -
 /// The assumptions that could change the choice.
 pub fn doubts(page: &Composer<'_>, decision: &Decision) -> Option<List> {
     let (words, chosen) = (page.words, decision.design(decision.recommended.as_ref()?)?);
-    let reversals = decision
-        .reversals
-        .iter()
-        .flatten()
-        .take(MAX_REVERSALS)
-        .map(|reversal| {
-            let sentence = match reversal
-                .choice
-                .as_ref()
-                .and_then(|choice| decision.design(choice))
-            {
-                Some(design) => message("report-reversal").value("design", name(design)),
-                None => message("report-reversal-to-none"),
-            };
-            sentence.value(
-                "condition",
-                uncertain::break_even(&reversal.condition, words),
-            )
-        });
-    let has_ranges = decision
-        .designs
-        .iter()
-        .any(|design| design.downtime_range_s.is_some());
-    let others = [
-        (
-            decision.reversals.as_ref().is_some_and(Vec::is_empty),
-            message("report-no-reversal"),
-        ),
-        (!has_ranges, message("report-doubt-rates")),
-        (
-            decision.downtime_cost_per_hour.is_none(),
-            message("report-doubt-downtime-cost"),
-        ),
-        (decision.has_example_prices, message("report-doubt-prices")),
-        (
-            chosen.load_factor_one_lost.is_some(),
-            message("report-doubt-demand"),
-        ),
-    ];
-    let others = others
-        .into_iter()
-        .filter_map(|(holds, sentence)| holds.then_some(sentence));
-    let items = Vec::from_iter(
-        reversals
-            .chain(others)
-            .map(|sentence| words.answer(Tone::Plain, sentence)),
-    );
+    let mut sentences = Vec::new();
+    for reversal in decision.reversals.iter().flatten().take(MAX_REVERSALS) {
+        let choice = reversal.choice.as_ref();
+        let sentence = match choice.and_then(|choice| decision.design(choice)) {
+            Some(design) => message("report-reversal").value("design", name(design)),
+            None => message("report-reversal-to-none"),
+        };
+        let condition = uncertain::break_even(&reversal.condition, words);
+        sentences.push(sentence.value("condition", condition));
+    }
+    if decision.reversals.as_ref().is_some_and(Vec::is_empty) {
+        sentences.push(message("report-no-reversal"));
+    }
+    if !has_ranges(decision) {
+        sentences.push(message("report-doubt-rates"));
+    }
+    if decision.downtime_cost_per_hour.is_none() {
+        sentences.push(message("report-doubt-downtime-cost"));
+    }
+    if decision.has_example_prices {
+        sentences.push(message("report-doubt-prices"));
+    }
+    if chosen.load_factor_one_lost.is_some() {
+        sentences.push(message("report-doubt-demand"));
+    }
+    let answer = |sentence| words.answer(Tone::Plain, sentence);
+    let items: Vec<_> = sentences.into_iter().map(answer).collect();
     (!items.is_empty()).then(|| List {
         title: words.text(message("report-doubts")),
         items,

@@ -37,31 +37,7 @@ pub struct Designs<'a> {
 impl<'a> Designs<'a> {
     pub fn new(page: &Composer<'a>) -> Designs<'a> {
         let all = page.results.designs();
-        let (mut services, mut requested): (Vec<&str>, Vec<String>) = Default::default();
-        for design in &all {
-            let options = design.run.header.option("service");
-            for (name, _) in &design.run.outcome.services {
-                let is_requested = options.is_empty() || options.contains(&name.as_str());
-                if (is_requested || page.service == Some(name))
-                    && !services.contains(&name.as_str())
-                {
-                    services.push(name);
-                }
-            }
-            if requested.is_empty() {
-                requested.extend(options.into_iter().map(str::to_owned));
-            }
-        }
-        if let Some(chosen) = page.service.filter(|name| services.contains(name)) {
-            let others = services
-                .iter()
-                .filter(|name| **name != chosen && all.len() > 1);
-            requested = [&chosen]
-                .into_iter()
-                .chain(others)
-                .map(|name| (*name).to_owned())
-                .collect();
-        }
+        let (services, requested) = select_services(&all, page);
         let mut by_requests = services.clone();
         by_requests.retain(|name| {
             all.iter()
@@ -109,7 +85,9 @@ impl<'a> Designs<'a> {
 
     /// Reuses the saved decision, or decides again for other designs, prices or another service.
     fn decide(&self, page: &Composer<'a>) -> Option<Decision> {
-        (self.all.len() > 1).then_some(())?;
+        if self.all.len() < 2 {
+            return None;
+        }
         let saved = self.saved_decision();
         let is_requested = |saved: &&Decision| {
             page.service
@@ -148,6 +126,7 @@ impl<'a> Designs<'a> {
         let mut order = Vec::from_iter(0..self.all.len());
         if let Some(decision) = &self.decision {
             let key = |design: &DesignFigures| {
+                // The bits of non-negative floats sort like their values.
                 let downtime = design
                     .downtime_s_per_year
                     .map_or(u64::MAX, |time| time.estimate.abs().to_bits());
@@ -246,11 +225,10 @@ impl<'a> Designs<'a> {
     pub fn odds(&self, order: [usize; 2], service: &str) -> Option<&'a Odds> {
         let pair = self.pair(order, service)?;
         if self.by_requests.contains(&service) {
-            &pair.requests
+            pair.requests.as_ref()
         } else {
-            &pair.by_time
+            pair.by_time.as_ref()
         }
-        .as_ref()
     }
 
     /// For each service, the designs that are not significantly worse than another.
@@ -295,6 +273,35 @@ impl<'a> Designs<'a> {
             .filter(|cost| cost.unpriced.is_empty())?;
         Some((cost.per_year, &costs.currency))
     }
+}
+
+/// The values of [`Designs::services`] and [`Designs::requested`]. The service that the report was
+/// asked for leads the latter.
+fn select_services<'a>(all: &[Design<'a>], page: &Composer<'a>) -> (Vec<&'a str>, Vec<String>) {
+    let (mut services, mut requested): (Vec<&str>, Vec<String>) = Default::default();
+    for design in all {
+        let options = design.run.header.option("service");
+        for (name, _) in &design.run.outcome.services {
+            let is_requested = options.is_empty() || options.contains(&name.as_str());
+            if (is_requested || page.service == Some(name)) && !services.contains(&name.as_str()) {
+                services.push(name);
+            }
+        }
+        if requested.is_empty() {
+            requested.extend(options.into_iter().map(str::to_owned));
+        }
+    }
+    if let Some(chosen) = page.service.filter(|name| services.contains(name)) {
+        let others = services
+            .iter()
+            .filter(|name| **name != chosen && all.len() > 1);
+        requested = [&chosen]
+            .into_iter()
+            .chain(others)
+            .map(|name| (*name).to_owned())
+            .collect();
+    }
+    (services, requested)
 }
 
 /// Designs of different results may share no service but their main one.

@@ -91,28 +91,31 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
     best.retain(|index| !designs.outcomes[*index].is_claim_among(&designs.outcomes));
     best.truncate(MAX_CAUSES);
     best.order();
-    let each = if best.len() == 1 { MAX_CAUSES } else { 1 };
+    let services_each = if best.len() == 1 { MAX_CAUSES } else { 1 };
     best.retain(|index| designs.chosen_size().is_none_or(|chosen| chosen == *index));
     let focus = designs.focus(page).map(|(_, service)| service);
     let mut subjects = Vec::new();
     for design in best.iter().map(|&index| &designs.all[index]) {
         let mut services = designs.worst_services(design);
         services.order_by_key(|(name, _)| focus != Some(name));
-        subjects.extend(
-            services
-                .into_iter()
-                .take(each)
-                .map(|(service, outcome)| Subject {
-                    design: design.name.clone(),
-                    service,
-                    causes: outcome.expected_causes(),
-                    excess: design.run.outcome.excess_failures(service),
-                }),
-        );
+        for (service, outcome) in services.into_iter().take(services_each) {
+            subjects.push(Subject {
+                design: design.name.clone(),
+                service,
+                causes: outcome.expected_causes(),
+                excess: design.run.outcome.excess_failures(service),
+            });
+        }
     }
-    if !subjects.is_empty() {
-        return subjects;
+    if subjects.is_empty() {
+        return subjects_without_runs(page);
     }
+    subjects
+}
+
+/// The services that `advise` and `explain` were about.
+fn subjects_without_runs<'a>(page: &Composer<'a>) -> Vec<Subject<'a>> {
+    let mut subjects = Vec::new();
     let subject = |design, service, causes| Subject {
         design,
         service,
@@ -121,14 +124,11 @@ fn subjects<'a>(page: &Composer<'a>, designs: &Designs<'a>) -> Vec<Subject<'a>> 
     };
     for (design, _, result) in page.results.of_kind("advise") {
         if let Body::Advice(report) = result
-            && let Some((service, now)) = report
-                .baseline
-                .iter()
-                .find(|(name, _)| *name == report.service)
+            && let Some(now) = report.ranked_baseline()
         {
             subjects.push(subject(
                 design,
-                service.as_str(),
+                report.service.as_str(),
                 report.expected_causes().unwrap_or(&now.causes),
             ));
         }
@@ -192,12 +192,9 @@ fn with_marked_name(sentence: String, name: &str) -> String {
 
 /// The `advise` command for the best design, unless changes were tried already.
 fn next_command(page: &Composer<'_>, designs: &Designs<'_>) -> Option<List> {
-    (page
-        .results
-        .get("advise")
-        .or(page.results.get("plan"))
-        .is_none())
-    .then_some(())?;
+    if page.results.get("advise").is_some() || page.results.get("plan").is_some() {
+        return None;
+    }
     let mut best = designs
         .best_first()
         .into_iter()

@@ -37,23 +37,19 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
         let mut cells = Vec::from_iter(compares.then(|| Cell::new(&design.name)));
         cells.push(Cell::new(page.label(service)));
         cells.extend(percentiles(load, words));
-        cells.extend(objective(load, words).into_iter().filter(|_| has_objective));
+        if has_objective {
+            cells.extend(objective(load, words));
+        }
         rows.push(cells);
     }
     let mut header = Vec::from_iter(compares.then(|| words.cell(message("report-design"))));
     header.push(words.cell(message("column-service")));
     let text_columns = header.len();
     header.extend(["p50", "p95", "p99"].map(Cell::new));
-    let of_objective = [
-        message("report-latency-objective"),
-        message("report-latency-reached"),
-    ];
-    header.extend(
-        of_objective
-            .map(|label| words.cell(label))
-            .into_iter()
-            .filter(|_| has_objective),
-    );
+    if has_objective {
+        header.push(words.cell(message("report-latency-objective")));
+        header.push(words.cell(message("report-latency-reached")));
+    }
     let legend = message("report-latency-legend");
     let legend = match all.iter().any(|(.., has_ranges)| *has_ranges) {
         true => message("report-at-central-values").value("text", legend),

@@ -15,6 +15,7 @@ use super::saved::Header;
 use super::sheet::{Diagram, Sheet, Tone, Words, quoted};
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, Severity, message};
+use crate::report::grouping::{find_or_push, group_entry};
 use crate::report::text::decision::name;
 use crate::runner::description::Description;
 use crate::scenario::advice::Costs;
@@ -228,11 +229,7 @@ impl<'a> Composer<'a> {
                 None => result.warnings.clone(),
             };
             for text in texts {
-                match remarks.iter_mut().find(|(key, _)| *key == text) {
-                    Some((_, names)) if names.contains(&name) => {}
-                    Some((_, names)) => names.push(name.clone()),
-                    None => remarks.push((text, vec![name.clone()])),
-                }
+                find_or_push(group_entry(&mut remarks, text), name.clone());
             }
         }
         let designs = self.results.designs();
@@ -248,10 +245,10 @@ impl<'a> Composer<'a> {
 
     /// The cautions of the summaries, then the warnings that none of them has.
     fn cautions(&self, mut all: Vec<String>) -> Vec<String> {
-        let unsummarised = ["reasons", "explain", "explore", "claims"]
-            .map(|kind| (kind, self.results.of_kind(kind)));
+        // These commands have no summary on the page, so nothing else shows their warnings.
         let mut kinds = Vec::new();
-        for (kind, results) in unsummarised {
+        for kind in ["reasons", "explain", "explore", "claims"] {
+            let results = self.results.of_kind(kind);
             let diagnostics =
                 results.flat_map(|(_, header, _)| header.diagnostics.iter().flatten());
             kinds.extend(diagnostics.map(|note| (kind, note)));
@@ -263,9 +260,7 @@ impl<'a> Composer<'a> {
             None => note.is_about_input(),
         };
         for warning in self.remarks(Remarks::Warnings, &is_left_out) {
-            if !all.contains(&warning) {
-                all.push(warning);
-            }
+            find_or_push(&mut all, warning);
         }
         if all.len() > MAX_CAUTIONS {
             let more = message("report-more-warnings").value("count", all.len() - MAX_CAUTIONS + 1);

@@ -51,6 +51,7 @@ impl<'a> Designs<'a> {
                 .all
                 .iter()
                 .filter_map(|design| self.measure(design, name));
+            // No share exceeds 1, so this puts the chosen service first.
             let bonus = f64::from(u8::from(chosen == Some(name)));
             bonus + all.map(|down| down.estimate).fold(0.0, f64::max)
         };

@@ -191,12 +191,12 @@ fn add_front(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service, front: &
 fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone, Diagnostic)> {
     let findings = writer.findings;
     let tied = |service: &Service| {
-        BTreeSet::from_iter(service.tied().map(|point| findings.design_of(point)))
+        BTreeSet::from_iter(service.tied().map(|point| findings.design_of(point.index)))
     };
     let tied: Vec<_> = findings.services.iter().map(tied).collect();
     let is_tied = |point: &&Point| {
         tied.iter()
-            .all(|designs| designs.contains(&findings.design_of(point)))
+            .all(|designs| designs.contains(&findings.design_of(point.index)))
     };
     let winners: Vec<&Point> = service.designs.iter().filter(is_tied).collect();
     match findings.services.len() {

@@ -181,9 +181,9 @@ impl<'a> Findings<'a> {
         self.measure.ends_with("availability")
     }
 
-    /// The values of a point that are choices.
-    pub fn design_of(&self, point: &Point) -> Vec<u32> {
-        let indices = self.study.places(point.index).iter().enumerate();
+    /// The design of the point with this index: its values on the paths that are no conditions.
+    pub fn design_of(&self, point: usize) -> Vec<u32> {
+        let indices = self.study.places(point).iter().enumerate();
         let chosen = indices.filter(|(path, _)| !self.conditions.contains(path));
         chosen.map(|(_, index)| *index).collect()
     }
@@ -196,16 +196,11 @@ impl<'a> Findings<'a> {
             return ranked.collect();
         }
         let mut missing: BTreeMap<Vec<u32>, usize> = BTreeMap::new();
-        let Some(any) = ranked.clone().next() else {
-            return Vec::new();
-        };
         for index in 0..self.study.count() {
-            *missing
-                .entry(self.design_of(&Point { index, ..any }))
-                .or_default() += 1;
+            *missing.entry(self.design_of(index)).or_default() += 1;
         }
         let is_last = |point: &Point| {
-            let left = missing.entry(self.design_of(point)).or_insert(1);
+            let left = missing.entry(self.design_of(point.index)).or_insert(1);
             *left -= 1;
             *left == 0
         };
