@@ -131,7 +131,7 @@ fn downtime(design: &DesignFigures, language: Language) -> Reading {
         Some([low, high]) if !numbers::is_bound(&time) => Reading {
             bar: Some((low, high)),
             value: Some(time.estimate),
-            ..missing(&language.times(&numbers::duration(&forecast::rough(time.estimate))))
+            ..missing(&language.times(&forecast::duration(time.estimate)))
         },
         _ => estimate(&time, language.times(&numbers::duration(&time))),
     }

@@ -307,11 +307,8 @@ fn planned(figures: &Figures) -> Option<Chart> {
 fn yearly(figures: &Figures) -> Option<Chart> {
     let designs = figures.designs;
     let mut caption = figures.at_central_values(figures.caption("figure-yearly-title"));
-    let (_, worst, _) = rows(designs).max_by(|a, b| {
-        a.2.unavailability
-            .estimate
-            .total_cmp(&b.2.unavailability.estimate)
-    })?;
+    let down = |service: &ServiceOutcome| service.unavailability.estimate;
+    let (_, worst, _) = rows(designs).max_by(|(.., a), (.., b)| down(a).total_cmp(&down(b)))?;
     caption.title = format!("{}: {}", caption.title, figures.label(worst));
     YearlyDowntimes {
         caption,

@@ -1,6 +1,6 @@
 //! The figure of `quorate plan`: availability by cost.
 
-use crate::diagnostic::Language;
+use crate::diagnostic::{Language, Wording};
 use crate::report::changes;
 use crate::report::pictures::plot::{Caption, Chart, Front, FrontPoint, Runs};
 use crate::report::text::forecast::Spread;
@@ -55,12 +55,7 @@ pub fn chart_in(report: &PlanReport, confidence: f64, language: Language) -> Opt
 
 /// The size of a design, and its changes in words.
 fn name(design: &DesignReport, language: Language) -> String {
-    let of_group =
-        |(group, count): &(String, u64)| text!("plan-group-size", language, group, count);
-    let size = match design.groups.len() {
-        0 | 1 => text!("plan-size", language, count = design.nodes),
-        _ => Vec::from_iter(design.groups.iter().map(of_group)).join(", "),
-    };
+    let size = design.size_text(Wording::neutral(language));
     let title = |id: &String| {
         let title = changes::title(id, &design.set, language);
         let mut title = title.unwrap_or_else(|| id.clone());

@@ -26,6 +26,7 @@ const REQUESTS: &str = "request_availability";
 #[derive(Clone, Copy)]
 pub struct Sample {
     point: u32,
+    /// The estimate, then the low and high end of its confidence interval.
     interval: [f32; 3],
     /// What lines and dots show: the forecast if there is one, else `interval`.
     band: [f32; 3],
@@ -303,15 +304,11 @@ impl<'a> Samples<'a> {
         }
         let (all, value) = (&self.values[path], &self.values[path][index]);
         let is_file = [SCENARIO, PROFILE, FAULTS].contains(&self.path(path));
-        match is_file
-            && all
-                .iter()
-                .filter(|other| stem(other) == stem(value))
-                .count()
-                == 1
-        {
-            true => stem(value),
-            false => value,
+        let namesakes = all.iter().filter(|other| stem(other) == stem(value));
+        if is_file && namesakes.count() == 1 {
+            stem(value)
+        } else {
+            value
         }
     }
 

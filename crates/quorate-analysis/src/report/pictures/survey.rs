@@ -195,19 +195,19 @@ impl Figures<'_> {
         let [x, y] =
             [0, 1].map(|axis| self.scale(&inputs[axes[axis]], style.labels[axis].as_ref()));
         let (x, y) = (x?, y?);
-        let named = |&(input, value): &(usize, usize)| match (
-            inputs[input].path.as_str(),
-            &inputs[input].values[value],
-        ) {
-            (SCENARIO, file) => file.trim_end_matches(".toml").to_owned(),
-            (path, value) => settings::with_value(path, value, language),
+        let named = |&(input, value): &(usize, usize)| {
+            let input = &inputs[input];
+            match (input.path.as_str(), &input.values[value]) {
+                (SCENARIO, file) => file.trim_end_matches(".toml").to_owned(),
+                (path, value) => settings::with_value(path, value, language),
+            }
         };
         let panel = |facet: Option<(usize, usize)>| {
             let mut at = vec![0.0; inputs.len()];
             for (input, value) in fixed.iter().chain(&facet) {
                 at[*input] = inputs[*input].coordinates[*value];
             }
-            let own_point = axes.map(|input| Some(position(&inputs[input], inputs[input].own?)));
+            let scenario_at = axes.map(|input| Some(position(&inputs[input], inputs[input].own?)));
             let winner_at = |x, y| {
                 let mut at = at.clone();
                 for (input, position) in axes.into_iter().zip([x, y]) {
@@ -216,7 +216,7 @@ impl Figures<'_> {
                 winner(self.survey.choice_at(&at))
             };
             let title = facet.as_ref().map(named).unwrap_or_default();
-            MapPanel::trace(title, [&x, &y], own_point, &winner_at)
+            MapPanel::trace(title, [&x, &y], scenario_at, &winner_at)
         };
         let panels = match panels {
             Some(input) => (0..inputs[input].values.len())

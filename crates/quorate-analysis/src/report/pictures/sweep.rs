@@ -123,16 +123,10 @@ fn by_service(
     has_bands: bool,
     language: Language,
 ) -> Vec<(String, ServiceLine)> {
-    let indices: Vec<BTreeMap<&str, usize>> = values
-        .iter()
-        .map(|values| {
-            values
-                .iter()
-                .zip(0..)
-                .map(|(v, i)| (unquoted(v), i))
-                .collect()
-        })
-        .collect();
+    let mut indices: Vec<BTreeMap<&str, usize>> = Vec::new();
+    for of_path in values {
+        indices.push(of_path.iter().map(|text| unquoted(text)).zip(0..).collect());
+    }
     // Where time availability hides failed requests, these get a line of their own.
     let hiding = rows
         .iter()

@@ -156,6 +156,7 @@ impl Chart {
                 false => stretched(1.0),
             };
         };
+        // Bisect for the largest stretch at which the chart still fits.
         let (mut low, mut high) = (0.0, 16.0);
         for _ in 0..12 {
             let middle = (low + high) / 2.0;

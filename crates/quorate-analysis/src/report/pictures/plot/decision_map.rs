@@ -46,7 +46,8 @@ impl Winner {
 #[derive(Clone, Debug)]
 pub(crate) struct MapPanel {
     title: String,
-    own_point: [Option<f64>; 2],
+    /// The x and y of the scenario as written. With only one of them, it is drawn as a line.
+    scenario_at: [Option<f64>; 2],
     verdicts: Regions<Winner>,
     /// `verdicts` with close calls merged into their design's region.
     choices: Regions<Winner>,
@@ -70,31 +71,32 @@ impl MapPanel {
     pub(crate) fn trace(
         title: String,
         axes: [&Scale; 2],
-        own_point: [Option<f64>; 2],
+        scenario_at: [Option<f64>; 2],
         winner: &dyn Fn(f64, f64) -> Winner,
     ) -> MapPanel {
         let axes = axes.map(Scale::without_inset);
         let verdicts = Regions::trace(&|x, y| winner(axes[0].value(x), axes[1].value(y)));
         MapPanel {
             title,
-            own_point: [0, 1].map(|axis| Some(axes[axis].position(own_point[axis]?, (0.0, 1.0)))),
+            scenario_at: [0, 1]
+                .map(|axis| Some(axes[axis].position(scenario_at[axis]?, (0.0, 1.0)))),
             choices: verdicts.merged(Winner::as_clear),
             verdicts,
         }
     }
 
-    fn is_own_outside(&self) -> bool {
-        self.own_point
+    fn is_scenario_outside(&self) -> bool {
+        self.scenario_at
             .iter()
             .flatten()
             .any(|share| (share - 0.5).abs() > 0.5 + 1e-9)
     }
 
-    fn visible_own(&self) -> [Option<f64>; 2] {
-        if self.is_own_outside() {
+    fn visible_scenario(&self) -> [Option<f64>; 2] {
+        if self.is_scenario_outside() {
             [None; 2]
         } else {
-            self.own_point
+            self.scenario_at
         }
     }
 
@@ -116,7 +118,9 @@ impl MapPanel {
                     .map(|(x, y)| ((x + 2.0).min(window.across.1), y));
                 let corners = lower.iter().chain(&lap).chain(upper.iter().rev());
                 scene.polygon(corners.copied().collect(), fill(*winner));
-                outlines.extend((run > 0).then_some(lower));
+                if run > 0 {
+                    outlines.push(lower);
+                }
             }
         }
         if self.verdicts.has(&Winner::is_close) {
@@ -128,6 +132,7 @@ impl MapPanel {
                     .map(fill)
             });
         }
+        // The vertical boundaries between sections.
         for pair in self
             .choices
             .columns
@@ -144,8 +149,8 @@ impl MapPanel {
         scene.outline(window.at(0.0, 1.0), window.at(1.0, 0.0), AXIS);
     }
 
-    fn draw_own(&self, scene: &mut Scene, window: Window) {
-        let ends = match self.visible_own() {
+    fn draw_scenario(&self, scene: &mut Scene, window: Window) {
+        let ends = match self.visible_scenario() {
             [Some(x), Some(y)] => return scene.bullseye(window.at(x, y)),
             [Some(x), None] => [window.at(x, 0.0), window.at(x, 1.0)],
             [None, Some(y)] => [window.at(0.0, y), window.at(1.0, y)],
@@ -158,7 +163,7 @@ impl MapPanel {
     /// The centre of the place in a region with the most room around a text, if the text fits.
     fn room_for(&self, half_width: f64, winner: Winner, window: Window) -> Option<Point> {
         const STEPS: u32 = 64;
-        let (marker, corner) = (self.visible_own(), window.at(0.0, 0.0));
+        let (marker, corner) = (self.visible_scenario(), window.at(0.0, 0.0));
         let in_shares = |x: f64, y: f64| window.shares((corner.0 + x, corner.1 - y));
         let fits = |(x, y): Point, margin: f64| {
             let half = in_shares(half_width + margin, 7.0 + margin);
@@ -184,6 +189,7 @@ impl MapPanel {
         for x in (0..STEPS).map(share) {
             for (_, [bottom, top]) in self.choices.spans(x).filter(|span| span.0 == winner) {
                 for centre in [0.5, 0.25, 0.75].map(|part| (x, bottom + part * (top - bottom))) {
+                    // The margin only grows, so a later centre wins only if it has more room.
                     while !covers_marker(centre) && fits(centre, margin) {
                         (best, margin) = (Some(centre), 1.15 * margin + 1.0);
                     }
@@ -255,7 +261,7 @@ impl DecisionMap {
         for (panel, window) in self.panels.iter().zip(&windows) {
             panel.draw_regions(&mut scene, *window, &|winner| self.fill(winner));
             self.draw_ticks(&mut scene, *window);
-            panel.draw_own(&mut scene, *window);
+            panel.draw_scenario(&mut scene, *window);
         }
         let mut key = self.name_regions(&mut scene, &windows);
         self.explain(&mut key, page.language);
@@ -331,14 +337,17 @@ impl DecisionMap {
             key.add(Picture::Blank, text!("figure-not-computed", language));
         }
         for (coordinates, picture) in [(2, Picture::Bullseye), (1, Picture::Dashes)] {
-            if any(&|panel| panel.visible_own().iter().flatten().count() == coordinates) {
+            if any(&|panel| panel.visible_scenario().iter().flatten().count() == coordinates) {
                 key.add(picture, text!("figure-map-own", language));
             }
         }
         if self.simulated.iter().any(|values| !values.is_empty()) {
             key.add(Picture::Pointer, text!("figure-map-simulated", language));
         }
-        let outside = self.panels.iter().filter(|panel| panel.is_own_outside());
+        let outside = self
+            .panels
+            .iter()
+            .filter(|panel| panel.is_scenario_outside());
         let titles = Vec::from_iter(outside.map(|panel| &*panel.title));
         let note = match titles.len() {
             0 => return,

@@ -6,6 +6,7 @@ use crate::report::text::numbers;
 /// Seconds in the year that "downtime per year" is counted in: 365.25 days, 8,766 hours.
 pub const SECONDS_PER_YEAR: f64 = 365.25 * 86_400.0;
 
+/// Each unit with the seconds from which it is used: its own length, but two years for `y`.
 const UNITS: [(f64, &str); 7] = [
     (365.0 * 86_400.0 * 2.0, "y"),
     (86_400.0, "d"),
@@ -65,11 +66,7 @@ fn three_digits(value: f64) -> String {
         v if v >= 9.995 => 1,
         _ => 2,
     };
-    let fixed = format!("{value:.decimals$}");
-    match fixed.contains('.') {
-        true => fixed.trim_end_matches('0').trim_end_matches('.').to_owned(),
-        false => fixed,
-    }
+    numbers::trimmed(format!("{value:.decimals$}"))
 }
 
 #[cfg(test)]

@@ -12,7 +12,7 @@ use super::scene::{Label, Scene};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::report::text::forecast::{Spread, probability_cell};
-use crate::report::text::numbers::{self, grouped, trimmed_percent};
+use crate::report::text::numbers::{self, trimmed_percent};
 
 /// Half the width of the bar of a forecast, in pixels.
 const HALF_BAR: f64 = 8.0;
@@ -162,7 +162,7 @@ impl Front {
             Some((range, _)) => (range.availability(language), range.downtime(language)),
             None => (numbers::availability(&estimate), duration::yearly(estimate)),
         };
-        let cost = format!("{} {}", money(point.cost), self.currency);
+        let cost = format!("{} {}", numbers::whole(point.cost), self.currency);
         let (name, downtime) = (&point.name, language.times(&downtime));
         let text = text!(
             "figure-design",
@@ -196,9 +196,4 @@ impl Front {
         key.add(Picture::Dashes, text!("figure-target", language, percent));
         key
     }
-}
-
-/// An amount in whole units, with thousands separators.
-fn money(amount: f64) -> String {
-    grouped(amount.max(0.0).round() as u64)
 }

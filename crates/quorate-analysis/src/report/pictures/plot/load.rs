@@ -17,6 +17,7 @@ const GAP: f64 = 84.0;
 const WIDEST: f64 = 48.0;
 /// More rows than this are too narrow to tell bars apart.
 const MAX_ROWS: usize = 64;
+/// Indices into [`LoadPoint::peak`] and into the palette.
 const MEAN: usize = 0;
 const WORST: usize = 1;
 
@@ -69,6 +70,12 @@ struct Frame {
 impl Frame {
     fn y(&self, utilisation: f64) -> f64 {
         self.bottom - (self.bottom - self.top) * (utilisation / self.max).min(1.0)
+    }
+
+    /// The middle and the width of the column for `lost` nodes, one of `count`.
+    fn column(&self, lost: usize, count: usize) -> (f64, f64) {
+        let pitch = (self.right - self.left) / count as f64;
+        (self.left + pitch * (lost as f64 + 0.5), pitch)
     }
 }
 
@@ -214,9 +221,8 @@ impl Load {
 }
 
 fn draw_point(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint) {
-    let part = (frame.right - frame.left) / count as f64;
-    let middle = frame.left + part * (point.lost as f64 + 0.5);
-    let width = bar_width(part);
+    let (middle, pitch) = frame.column(point.lost, count);
+    let width = bar_width(pitch);
     let bars = [
         (MEAN, middle - width / 2.0 - 1.0, point.mean),
         (WORST, middle + width / 2.0 + 1.0, point.worst),
@@ -237,7 +243,7 @@ fn draw_point(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint)
             figure(scene, percent(peak.max(now)), x, y, colour_of(bar));
         }
     }
-    let every = (24.0 / part).ceil().max(1.0) as usize;
+    let every = (24.0 / pitch).ceil().max(1.0) as usize;
     if point.lost.is_multiple_of(every) {
         let label = Label::centred(point.lost.to_string(), middle, frame.bottom + 22.0);
         scene.text(label);
@@ -246,17 +252,16 @@ fn draw_point(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint)
 
 /// The claimed value, left of the mean, which it is to be compared with.
 fn draw_documented(scene: &mut Scene, frame: &Frame, count: usize, point: &LoadPoint) {
-    let part = (frame.right - frame.left) / count as f64;
-    let middle = frame.left + part * (point.lost as f64 + 0.5);
+    let (middle, pitch) = frame.column(point.lost, count);
     if let Some(documented) = point.documented {
-        let at = (middle - bar_width(part) - 12.0, frame.y(documented));
+        let at = (middle - bar_width(pitch) - 12.0, frame.y(documented));
         scene.disc(at, 7.0, INK);
         scene.disc(at, 4.5, PAPER);
     }
 }
 
-fn bar_width(part: f64) -> f64 {
-    (0.39 * part).min(WIDEST)
+fn bar_width(pitch: f64) -> f64 {
+    (0.39 * pitch).min(WIDEST)
 }
 
 /// Draws a number above a bar, on a white patch so that no line crosses it.

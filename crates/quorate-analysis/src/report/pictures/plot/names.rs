@@ -3,7 +3,7 @@
 use super::font::{BOLD, Face, words};
 use super::key::{Key, Picture};
 use super::scene::{Mark, Scene};
-use crate::report::grouping::distinct;
+use crate::report::grouping::{distinct, find_or_push};
 
 /// Each name in at most `room` pixels. Names lose their ends, or else the words that they share.
 /// If that does not keep them apart, they are numbered and spelled out under the key.
@@ -38,14 +38,7 @@ pub(super) fn clip(
 }
 
 fn numbered(scene: &mut Scene, name: &str) -> String {
-    let index = scene
-        .numbered
-        .iter()
-        .take_while(|other| *other != name)
-        .count();
-    if index == scene.numbered.len() {
-        scene.numbered.push(name.to_owned());
-    }
+    let index = find_or_push(&mut scene.numbered, name.to_owned());
     format!("#{}", index + 1)
 }
 

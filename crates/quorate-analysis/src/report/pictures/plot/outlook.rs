@@ -145,6 +145,14 @@ impl Outlook {
                 scene.slanted(pair[0], pair[1], 2.5, colour);
             }
         }
+        self.draw_markers(scene, area, &mut key);
+        self.draw_labels(scene, area);
+        key
+    }
+
+    /// Marks one-off peaks, order dates and the first shortfall.
+    fn draw_markers(&self, scene: &mut Scene, area: &Area, key: &mut Key) {
+        let language = scene.language;
         // A short peak is a vertical line, which the step that it causes would hide.
         let spikes = self.demand.windows(3).filter(|three| {
             let is_short = area.at(three[2].day, 0.0).0 - area.at(three[0].day, 0.0).0 < 3.0;
@@ -174,8 +182,6 @@ impl Outlook {
             };
             key.add(Picture::Filled, text!("figure-shortfall", language, when));
         }
-        self.draw_labels(scene, area);
-        key
     }
 
     /// Names each step above its left corner, where there is room.

@@ -58,7 +58,9 @@ impl Phases {
     /// Lays the chart out; `None` unless some failover takes time.
     pub fn chart(self, language: Language) -> Option<Chart> {
         let longest = self.rows.iter().map(PhasesRow::total).fold(0.0, f64::max);
-        (longest > 0.0).then_some(())?;
+        if longest == 0.0 {
+            return None;
+        }
         let name = text!("figure-mean-failover", language);
         let scale = Scale::new(&name, Unit::Seconds, &[0.0, longest])?;
         let caption = self.caption.clone();

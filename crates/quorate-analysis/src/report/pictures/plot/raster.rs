@@ -25,6 +25,7 @@ fn resolution_chunk(dpi: f64) -> Vec<u8> {
     const METRE: u8 = 1;
     let per_metre = ((dpi / 0.0254).round() as u32).to_be_bytes();
     let body = [&b"pHYs"[..], &per_metre, &per_metre, &[METRE]].concat();
+    // The CRC-32 that ends every PNG chunk, computed bit by bit.
     let crc = !body.iter().fold(u32::MAX, |crc, byte| {
         let bit = |crc: u32, _| (crc >> 1) ^ (0xedb8_8320 * (crc & 1));
         (0..8).fold(crc ^ u32::from(*byte), bit)

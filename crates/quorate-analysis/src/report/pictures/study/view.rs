@@ -18,16 +18,11 @@ use crate::sort::Sort;
 /// The number of groups into which a tornado chart bins a path with many values.
 const GROUPS: usize = 5;
 
-/// 1 where more of what is shown is better, else -1.
-fn direction(measure: &str) -> f64 {
-    if is_nines(measure)
+/// Whether a higher value is better, as the measure is drawn.
+fn more_is_better(measure: &str) -> bool {
+    is_nines(measure)
         || ["up_at_end", "failover_success_rate"].contains(&measure)
         || measure.starts_with("failures_tolerated")
-    {
-        1.0
-    } else {
-        -1.0
-    }
 }
 
 /// A cost with its unit, in whole units unless it is small.
@@ -47,6 +42,7 @@ pub(super) struct View<'a> {
     pub all: &'a Samples<'a>,
     pub spec: &'a FigureSpec,
     pub style: FigureStyle,
+    /// The first row of the service, for what all its rows share.
     pub first: &'a Row,
     pub shown: Vec<Sample>,
     /// Points that have no value of the measure, such as a failover time without failovers.
@@ -113,7 +109,7 @@ impl View<'_> {
     }
 
     /// Panels of the measure against `x`.
-    fn over(
+    fn panels_against(
         &self,
         (name, unit): (&str, Unit),
         x: &dyn Fn(&Sample) -> f64,
@@ -132,11 +128,8 @@ impl View<'_> {
             xs.push(dot.x);
             ys.push(dot.y);
             if joined && has_forecast {
-                ys.extend(
-                    [dot.low, dot.high]
-                        .into_iter()
-                        .filter(|end| end.is_finite()),
-                );
+                let ends = [dot.low, dot.high].into_iter();
+                ys.extend(ends.filter(|end| end.is_finite()));
             } else if joined {
                 // An interval without an end does not stretch the axis.
                 ys.extend([dot.low.max(dot.y * 0.8), dot.high.min(dot.y * 1.2)]);
@@ -175,7 +168,7 @@ impl View<'_> {
             ..PanelOptions::default()
         };
         Some(
-            self.over((&name, unit), &at, panels, !all.study.is_sampled)?
+            self.panels_against((&name, unit), &at, panels, !all.study.is_sampled)?
                 .chart_with(&options),
         )
     }
@@ -187,22 +180,14 @@ impl View<'_> {
         } else {
             text!("figure-cost-in", language, unit)
         };
-        let mut panels = self.over(
+        let mut panels = self.panels_against(
             (&name, Unit::Number),
             &|sample| costs[sample.point()],
             None,
             false,
         )?;
         let dot = |sample: &Sample| sample.dot(self.spec.measure, costs[sample.point()]);
-        let score = |sample: &Sample| direction(self.spec.measure) * dot(sample).y;
-        let mut front = self.shown.clone();
-        front.retain(|sample| !self.all.ruled_out.points.contains(&sample.point()));
-        front.order_by(|a, b| {
-            costs[a.point()]
-                .total_cmp(&costs[b.point()])
-                .then_with(|| score(b).total_cmp(&score(a)))
-        });
-        front.dedup_by(|costlier, kept| score(costlier) <= score(kept));
+        let front = self.pareto_front(costs);
         // The axis also holds the error bars of the front.
         let bars = front.iter().map(dot).filter(|dot| !dot.is_bound);
         let ys = (self.shown.iter().map(|sample| dot(sample).y))
@@ -226,6 +211,22 @@ impl View<'_> {
             ));
         }
         Some(panels.chart())
+    }
+
+    /// The candidates that beat every cheaper one, the cheapest first.
+    fn pareto_front(&self, costs: &[f64]) -> Vec<Sample> {
+        let measure = self.spec.measure;
+        let sign: f64 = if more_is_better(measure) { 1.0 } else { -1.0 };
+        let score = |sample: &Sample| sign * sample.dot(measure, costs[sample.point()]).y;
+        let mut front = self.shown.clone();
+        front.retain(|sample| !self.all.ruled_out.points.contains(&sample.point()));
+        front.order_by(|a, b| {
+            costs[a.point()]
+                .total_cmp(&costs[b.point()])
+                .then_with(|| score(b).total_cmp(&score(a)))
+        });
+        front.dedup_by(|costlier, kept| score(costlier) <= score(kept));
+        front
     }
 
     /// The measure at a sample, with the digits that its interval supports.
@@ -265,7 +266,7 @@ impl View<'_> {
             caption: self.caption(&text!("figure-sensitivity", language, measure = words)),
             scale: self.scale(0, &words, unit, &ends)?,
             middle: self.mean(&self.shown),
-            more_is_better: direction(self.spec.measure) > 0.0,
+            more_is_better: more_is_better(self.spec.measure),
             swings,
         };
         Some(tornado.chart())
@@ -279,7 +280,8 @@ impl View<'_> {
             / samples.len() as f64
     }
 
-    /// None where the path has one value only.
+    /// The lowest and highest mean among the values of a path, which are binned by rank if they
+    /// are many. None where the path has one value only.
     fn swing(&self, path: usize) -> Option<Swing> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(path));
         let index = |sample: &Sample| all.level(sample, Some(path));
