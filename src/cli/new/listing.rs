@@ -50,7 +50,7 @@ fn add_overview(document: &mut Document) {
     }
     document.heading(message("listing-families"));
     for (family, title) in library::families() {
-        document.labelled(label(family), title);
+        document.labelled(label(family), *title);
     }
     document.line(message("listing-family"));
 }

@@ -197,7 +197,7 @@ mod tests {
     fn an_outline_entry_continues_after_its_label() {
         let long = "x".repeat(90);
         assert_eq!(
-            outline_entry(&format!("db    {long} etcd"), 2),
+            labelled_paragraph("db    ", &format!("{long} etcd"), 2),
             format!("  db    {long}\n        etcd\n")
         );
     }
