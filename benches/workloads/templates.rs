@@ -18,7 +18,9 @@ pub fn print() {
     println!("a unit is {unit_s:.2} s");
     println!("{:20} {:>7} {:>7} {:>7}", "run", "units", "error", "gain");
     let mut gains = Vec::new();
-    for name in TEMPLATES.iter().map(|one| one.name) {
+    // A managed service is solved exactly, so it has no error to compare.
+    for template in TEMPLATES.iter().filter(|template| template.has_nodes()) {
+        let name = template.name;
         let file = written(name);
         let (took_s, result) = quorate(&["run", &file, "--format", "json"]);
         let gain = cost(&file, Some(PLAIN_RUNS)) / cost(&file, None);
@@ -39,7 +41,7 @@ pub fn print_comparisons() {
     let unit_s = 1e8 / by_hand::w1_in_an_array(30_000_000);
     println!("{:20} {:>7} {:>7}", "compare", "s", "units");
     let mut all = Vec::new();
-    for name in TEMPLATES.iter().map(|one| one.name) {
+    for name in TEMPLATES.iter().map(|template| template.name) {
         let file = written(name);
         let text = std::fs::read_to_string(folder().join(&file)).expect("it was written");
         if text

@@ -152,22 +152,22 @@ fn find_out(scenarios: &[&str]) {
 }
 
 #[derive(Deserialize)]
-struct NoProgress {
+struct SingleEngine {
     scenario: String,
     engine: String,
     reason: String,
 }
 
 /// The shipped scenarios that a single engine answers, each with the reason.
-fn alone() -> Vec<NoProgress> {
+fn alone() -> Vec<SingleEngine> {
     let text = include_str!("../data/verify.toml");
-    let mut table: BTreeMap<String, Vec<NoProgress>> = toml::from_str(text).expect("the table");
+    let mut table: BTreeMap<String, Vec<SingleEngine>> = toml::from_str(text).expect("the table");
     table.remove("alone").expect("a list")
 }
 
 #[test]
 fn who_is_alone_is_shipped_and_has_a_reason() {
-    for NoProgress {
+    for SingleEngine {
         scenario,
         engine,
         reason,

@@ -48,9 +48,9 @@ fn rates() -> [Rates; 2] {
     toml::from_str::<References>(text).expect("TOML").rates
 }
 
-/// The templates of one cluster. The others combine these, and have no reference.
+/// The templates that have a reference. `.ci/long incidents` compares all with shorter simulations.
 fn clusters(rates: &Rates) -> impl Iterator<Item = &'static Template> {
-    (TEMPLATES.iter()).filter(|one| rates.downtime.contains_key(one.name))
+    (TEMPLATES.iter()).filter(|template| rates.downtime.contains_key(template.name))
 }
 
 fn design(template: &Template, rates: &Rates) -> Scenario {
