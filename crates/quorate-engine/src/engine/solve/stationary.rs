@@ -560,13 +560,13 @@ mod tests {
 
     #[test]
     fn the_error_is_that_of_the_least_accurate_class() {
-        let (rare, frequent) = (error_of_classes(&[0.01]), error_of_classes(&[0.1]));
+        let (rare, frequent) = (error_of_classes(&[0.1]), error_of_classes(&[0.2]));
         assert!(
             rare > 0.0 && frequent > 0.0 && rare != frequent,
             "{rare:e} {frequent:e}"
         );
-        assert_eq!(error_of_classes(&[0.01, 0.1]), rare.max(frequent));
-        assert_eq!(error_of_classes(&[0.1, 0.01]), rare.max(frequent));
+        assert_eq!(error_of_classes(&[0.1, 0.2]), rare.max(frequent));
+        assert_eq!(error_of_classes(&[0.2, 0.1]), rare.max(frequent));
     }
 
     #[test]
