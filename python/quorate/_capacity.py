@@ -188,7 +188,7 @@ def capacity(
     `cost` replaces the built-in price list. The other arguments are those of `load`.
     """
     options = given(
-        lost=whole("lost", lost),
+        lost=lost if isinstance(lost, str) else whole("lost", lost),
         years=years,
         lead_time=None if lead_time is None else _lead_times(lead_time),
         cover=cover,
