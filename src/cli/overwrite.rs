@@ -2,6 +2,7 @@
 
 use super::{Failure, invocation};
 use quorate_analysis::report::files::replace::replace;
+use quorate_analysis::report::files::trace;
 use serde_json::{Map, Value};
 use std::path::Path;
 
@@ -60,9 +61,8 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
 
 /// Guesses from the contents and the extension whether `old` is a result of the same kind as `new`.
 fn is_same_kind(path: &Path, old: &[u8], new: &[u8]) -> bool {
-    let is_binary = |bytes: &[u8]| bytes.iter().any(|byte| *byte < b'\t');
-    if is_binary(new) {
-        return is_binary(old);
+    if !new.is_empty() && trace::is_encoded(new) {
+        return trace::is_encoded(old);
     }
     let [old, new] = [old, new].map(String::from_utf8_lossy);
     let has_ending = |ending: &str| path.extension().is_some_and(|actual| actual == ending);

@@ -596,4 +596,12 @@ fn a_trace_replaces_an_earlier_trace_but_no_input() {
     for path in [&script, &other] {
         assert_eq!(std::fs::read_to_string(path).unwrap(), text);
     }
+    let utf16 = Vec::from_iter(text.encode_utf16().flat_map(u16::to_le_bytes));
+    // The last one is valid Protobuf.
+    for bytes in [&utf16[..], b"\x89PNG\r\n\x1a\n\0\0", b"\x10\x01"] {
+        std::fs::write(&other, bytes).unwrap();
+        let refused = program::run(&["replay", TWO, &script, "--trace", &other]);
+        assert_eq!(refused.code, Some(2));
+        assert_eq!(std::fs::read(&other).unwrap(), bytes);
+    }
 }

@@ -106,6 +106,13 @@ pub fn encode(timeline: &Timeline) -> Vec<u8> {
     writer.trace().encode_to_vec()
 }
 
+/// Whether [`encode`] could have written these bytes.
+#[doc(hidden)]
+pub fn is_encoded(bytes: &[u8]) -> bool {
+    // Decoding skips unknown fields, so other files can decode too.
+    Trace::decode(bytes).is_ok_and(|trace| trace.encode_to_vec() == bytes)
+}
+
 fn nanoseconds(t_s: f64) -> u64 {
     (t_s.max(0.0) * 1e9).round() as u64
 }
