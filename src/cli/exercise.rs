@@ -10,6 +10,7 @@ mod scores;
 mod sheet;
 mod source_map;
 
+use super::interrupted::marked_json;
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
@@ -94,19 +95,15 @@ pub fn exercise(arguments: &ExerciseArguments) -> Outcome {
     }
 }
 
-/// Reads a built-in exercise, or else the file of that name.
-fn load(name: &str) -> Result<Exercise, Failure> {
-    let exercise = match exercise::shipped_text(name) {
-        Some(text) => Exercise::read(name, text)?,
-        None if Path::new(name).exists() => {
-            Exercise::read(name, &read_text(Path::new(name))?).map_err(Failure::Other)?
-        }
-        None => {
-            let message = format!("there is no exercise {name}; `quorate exercise` lists them");
-            return Err(Failure::Other(message));
-        }
-    };
-    Ok(exercise)
+/// The text of a built-in exercise, or else of the file of that name.
+fn text_of(name: &str) -> Result<String, String> {
+    match exercise::shipped_text(name) {
+        Some(text) => Ok(text.to_owned()),
+        None if Path::new(name).exists() => read_text(Path::new(name)),
+        None => Err(format!(
+            "there is no exercise or file {name}; `quorate exercise` lists the exercises"
+        )),
+    }
 }
 
 /// The student who answers: `--student`, or else the owner of the results file.
@@ -129,7 +126,7 @@ fn student_name(arguments: &ExerciseArguments) -> Result<String, Failure> {
 /// Asks the question, then grades and saves the answer.
 fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Outcome {
     let is_json = arguments.format == AnswerFormat::Json;
-    let exercise = load(name)?;
+    let exercise = Exercise::read(name, &text_of(name)?)?;
     // Checked before the answer is shown, so that a refusal does not cost the first attempt.
     let student = &student_name(arguments)?;
     let assigned = variation_of(student, exercise.variations());
@@ -154,7 +151,7 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
     if !is_json {
         output::print(&report::question_with_help(task, &key.form.help))?;
     } else if arguments.answer.is_none() {
-        output::print(&json::indented(&output_json))?;
+        output::print(&marked_json(&output_json))?;
         return Ok(Ending::Ok);
     }
     let answer = match &arguments.answer {
@@ -179,7 +176,7 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
         output_json["timeline"] = timeline.lines().collect::<Vec<_>>().into();
         output_json["explanation"] = task.explanation.as_str().into();
         output_json["rule"] = task.rule.as_str().into();
-        output::print(&json::indented(&output_json))?;
+        output::print(&marked_json(&output_json))?;
     } else {
         output::print(&report::verdict(
             task,

@@ -4,14 +4,12 @@ use super::source_map;
 use crate::cli::progress::{self, Progress};
 use crate::cli::{Failure, say};
 use crate::lab::answer::{SCENARIO, SCRIPT, TaskError};
-use crate::lab::exercise::{self, Exercise};
+use crate::lab::exercise::Exercise;
 use crate::lab::key::Key;
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::Files;
-use quorate_core::scenario::disk::read_text;
 use quorate_core::scenario::document::{self, Item, Value};
 use quorate_core::scenario::error::ScenarioError;
-use std::path::Path;
 
 /// The fields that have a template for each language.
 const TEXTS: [&str; 6] = [
@@ -41,16 +39,7 @@ impl ExerciseFile {
 
     /// A built-in exercise, or else a file.
     pub(super) fn find(name: &str) -> Result<ExerciseFile, Failure> {
-        match exercise::shipped_text(name) {
-            Some(text) => ExerciseFile::parse(name, text),
-            None if Path::new(name).exists() => {
-                ExerciseFile::parse(name, &read_text(Path::new(name))?)
-            }
-            None => Err(format!(
-                "there is no exercise or file {name}; `quorate exercise` lists the exercises"
-            )
-            .into()),
-        }
+        ExerciseFile::parse(name, &super::text_of(name)?)
     }
 
     fn parse(name: &str, text: &str) -> Result<ExerciseFile, Failure> {
