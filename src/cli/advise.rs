@@ -13,6 +13,7 @@ use quorate_analysis::report::changes;
 use quorate_analysis::report::text::advise as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::advise as summary;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 #[cfg(not(test))]
@@ -66,6 +67,7 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     let mut report = api::advise(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
+    let json = LazyCell::new(|| marked_json(&report));
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,
@@ -74,13 +76,13 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             Some(next(arguments, &report)),
         ),
-        Format::Json => marked_json(&report),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("advise.json", &marked_json(&report))?;
+        output.text("advise.json", &json)?;
     }
-    match (report.interrupted, report.failure) {
+    match (report.interrupted, &report.failure) {
         (true, _) => Ok(Ending::Interrupted),
         (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
         (false, None) => Ok(Ending::Ok),

@@ -13,6 +13,7 @@ use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::capacity as text;
 use quorate_analysis::report::text::summary::capacity as summary;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Arguments of `quorate capacity`.
@@ -76,6 +77,7 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
     let mut plan = api::capacity(&design, &options, &Progress::new(design.name(), true))?;
     invocation::record(&mut plan.settings);
 
+    let json = LazyCell::new(|| marked_json(&plan));
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
             arguments.format,
@@ -84,11 +86,11 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
             |wording| summary::of(&plan, wording),
             Some(next(arguments, &plan).without_superseded(design.scenario())),
         ),
-        Format::Json => marked_json(&plan),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&plan),
     })?;
     if let Some(output) = output {
-        output.text("capacity.json", &marked_json(&plan))?;
+        output.text("capacity.json", &json)?;
         output.text("capacity.csv", &text::csv(&plan))?;
         output.charts(&[(
             "capacity",

@@ -16,6 +16,7 @@ use quorate_analysis::report::escape::shell_word;
 use quorate_analysis::report::text::claims as text;
 use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 
 /// The name of the result in the output folder.
@@ -70,6 +71,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
     for claim in &mut report.claims {
         add_commands(claim, arguments.output.out.as_deref());
     }
+    let json = LazyCell::new(|| marked_json(&report));
     output::print(&match arguments.output.format {
         Format::Human if arguments.timelines => {
             presentation::in_full(Format::Human, &[&WithTimelines(&report)])
@@ -81,7 +83,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report),
         ),
-        Format::Json => marked_json(&report),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
     })?;
     if let (Some(output), Some(folder)) = (output, &arguments.output.out) {
@@ -92,7 +94,7 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
                 earlier.display()
             ));
         } else {
-            write(&output, &report)?;
+            write(&output, &report, &json)?;
         }
     }
     let refuted = report
@@ -121,8 +123,8 @@ fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
     Some(next.keeping(&["seed", "replications", "plays", "effort", "lang"]))
 }
 
-fn write(output: &Output, report: &ClaimsReport) -> Result<(), Failure> {
-    output.text(RESULT, &marked_json(report))?;
+fn write(output: &Output, report: &ClaimsReport, json: &str) -> Result<(), Failure> {
+    output.text(RESULT, json)?;
     for claim in &report.claims {
         for (kind, example) in claim.examples() {
             output.text(&script_name(kind, &claim.id), &example.script)?;

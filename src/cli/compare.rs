@@ -11,6 +11,7 @@ use crate::api::{self, CompareOptions, Comparison, Design};
 use clap::Args;
 use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::pictures;
+use std::cell::LazyCell;
 
 use quorate_analysis::report::text::summary::compare as summary;
 
@@ -99,6 +100,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     };
     let rows = || csv::replications(&compared.comparison.designs);
     let decision = compared.decision.as_ref();
+    let json = LazyCell::new(|| marked_json(&compared));
     output::print(&match format {
         Format::Human | Format::Md => {
             let summary = compared.summary(presentation::wording());
@@ -115,11 +117,10 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
                 next(arguments, &designs, &shown),
             )
         }
-        Format::Json => marked_json(&compared),
+        Format::Json => json.clone(),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        let json = marked_json(&compared);
         output.text("compare.json", &json)?;
         output.text("replications.csv", &rows())?;
         let chart =

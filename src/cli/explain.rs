@@ -13,6 +13,7 @@ use clap::Args;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::text::{self, summary};
 use quorate_core::diagnostic::Diagnosed;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Arguments of `quorate explain`.
@@ -130,6 +131,7 @@ fn one_outage(
     let language = presentation::language();
     let labels = |service: &str| design.label(service, language).to_owned();
     let next = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
+    let json = LazyCell::new(|| marked_json(&report));
     output::print(&match arguments.output.format {
         // The summary shows no signals.
         Format::Human if arguments.all => presentation::in_full(Format::Human, &[&report]),
@@ -140,11 +142,11 @@ fn one_outage(
             |wording| summary::outage::of(&report, &labels, wording),
             Some(next.option("service", &report.service).keeping(&["lang"])),
         ),
-        Format::Json => marked_json(&report),
+        Format::Json => json.clone(),
         Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
     })?;
     if let Some(output) = output {
-        output.text("explain.json", &marked_json(&report))?;
+        output.text("explain.json", &json)?;
         output.bytes("outage.perfetto-trace", &trace::encode(&report.timeline))?;
         say::note("open outage.perfetto-trace in ui.perfetto.dev");
     }

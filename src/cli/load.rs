@@ -18,6 +18,7 @@ use quorate_analysis::report::text::summary::{load as summary, loads};
 use quorate_core::scenario::{Scenario, units};
 use quorate_runner::experiment::load::state::{State, first_problem};
 use quorate_runner::runner::outcome::SCHEMA;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 pub use crate::api::LossOrder;
@@ -77,6 +78,7 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
     let mut capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
     invocation::record(&mut capacity.settings);
 
+    let json = LazyCell::new(|| marked_json(&capacity));
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
             arguments.format,
@@ -85,11 +87,11 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
             |wording| summary::of(&capacity, wording),
             Some(next(arguments, &capacity, design.scenario())),
         ),
-        Format::Json => marked_json(&capacity),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&capacity),
     })?;
     if let Some(output) = output {
-        output.text("load.json", &marked_json(&capacity))?;
+        output.text("load.json", &json)?;
         output.text("load.csv", &text::csv(&capacity))?;
         if let Some(chart) = pictures::load::chart_in(&capacity, presentation::language()) {
             output.chart("load", &chart)?;

@@ -13,6 +13,7 @@ use clap::Args;
 use quorate_analysis::report::pictures::plan::chart_in;
 use quorate_analysis::report::text::plan as text;
 use quorate_analysis::report::text::summary::plan as summary;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Arguments of `quorate plan`.
@@ -108,6 +109,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let mut report = api::plan(&design, &options, &progress)?;
     invocation::record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
+    let json = LazyCell::new(|| marked_json(&report));
     output::print(&match arguments.output.format {
         Format::Human | Format::Md => presentation::text(
             arguments.output.format,
@@ -116,18 +118,18 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
             |wording| summary::of(&report, wording),
             next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
         ),
-        Format::Json => marked_json(&report),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&report),
     })?;
     if let Some(output) = output {
-        output.text("plan.json", &marked_json(&report))?;
+        output.text("plan.json", &json)?;
         let front = |confidence| chart_in(&report, confidence, presentation::language());
         if let Some(chart) = report.confidence().and_then(front) {
             output.chart("pareto", &chart)?;
         }
     }
     let is_missed = report.required_probability.is_some() && report.best.is_none();
-    match (report.interrupted, report.failure) {
+    match (report.interrupted, &report.failure) {
         (true, _) => Ok(Ending::Interrupted),
         (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
         (false, None) if is_missed => Ok(Ending::Refuted),

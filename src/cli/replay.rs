@@ -15,6 +15,7 @@ use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{replay as text, replay_load, summary};
 use quorate_core::diagnostic::Diagnostic;
+use std::cell::LazyCell;
 use std::path::PathBuf;
 
 /// Arguments of `quorate replay`.
@@ -91,6 +92,7 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
         false => "explore",
     };
     let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
+    let json = LazyCell::new(|| marked_json(&replay));
     output::print(&match arguments.format {
         // The summary shows no signals.
         Format::Human if arguments.all => presentation::in_full(Format::Human, &[&replay]),
@@ -101,18 +103,18 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
             |wording| summary::replay::of(&replay, &labels, has_operators, wording),
             Some(next.keeping(&["lang"])),
         ),
-        Format::Json => marked_json(&replay),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&replay.timelines),
     })?;
     if let Some(folder) = folder {
-        write(&folder, &replay)?;
+        write(&folder, &replay, &json)?;
     }
     say::diagnostics_of_result(&replay.diagnostics);
     Ok(Ending::ok_unless_interrupted(replay.interrupted))
 }
 
-fn write(folder: &Output, replay: &Replay) -> Result<(), Failure> {
-    folder.text("replay.json", &marked_json(replay))?;
+fn write(folder: &Output, replay: &Replay, json: &str) -> Result<(), Failure> {
+    folder.text("replay.json", json)?;
     folder.text("replay.csv", &text::csv(&replay.timelines))?;
     let Some(timeline) = replay
         .timelines

@@ -11,6 +11,7 @@ use clap::Args;
 use quorate_analysis::report::files::csv;
 use quorate_analysis::report::text::summary::{self, claim};
 use quorate_runner::runner::RunOutcome;
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 use std::slice;
 
@@ -55,6 +56,7 @@ pub fn run(arguments: &RunArguments) -> Outcome {
     invocation::record(&mut run.settings);
     let shown = arguments.services.shown(&run.outcome);
     let rows = || csv::replications(slice::from_ref(&run.outcome));
+    let json = LazyCell::new(|| marked_json(&run));
     output::print(&match format {
         Format::Human | Format::Md => presentation::text(
             format,
@@ -63,11 +65,11 @@ pub fn run(arguments: &RunArguments) -> Outcome {
             |wording| summary::run::of(&shown, wording),
             next(arguments, &shown),
         ),
-        Format::Json => marked_json(&run),
+        Format::Json => json.clone(),
         Format::Csv => rows(),
     })?;
     if let Some(output) = output {
-        output.text("run.json", &marked_json(&run))?;
+        output.text("run.json", &json)?;
         output.text("replications.csv", &rows())?;
         output.plots(slice::from_ref(&shown))?;
     }

@@ -11,6 +11,7 @@ use crate::cli::{Ending, Outcome, invocation, presentation, say};
 use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{measured as text, summary};
+use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 
 const HEADING: &str = "Comparing with a drill";
@@ -82,6 +83,7 @@ pub(super) fn compare(
 
     let service = design.label(&result.service, presentation::language());
     let details = summary::measured::details(&result, service, presentation::wording());
+    let json = LazyCell::new(|| marked_json(&result));
     output::print(&match arguments.format {
         Format::Human | Format::Md => presentation::text(
             arguments.format,
@@ -90,7 +92,7 @@ pub(super) fn compare(
             |wording| summary::measured::of(&result, service, wording),
             None,
         ),
-        Format::Json => marked_json(&result),
+        Format::Json => json.clone(),
         Format::Csv => text::csv(&result),
     })?;
     // The text has the warnings already.
@@ -102,7 +104,7 @@ pub(super) fn compare(
     .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
     .for_each(say::diagnostic);
     if let Some(folder) = folder {
-        folder.text("measured.json", &marked_json(&result))?;
+        folder.text("measured.json", &json)?;
         folder.text("measured.csv", &text::csv(&result))?;
         folder.charts(&[(
             "measured",
