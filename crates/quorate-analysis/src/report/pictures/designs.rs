@@ -91,8 +91,11 @@ impl<'a> Figures<'a> {
 
     fn caption(&self, code: &str) -> Caption {
         let (designs, first, language) = (self.designs, &self.designs[0], self.language);
+        let is_uniform = designs.iter().all(|design| {
+            (design.replications, design.horizon_years) == (first.replications, first.horizon_years)
+        });
         let runs = Runs {
-            count: first.replications,
+            count: if is_uniform { first.replications } else { 0 },
             years: Some(first.horizon_years),
             is_per_point: false,
         };

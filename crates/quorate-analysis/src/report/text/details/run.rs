@@ -28,11 +28,7 @@ impl Details for RunOutcome {
                 .line(message("details-run-no-service").value("design", &self.scenario));
         }
         let designs = slice::from_ref(self);
-        document.line(format!(
-            "{}: {}",
-            self.scenario,
-            method(self).text(document.wording())
-        ));
+        add_method(document, self);
         add_tables(document, designs);
         add_statistics(document, self);
         add_remarks(document, designs);
@@ -44,16 +40,31 @@ impl Details for Comparison {
         let Some(first) = self.designs.first() else {
             return;
         };
-        document.line(
-            message("details-run-designs")
-                .value("count", self.designs.len())
-                .value("method", method(first)),
-        );
+        if self
+            .designs
+            .iter()
+            .all(|design| method(design) == method(first))
+        {
+            document.line(
+                message("details-run-designs")
+                    .value("count", self.designs.len())
+                    .value("method", method(first)),
+            );
+        } else {
+            self.designs
+                .iter()
+                .for_each(|design| add_method(document, design));
+        }
         add_tables(document, &self.designs);
         add_differences(document, self);
         add_remarks(document, &self.designs);
         document.sentences(conclusions::more_is_worse(self, document.wording()));
     }
+}
+
+fn add_method(document: &mut Document, design: &RunOutcome) {
+    let method = method(design).text(document.wording());
+    document.line(format!("{}: {method}", design.scenario));
 }
 
 /// Adds the tables that one design and several have in common.
