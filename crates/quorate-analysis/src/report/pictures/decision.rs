@@ -64,11 +64,7 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
         money(design.cost_per_year)
     }));
     if price.is_some() {
-        // Rounded as in the table.
-        let total = |design: &DesignFigures, _| {
-            let total = design.total_cost_per_year;
-            money(total.map(|total| numbers::rounded(total, 3)))
-        };
+        let total = |design: &DesignFigures, _| money(table::total_cost(decision, design));
         panels.push(panel("figure-total-cost", Unit::Number, None, &total));
     }
     let (service, is_by_requests) = (&document.service, decision.is_by_requests);
@@ -176,6 +172,13 @@ fn utilisation(design: &DesignFigures, language: Language) -> Reading {
 }
 
 fn load_factor(design: &DesignFigures, language: Language) -> Reading {
-    let absent = text!("figure-no-survivor", language);
-    plain(design.load_factor_one_lost, numbers::factor, absent)
+    let absent = match design.load_factor_one_lost {
+        Some(_) => text!("figure-down", language),
+        None => text!("figure-no-survivor", language),
+    };
+    plain(
+        table::surviving_load_factor(design),
+        numbers::factor,
+        absent,
+    )
 }

@@ -225,9 +225,7 @@ impl Table<'_> {
         mark(message("decision-load-brief"), |design| {
             design.utilisation_one_lost
         });
-        mark(message("decision-load-factor-brief"), |design| {
-            design.load_factor_one_lost
-        });
+        mark(message("decision-load-factor-brief"), surviving_load_factor);
         mark(cost, |design| design.cost_per_year);
     }
 
@@ -363,7 +361,7 @@ impl Table<'_> {
                 message("decision-load-factor"),
                 message("decision-load-factor-brief"),
             ],
-            |design| design.load_factor_one_lost.map(numbers::factor),
+            |design| surviving_load_factor(design).map(numbers::factor),
         );
     }
 
@@ -479,17 +477,7 @@ impl Table<'_> {
         let titles = ["decision-total", "decision-total-brief"];
         let titles = titles.map(|code| message(code).value("price", &price));
         self.add(Decisive, titles, |design| {
-            let yearly = design
-                .downtime_s_per_year
-                .map(|time| time.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
-            let error = downtime_cost(
-                decision.downtime_cost_per_hour?,
-                design.failed_share.or(yearly)?.half_width(),
-            );
-            Some(money(numbers::supported(
-                design.total_cost_per_year?,
-                error,
-            )))
+            total_cost(decision, design).map(money)
         });
         let titles = [
             message("decision-break-even"),
@@ -561,6 +549,24 @@ impl Table<'_> {
             });
         }
     }
+}
+
+/// The cost of machines and downtime, rounded to the digits that its interval supports.
+pub(crate) fn total_cost(decision: &Decision, design: &DesignFigures) -> Option<f64> {
+    let unavailability = design
+        .downtime_s_per_year
+        .map(|time| time.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
+    let error = downtime_cost(
+        decision.downtime_cost_per_hour?,
+        design.failed_share.or(unavailability)?.half_width(),
+    );
+    Some(numbers::supported(design.total_cost_per_year?, error))
+}
+
+/// The load factor of the survivors, unless the loss of a node stops the service.
+pub(crate) fn surviving_load_factor(design: &DesignFigures) -> Option<f64> {
+    let is_down = design.failures_tolerated == Some(0) && design.failover_s.p50.is_none();
+    design.load_factor_one_lost.filter(|_| !is_down)
 }
 
 /// A utilisation with its resource, where a design has more than its processors to run out of.
