@@ -13,9 +13,11 @@ use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_analysis::report::text::survey;
 use quorate_analysis::report::text::sweep::distinct_labels;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
+use quorate_core::scenario::Scenario;
 use quorate_core::scenario::study::{FAULTS, PROFILE, SCENARIO};
 use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
+use quorate_runner::runner::outcome::is_static_model;
 use std::collections::BTreeSet;
 
 const MAX_LINES: usize = 30;
@@ -117,6 +119,18 @@ fn method_legend(scores: &Scores<'_>, table: &SummaryTable, sample: &Row) -> Vec
 fn warn_of_points(summary: &mut Summary, scores: &Scores<'_>) {
     if scores.points_with_warnings > 0 {
         summary.caution(&message("sweep-warnings").value("count", scores.points_with_warnings));
+    }
+    // There is one scenario for each file, which another profile would change.
+    let scenarios = scores.space.scenarios;
+    let varies_profile = scores
+        .space
+        .columns
+        .paths()
+        .iter()
+        .any(|path| path == PROFILE);
+    let is_static = |scenario: &Scenario| scenario.arithmetic.unwrap_or(is_static_model(scenario));
+    if !scenarios.is_empty() && !varies_profile && scenarios.iter().all(is_static) {
+        summary.caution(&message("run-static-model"));
     }
 }
 

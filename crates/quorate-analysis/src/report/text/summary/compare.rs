@@ -427,6 +427,9 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
             summary.caution(caution);
         }
     }
+    if designs.iter().all(RunOutcome::is_arithmetic) {
+        summary.caution(&message("run-static-model"));
+    }
 }
 
 /// Names the designs without uncertainty, if others have a forecast.
