@@ -5,7 +5,7 @@ use super::chronicle::{Chronicle, Incident};
 use super::event_loop::EventLoop;
 use super::load::dynamics::Sample;
 use super::replication_lag::DataLoss;
-use super::why::{Held, RuleFinder};
+use super::why::{Held, RuleFinder, false_condition, is_cut_off};
 use crate::automaton::{Nanos, NodeSet, Reason, Saying, SetId, State};
 use crate::diagnostic::{Language, Wording};
 use crate::model::Model;
@@ -119,6 +119,8 @@ struct RuleTracker<const W: usize> {
     queried_at: Nanos,
     /// Rules that applied at the last query.
     reported: Vec<RuleId>,
+    /// Services that clients could not reach at the last query.
+    cut_off: Vec<usize>,
 }
 
 /// Identity of a rule: its automaton and its statement.
@@ -236,6 +238,7 @@ impl<const W: usize> RuleTracker<W> {
             is_due: true,
             queried_at: Nanos::ZERO,
             reported: Vec::new(),
+            cut_off: Vec::new(),
         }
     }
 
@@ -247,8 +250,13 @@ impl<const W: usize> RuleTracker<W> {
             self.state.copy_from(event_loop.state());
         }
         let mut held: Vec<(RuleId, Held<'_, W>, Vec<usize>)> = Vec::new();
+        let mut cut_off = Vec::new();
         for &service in down {
-            for rule in self.why.reasons(model, service, &mut self.state) {
+            let rules = self.why.reasons(model, service, &mut self.state);
+            if rules.is_empty() && is_cut_off(model, service, &self.state) {
+                cut_off.push(service);
+            }
+            for rule in rules {
                 let saying = (rule.by, rule.reason.saying());
                 match held.iter_mut().find(|(other, ..)| *other == saying) {
                     Some((.., services)) if services.contains(&service) => {}
@@ -264,7 +272,11 @@ impl<const W: usize> RuleTracker<W> {
             }
             reported.push(saying);
         }
-        self.reported = reported;
+        let newly_cut_off = cut_off
+            .iter()
+            .filter(|service| !self.cut_off.contains(service));
+        new_rules.extend(newly_cut_off.map(|&service| missing(model, service, &self.state, at)));
+        (self.reported, self.cut_off) = (reported, cut_off);
         new_rules
     }
 
@@ -312,15 +324,14 @@ fn missing<const W: usize>(
     state: &State<W>,
     at: Nanos,
 ) -> Rule<W> {
-    let blame = &model.services()[service].blame;
-    let condition = &blame.causes()[blame.cause(state)];
+    let condition = false_condition(model, service, state);
     Rule {
         at,
         part: model.services()[service].name.clone(),
         says: format!("the condition on `{condition}` is not met"),
         nodes: NodeSet::EMPTY,
         services: vec![service],
-        at_end: true,
-        source: RuleSource::Condition(condition.clone()),
+        at_end: false,
+        source: RuleSource::Condition(condition.to_owned()),
     }
 }

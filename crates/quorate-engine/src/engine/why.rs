@@ -243,3 +243,36 @@ fn ones(mut bits: u128) -> impl Iterator<Item = usize> {
         (index < 128).then_some(index)
     })
 }
+
+/// The signal of the nodes that clients can reach.
+const REACHABLE: &str = "net.clients";
+
+/// Whether a service that is down works on the far side of a partition.
+pub(super) fn is_cut_off<const W: usize>(
+    model: &Model<W>,
+    service: usize,
+    state: &State<W>,
+) -> bool {
+    let blame = &model.services()[service].blame;
+    let signal = model
+        .registry()
+        .signal_named(&blame.causes()[blame.cause(state)]);
+    let working = signal.map_or(NodeSet::EMPTY, |signal| state.set(signal));
+    blame.causes().iter().any(|cause| cause == REACHABLE)
+        && !working.is_empty()
+        && !working.intersects(state.set(model.clients()))
+}
+
+/// The part of a service's expression that best explains why it is down.
+#[doc(hidden)]
+pub fn false_condition<'m, const W: usize>(
+    model: &'m Model<W>,
+    service: usize,
+    state: &State<W>,
+) -> &'m str {
+    if is_cut_off(model, service, state) {
+        return REACHABLE;
+    }
+    let blame = &model.services()[service].blame;
+    &blame.causes()[blame.cause(state)]
+}

@@ -9,10 +9,10 @@ use crate::diagnostic::Language;
 use crate::diagnostic::{Wording, message};
 use crate::engine::chronicle::Chronicle;
 use crate::engine::replay::{self, Plan, Witness};
-use crate::engine::why::RuleFinder;
+use crate::engine::why::{RuleFinder, false_condition};
 use crate::engine::{EventLoop, SimulationError};
 use crate::model::Model;
-use crate::model::measure::{Reading, Service};
+use crate::model::measure::Reading;
 use crate::runner::conditions;
 use crate::runner::waits::Rule;
 use crate::scenario::Scenario;
@@ -25,8 +25,6 @@ use std::collections::BTreeMap;
 
 /// The sets of nodes that reach each other, one for each node.
 const REACH: &str = "net.reach";
-/// The signal of the nodes that clients reach.
-const REACHED: &str = "net.clients";
 /// The minimum interval between evaluations of the rules while nothing else changes.
 const CHECK_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
@@ -217,17 +215,8 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             };
         }
         let Some((by, reason)) = first.or(nodes_down.map(|reason| (None, reason))) else {
-            let Service { name, blame, .. } = &model.services()[service];
-            let cause = &blame.causes()[blame.cause(&self.state)];
-            let nodes = |signal: &str| {
-                let signal_id = model.registry().signal_named(signal);
-                signal_id.map_or(NodeSet::EMPTY, |id| self.state.set(id))
-            };
-            // The system works, but on the other side of a partition.
-            let is_cut_off = blame.causes().iter().any(|cause| cause == REACHED)
-                && !nodes(cause).is_empty()
-                && !nodes(cause).intersects(nodes(REACHED));
-            let cause = if is_cut_off { REACHED } else { cause };
+            let name = &model.services()[service].name;
+            let cause = false_condition(model, service, &self.state);
             let clause = conditions::describe(self.scenario, name, cause);
             return DownReason {
                 part: String::new(),
