@@ -108,8 +108,16 @@ fn is_at_limit(row: &Headroom) -> bool {
     row.headroom.map(percent) == Some(0.0) && row.shortfall_days.map(day) == Some(0.0)
 }
 
+/// The service that misses its latency objective however low the demand is.
+fn too_slow_when_idle(row: &Headroom) -> Option<&String> {
+    let bottleneck = row.bottleneck.as_ref()?;
+    let is_latency = bottleneck.resource == LimitedResource::Latency;
+    (is_latency && row.capacity_per_s == Some(0.0)).then_some(&bottleneck.service)
+}
+
 /// When the capacity runs out under the planned loss, or why it does not.
 fn shortfall(plan: &CapacityPlan, row: &Headroom) -> Diagnostic {
+    let too_slow = too_slow_when_idle(row);
     match (plan.first_shortfall_reason, plan.first_shortfall_days) {
         (ShortfallReason::ServiceDown, _) if row.lost_nodes.is_empty() => {
             message("capacity-verdict-never-up").services(&row.down)
@@ -124,6 +132,9 @@ fn shortfall(plan: &CapacityPlan, row: &Headroom) -> Diagnostic {
         (_, None) => message("capacity-verdict-lasts").value("years", plan.years),
         _ if is_at_limit(row) => {
             message("capacity-verdict-at-limit").value("demand", numbers::amount(plan.peak_per_s))
+        }
+        (_, Some(0.0)) if too_slow.is_some() => {
+            message("capacity-verdict-too-slow").services(too_slow)
         }
         (_, Some(0.0)) => message("capacity-verdict-short")
             .value("capacity", row.capacity_per_s.map(numbers::amount))
