@@ -110,6 +110,7 @@ pub fn most_downtime(run: &RunOutcome, language: Language) -> Option<Diagnostic>
             .value("design", &run.scenario)
             .value("name", name)
             .value("downtime", downtime_s(service))
+            .value("has_ranges", service.forecast.is_some())
             .value("causes", causes::sentence(&service.causes, language)?),
     )
 }

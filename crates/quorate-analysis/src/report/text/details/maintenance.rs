@@ -28,6 +28,9 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
         ]),
         rows,
     );
+    if labelled_services(designs).any(|(_, service)| service.planned.is_some()) {
+        document.sentence(message("details-maintenance-unplanned"));
+    }
     for design in designs {
         for (name, rounds) in &design.maintenance {
             document.sentence(

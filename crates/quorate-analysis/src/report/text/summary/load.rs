@@ -267,7 +267,9 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
         false => message("load-legend-headroom"),
     };
     let legend = [
-        message("load-legend").value("is_at_once", analysis.how == "at once"),
+        message("load-legend")
+            .value("is_at_once", analysis.how == "at once")
+            .value("has_year", analysis.planning_year.is_some()),
         headroom_legend.value("limit", percent(analysis.limit)),
     ];
     let of_latency = has_latency.then(|| latency::legend(&analysis.latency_cautions).0);
