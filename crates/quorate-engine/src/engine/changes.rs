@@ -5,7 +5,7 @@ use super::chronicle::{Chronicle, Incident};
 use super::event_loop::EventLoop;
 use super::load::dynamics::Sample;
 use super::replication_lag::DataLoss;
-use super::why::{Held, RuleFinder, false_condition, is_cut_off};
+use super::why::{Held, REACHABLE, RuleFinder, false_condition};
 use crate::automaton::{Nanos, NodeSet, Reason, Saying, SetId, State};
 use crate::diagnostic::{Language, Wording};
 use crate::model::Model;
@@ -253,7 +253,7 @@ impl<const W: usize> RuleTracker<W> {
         let mut cut_off = Vec::new();
         for &service in down {
             let rules = self.why.reasons(model, service, &mut self.state);
-            if rules.is_empty() && is_cut_off(model, service, &self.state) {
+            if rules.is_empty() && false_condition(model, service, &self.state) == REACHABLE {
                 cut_off.push(service);
             }
             for rule in rules {

@@ -245,23 +245,7 @@ fn ones(mut bits: u128) -> impl Iterator<Item = usize> {
 }
 
 /// The signal of the nodes that clients can reach.
-const REACHABLE: &str = "net.clients";
-
-/// Whether a service that is down works on the far side of a partition.
-pub(super) fn is_cut_off<const W: usize>(
-    model: &Model<W>,
-    service: usize,
-    state: &State<W>,
-) -> bool {
-    let blame = &model.services()[service].blame;
-    let signal = model
-        .registry()
-        .signal_named(&blame.causes()[blame.cause(state)]);
-    let working = signal.map_or(NodeSet::EMPTY, |signal| state.set(signal));
-    blame.causes().iter().any(|cause| cause == REACHABLE)
-        && !working.is_empty()
-        && !working.intersects(state.set(model.clients()))
-}
+pub(super) const REACHABLE: &str = "net.clients";
 
 /// The part of a service's expression that best explains why it is down.
 #[doc(hidden)]
@@ -270,9 +254,13 @@ pub fn false_condition<'m, const W: usize>(
     service: usize,
     state: &State<W>,
 ) -> &'m str {
-    if is_cut_off(model, service, state) {
-        return REACHABLE;
-    }
     let blame = &model.services()[service].blame;
-    &blame.causes()[blame.cause(state)]
+    let cause = &blame.causes()[blame.cause(state)];
+    let signal = model.registry().signal_named(cause);
+    let working = signal.map_or(NodeSet::EMPTY, |signal| state.set(signal));
+    // The system works, but on the other side of a partition.
+    let is_cut_off = blame.causes().iter().any(|cause| cause == REACHABLE)
+        && !working.is_empty()
+        && !working.intersects(state.set(model.clients()));
+    if is_cut_off { REACHABLE } else { cause }
 }
