@@ -25,7 +25,7 @@ use collect::{CollectArguments, collect};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
-use quorate_core::diagnostic::Language;
+use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Write};
@@ -159,11 +159,10 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
         None => ask(&key, language)?,
     };
     let Some(correct) = key.accepts(&answer) else {
-        let message = format!(
-            "`{answer}` is not a valid answer to this question. {}",
-            key.form.help
-        );
-        return Err(Failure::Other(message));
+        let refusal = message("exercise-invalid-answer")
+            .value("answer", &answer)
+            .value("help", &key.form.help);
+        return Err(Failure::Other(refusal.text(Wording::neutral(language))));
     };
     let (solution, notes) = (key.solution(), key.notes(&answer));
     let timeline = &solution.timeline;
