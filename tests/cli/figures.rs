@@ -236,3 +236,33 @@ fn korean_figures_have_no_english_words() {
         assert_eq!(texts, [""; 0], "{command}");
     }
 }
+
+#[test]
+fn the_figure_of_a_decision_has_the_totals_and_loads_of_its_table() {
+    let out = folder("figure-and-table");
+    let command = ["compare", "etcd", "--nodes=2,3", "--downtime-cost=5000/h"];
+    let text = with_out(&command, &out, &["--effort=quick", "--details"]);
+    let cells = |title: &str| {
+        let row = text.lines().find(|line| line.starts_with(title)).unwrap();
+        Vec::from_iter(
+            row.split("  ")
+                .map(str::trim)
+                .filter(|cell| !cell.is_empty())
+                .skip(1),
+        )
+    };
+    let drawn = texts(&out.join("decision.svg"));
+    let is_drawn = |cell: &str| drawn.iter().any(|text| text == cell);
+    assert_eq!(
+        cells("Total")
+            .into_iter()
+            .filter(|cell| is_drawn(cell))
+            .count(),
+        2,
+        "{text}{drawn:?}"
+    );
+    // One of two members has no quorum.
+    assert_eq!(cells("Evenly shared load"), ["-", "×1.5"]);
+    assert!(is_drawn("down") && !is_drawn("×2"), "{drawn:?}");
+    assert!(text.contains("a year at the central values"), "{text}");
+}

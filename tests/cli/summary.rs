@@ -16,6 +16,7 @@ mod labels;
 mod latency_targets;
 mod load;
 mod plan;
+mod qualifiers;
 mod replay;
 mod run;
 mod slo;
