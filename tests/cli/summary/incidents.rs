@@ -337,8 +337,10 @@ service.write.up = "any(sql.writable & net.clients)"
         { at = "60s", do = "cut", link = ["db1", "clients"] }"#;
     let told = replay(&file("watched.toml", design), &script("watched", cuts), &[]);
     let last = list(&told, "reasons").last().expect("a reason");
+    let reasons = reasons(&told);
+    assert_eq!(reasons[0], "clients cannot reach a working server");
     assert!(
-        reasons(&told)
+        reasons[1..]
             .iter()
             .all(|says| says.contains("replicas still")),
         "{last}"
