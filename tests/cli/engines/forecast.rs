@@ -3,6 +3,7 @@
 use quorate::api::{self, Design, DesignOptions, NoProgress, Run, RunOptions};
 use rand::SeedableRng;
 use rand_distr::{Distribution, StandardNormal};
+use statrs::distribution::{ContinuousCDF, Normal};
 
 const SCORE: f64 = 1.644_853_626_951_472_2;
 const YEAR_H: f64 = 8766.0;
@@ -40,13 +41,18 @@ type Draw<'a> = &'a mut dyn FnMut(f64, f64) -> f64;
 /// The percentiles of a function of independent ranges, by plain Monte Carlo.
 fn percentiles(draws: usize, mut value: impl FnMut(Draw) -> f64) -> [f64; 3] {
     let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(3);
-    let mut draw = |low: f64, high: f64| {
-        let score: f64 = StandardNormal.sample(&mut random);
-        (low * high).sqrt() * (high / low).powf(score / (2.0 * SCORE))
-    };
-    let mut values: Vec<f64> = (0..draws).map(|_| value(&mut draw)).collect();
+    let mut draw = |low, high| at_score(low, high, StandardNormal.sample(&mut random));
+    percentiles_of((0..draws).map(|_| value(&mut draw)).collect())
+}
+
+/// The value of a range at a standard normal score.
+fn at_score(low: f64, high: f64, score: f64) -> f64 {
+    (low * high).sqrt() * (high / low).powf(score / (2.0 * SCORE))
+}
+
+fn percentiles_of(mut values: Vec<f64>) -> [f64; 3] {
     values.sort_by(f64::total_cmp);
-    [0.05, 0.5, 0.95].map(|fraction| values[(fraction * draws as f64) as usize])
+    [0.05, 0.5, 0.95].map(|fraction| values[(fraction * values.len() as f64) as usize])
 }
 
 fn node_down(draw: Draw) -> f64 {
@@ -179,9 +185,9 @@ fn what_is_chosen_or_counted_takes_no_range() {
     }
 }
 
-/// Simulates the design in full at each of 400 draws of four inputs.
+/// Simulates the design in full at each of 512 Sobol points of four inputs.
 #[test]
-#[ignore = "a minute of CPU time in a release build"]
+#[ignore = "ten minutes of CPU time in a release build"]
 fn a_cluster_agrees_with_nested_simulation() {
     let ranges = [
         ("node.server.mtbf", 500.0, 5000.0),
@@ -202,12 +208,18 @@ fn a_cluster_agrees_with_nested_simulation() {
     let found = found.forecast.as_ref().unwrap();
     let mut options = RunOptions::default();
     options.simulation.replications = Some(60);
-    let expected = percentiles(400, |draw| {
-        let values = ranges.map(|(_, low, high)| format!("{}h", draw(low, high)));
-        let run = api::run(&design(values.to_vec()), &options, &NoProgress::default()).unwrap();
+    // The 95th percentile of as many random draws can be off by a half.
+    let nested = (0..512).map(|index| {
+        let point = sobol_burley::sample_4d(index, 0, 3);
+        let values = ranges.iter().zip(point).map(|(&(_, low, high), share)| {
+            let score = Normal::standard().inverse_cdf(f64::from(share));
+            format!("{}h", at_score(low, high, score))
+        });
+        let run = api::run(&design(values.collect()), &options, &NoProgress::default()).unwrap();
         let service = run.outcome.service("database_write").unwrap();
         service.unavailability.estimate
     });
-    // The nested percentiles have their own error: 400 draws, each with sampling noise.
+    let expected = percentiles_of(nested.collect());
+    // The nested percentiles have their own error: 512 points, each with sampling noise.
     assert_close([found.low, found.median, found.high], expected, 0.3);
 }
