@@ -11,9 +11,8 @@ use crate::api::{self, CompareOptions, Comparison, Design};
 use clap::Args;
 use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::pictures;
-use std::cell::LazyCell;
-
 use quorate_analysis::report::text::summary::compare as summary;
+use std::cell::LazyCell;
 
 use std::path::PathBuf;
 

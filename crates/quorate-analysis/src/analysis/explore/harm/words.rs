@@ -90,7 +90,7 @@ pub(super) fn reason(timeline: &Timeline, (harm, subject): &Harm) -> Text {
 pub(super) fn reason_for_outage(timeline: &Timeline, service: &str) -> Text {
     let services = [service.to_owned()];
     let at_end = timeline.rules(&services).find(|rule| rule.at_end);
-    match at_end.or_else(|| timeline.rules(&services).next()) {
+    match at_end.or_else(|| timeline.rules(&services).find(|rule| !rule.is_condition)) {
         Some(rule) => translated(|language| rule.with_nodes(language)),
         None => localised(&message("harm-outage-without-rule")),
     }
