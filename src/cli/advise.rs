@@ -1,19 +1,16 @@
 //! `quorate advise`: the benefit and cost of single changes of a design.
 
-use super::interrupted::marked_json;
 use super::next::Next;
-use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
-use super::output::{self, Output};
+use super::options::{EffortOptions, OutputOptions, ScenarioOptions, ServiceOptions};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, invocation};
-use super::{downtime_cost, presentation};
+use super::{Ending, Failure, Invocation, Outcome, downtime_cost};
 use crate::api::{self, AdviceReport, AdviseOptions};
 use clap::Args;
 use quorate_analysis::report::changes;
 use quorate_analysis::report::text::advise as text;
 use quorate_analysis::report::text::numbers::trimmed_percent;
 use quorate_analysis::report::text::summary::advise as summary;
-use std::cell::LazyCell;
 use std::path::PathBuf;
 
 #[cfg(not(test))]
@@ -47,7 +44,7 @@ pub struct AdviseArguments {
 }
 
 /// Tries every change that suits the scenario, and ranks them.
-pub fn advise(arguments: &AdviseArguments) -> Outcome {
+pub(super) fn execute(arguments: &AdviseArguments, invocation: &Invocation) -> Outcome {
     let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = AdviseOptions {
         service: arguments.services.only.first().cloned(),
@@ -62,44 +59,35 @@ pub fn advise(arguments: &AdviseArguments) -> Outcome {
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
     arguments.services.check_designs(&[&design])?;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut report = api::advise(&design, &options, &progress)?;
-    invocation::record(&mut report.settings);
+    invocation.record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
-    let json = LazyCell::new(|| marked_json(&report));
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::of(&report, wording),
-            Some(next(arguments, &report)),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&report),
-    })?;
-    if let Some(output) = output {
-        output.text("advise.json", &json)?;
-    }
+    let summary = |wording| summary::of(&report, wording);
+    let next = || Some(next(arguments, &report, invocation));
+    presenter.text(&[&report], &report.assumed, summary, next)?;
+    presenter.json("advise.json", &report)?;
+    presenter.unsaved_csv(|| text::csv(&report))?;
+    presenter.save()?;
     match (report.interrupted, &report.failure) {
         (true, _) => Ok(Ending::Interrupted),
-        (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
+        (false, Some(failure)) => Err(Failure::Other(failure.text(invocation.wording()))),
         (false, None) => Ok(Ending::Ok),
     }
 }
 
 /// Suggests `run` with the remedy for an overload, or `plan` if other changes help and could
 /// combine to gain a nine, or else `explain`.
-fn next(arguments: &AdviseArguments, report: &AdviceReport) -> Next {
+fn next(arguments: &AdviseArguments, report: &AdviceReport, invocation: &Invocation) -> Next {
     let best = report.recommended();
     if let Some(best) = best.filter(|best| changes::is_remedy(&best.id)) {
-        let run = Next::new("run").path(&arguments.scenario);
+        let run = Next::new("run", invocation).path(&arguments.scenario);
         let run = run.options("profile", &arguments.change.profile);
         return run.options("set", &best.set).keeping(&["lang"]);
     }
     let about = |command| {
-        let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
+        let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
         next.option("service", &report.service)
     };
     if report.downtime_cost_per_hour.is_some() {

@@ -6,7 +6,7 @@ use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::EffortOptions;
 use super::progress::Progress;
-use super::{Ending, Outcome, invocation, output, presentation};
+use super::{Ending, Invocation, Outcome, output, presentation};
 use crate::api::audit::is_scenario;
 use crate::api::{self, Audit, AuditOptions, FindingSeverity};
 use crate::cli::say;
@@ -14,6 +14,9 @@ use crate::render::audit as report;
 use crate::render::audit_details;
 use crate::render::audit_summary;
 use clap::{Args, ValueEnum};
+
+#[cfg(not(test))]
+pub use super::compat::commands::audit;
 
 /// How findings are printed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -76,24 +79,24 @@ pub struct AuditArguments {
 }
 
 /// Audits configuration files or a scenario, and prints the findings.
-pub fn audit(arguments: &AuditArguments) -> Outcome {
+pub(super) fn execute(arguments: &AuditArguments, invocation: &Invocation) -> Outcome {
     if let Some(code) = &arguments.explain {
-        return explain_rule(code);
+        return explain_rule(code, invocation);
     }
     arguments.effort.start_threads()?;
     let options = AuditOptions {
-        profile: arguments.source.chosen_profile(),
+        profile: arguments.source.chosen_profile(invocation),
         fail_on: arguments.fail_on.map(Level::severity),
         no_cost: arguments.no_cost,
         simulation: arguments.effort.simulation(),
     };
-    let progress = Progress::new("audit", arguments.no_progress);
+    let progress = Progress::start("audit", arguments.no_progress);
     let mut audit = api::audit(
         &arguments.source.files(arguments.facts.facts()),
         &options,
         &progress,
     )?;
-    invocation::record(&mut audit.settings);
+    invocation.record(&mut audit.settings);
     let has_costs = audit
         .report
         .findings
@@ -101,12 +104,12 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
         .any(|finding| finding.cost.is_some());
     progress.finish(arguments.effort.level_in_force().filter(|_| has_costs));
     output::print(&match arguments.format {
-        AuditFormat::Human => presentation::text(
+        AuditFormat::Human => invocation.text(
             super::options::Format::Human,
             &[&audit.report],
             &audit.assumed,
             |wording| audit_summary::of(&audit.report, &audit.diagnostics, wording),
-            next(&audit, arguments),
+            next(&audit, arguments, invocation),
         ),
         AuditFormat::Json => marked_json(&audit),
         // Without settings: SARIF allows no other key at the top.
@@ -121,10 +124,10 @@ pub fn audit(arguments: &AuditArguments) -> Outcome {
 }
 
 /// The rule behind the first finding; without findings, the next step towards an availability figure.
-fn next(audit: &Audit, arguments: &AuditArguments) -> Option<Next> {
+fn next(audit: &Audit, arguments: &AuditArguments, invocation: &Invocation) -> Option<Next> {
     let source = &arguments.source;
     if let Some(first) = audit_summary::first_finding(&audit.report) {
-        return Some(Next::new("audit").option("explain", &first.code));
+        return Some(Next::new("audit", invocation).option("explain", &first.code));
     }
     let has = |code: &str| audit.diagnostics.iter().any(|note| note.is(code));
     let command = match &source.paths[..] {
@@ -132,12 +135,15 @@ fn next(audit: &Audit, arguments: &AuditArguments) -> Option<Next> {
         _ if has("audit-costs-of-import") => "import",
         _ => return None,
     };
-    Some(source.command(command, &arguments.facts))
+    Some(source.command(command, &arguments.facts, invocation))
 }
 
-fn explain_rule(code: &str) -> Outcome {
+fn explain_rule(code: &str, invocation: &Invocation) -> Outcome {
     let harmless = ["explain", "no-progress", "quiet", "threads", "verbose"];
-    for option in invocation::typed().filter(|option| !harmless.contains(option)) {
+    for option in invocation
+        .typed()
+        .filter(|option| !harmless.contains(option))
+    {
         say::warning(format_args!(
             "--{option} has no effect: --explain only prints a rule"
         ));

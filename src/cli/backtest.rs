@@ -1,18 +1,20 @@
 //! `quorate backtest`: recorded outages, replayed through a design.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, OutputOptions, ScenarioOptions, ServiceOptions};
-use super::output::{self, Output};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::record_options::{self, RecordArguments};
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, invocation, presentation, say};
+use super::{Ending, Invocation, Outcome, say};
 use crate::api::{self, Backtest, BacktestOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{backtest as text, summary};
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::backtest;
 
 /// A shorter record is not worth splitting.
 const YEARS_TO_SPLIT: f64 = 0.25;
@@ -61,7 +63,7 @@ fn pair(text: &str) -> Result<(String, String), &'static str> {
 }
 
 /// Replays the records and prints what each service would have done.
-pub fn backtest(arguments: &BacktestArguments) -> Outcome {
+pub(super) fn execute(arguments: &BacktestArguments, invocation: &Invocation) -> Outcome {
     let options = BacktestOptions {
         record: arguments.record.options(),
         split: arguments.split.clone(),
@@ -75,50 +77,39 @@ pub fn backtest(arguments: &BacktestArguments) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load_without_notes(&arguments.scenario)?;
     let records = record_options::read(&arguments.records)?;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut result = api::backtest(&design, &records, &options, &progress)?;
-    invocation::record(&mut result.settings);
+    invocation.record(&mut result.settings);
     progress.finish(None);
 
-    let json = marked_json(&result);
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&result],
-            &result.assumed,
-            |wording| summary::backtest::of(&result, design.scenario(), wording),
-            Some(next(arguments, &result)),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&result),
-    })?;
+    presenter.json("backtest.json", &result)?;
+    let summary = |wording| summary::backtest::of(&result, design.scenario(), wording);
+    let next = || Some(next(arguments, &result, invocation));
+    presenter.text(&[&result], &result.assumed, summary, next)?;
+    presenter.csv("backtest-outages.csv", || text::csv(&result))?;
     if arguments.output.format == Format::Csv {
         say::diagnostics_of_result(&result.diagnostics);
     }
-    if let Some(output) = output {
-        output.text("backtest.json", &json)?;
-        output.text("backtest-outages.csv", &text::csv(&result))?;
-        output.charts(&pictures::backtest::charts(
-            &result,
-            presentation::language(),
-        ))?;
+    if let Some(output) = presenter.save()? {
+        output.charts(&pictures::backtest::charts(&result, invocation.language))?;
     }
     Ok(Ending::ok_unless_interrupted(result.interrupted))
 }
 
 /// Suggests splitting the record in the middle; after that, `explain` for the causes that it lacks.
-fn next(arguments: &BacktestArguments, result: &Backtest) -> Next {
+fn next(arguments: &BacktestArguments, result: &Backtest, invocation: &Invocation) -> Next {
     if arguments.split.is_some() || result.years < YEARS_TO_SPLIT {
-        let explain = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
+        let explain =
+            Next::new("explain", invocation).scenario(&arguments.scenario, &arguments.change);
         return explain.keeping(&["lang"]);
     }
     let (from_s, to_s) = result.period_s;
     let middle = result.zone.date(from_s.midpoint(to_s));
     // Repeat the typed command, with the new option before any `--`.
-    let words = invocation::words().into_iter().skip(1);
-    let words = words.skip_while(|word| word != "backtest").skip(1);
-    let (before, after) = (words.clone(), words.skip_while(|word| word != "--"));
-    let next = (before.take_while(|word| word != "--")).fold(Next::new("backtest"), Next::word);
-    after.fold(next.option("split", middle), Next::word)
+    let words = invocation.words_after("backtest");
+    let options_end = words.iter().position(|word| word == "--");
+    let (before, after) = words.split_at(options_end.unwrap_or(words.len()));
+    let next = Next::new("backtest", invocation).words(before);
+    next.option("split", middle).words(after)
 }

@@ -1,20 +1,20 @@
 //! `quorate capacity`: headroom, the first shortfall under growth, and a purchase schedule.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
-use super::output::{self, Output};
-use super::presentation;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, invocation};
+use super::{Ending, Invocation, Outcome};
 use crate::api::{self, CapacityOptions, CapacityPlan, LossOrder, Lost, Nanos};
 use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::capacity as text;
 use quorate_analysis::report::text::summary::capacity as summary;
-use std::cell::LazyCell;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::capacity;
 
 /// Arguments of `quorate capacity`.
 #[derive(Clone, Debug, Args)]
@@ -59,7 +59,7 @@ pub struct CapacityArguments {
 }
 
 /// Plans the capacity and prints the schedule.
-pub fn capacity(arguments: &CapacityArguments) -> Outcome {
+pub(super) fn execute(arguments: &CapacityArguments, invocation: &Invocation) -> Outcome {
     let options = CapacityOptions {
         lost: arguments.lost,
         how: arguments.how,
@@ -73,37 +73,27 @@ pub fn capacity(arguments: &CapacityArguments) -> Outcome {
     options.validate()?;
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments.out.as_deref().map(Output::new).transpose()?;
-    let mut plan = api::capacity(&design, &options, &Progress::new(design.name(), true))?;
-    invocation::record(&mut plan.settings);
+    let mut presenter = Presenter::new(arguments.format, arguments.out.as_deref(), invocation)?;
+    let mut plan = api::capacity(&design, &options, &Progress::start(design.name(), true))?;
+    invocation.record(&mut plan.settings);
 
-    let json = LazyCell::new(|| marked_json(&plan));
-    output::print(&match arguments.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&plan],
-            &plan.assumed,
-            |wording| summary::of(&plan, wording),
-            Some(next(arguments, &plan).without_superseded(design.scenario())),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&plan),
-    })?;
-    if let Some(output) = output {
-        output.text("capacity.json", &json)?;
-        output.text("capacity.csv", &text::csv(&plan))?;
-        output.charts(&[(
-            "capacity",
-            pictures::capacity::chart(&plan, presentation::language()),
-        )])?;
+    let summary = |wording| summary::of(&plan, wording);
+    let next = || Some(next(arguments, &plan, invocation).without_superseded(design.scenario()));
+    presenter.text(&[&plan], &plan.assumed, summary, next)?;
+    presenter.json("capacity.json", &plan)?;
+    presenter.csv("capacity.csv", || text::csv(&plan))?;
+    if let Some(output) = presenter.save()? {
+        let chart = pictures::capacity::chart(&plan, invocation.language);
+        output.charts(&[("capacity", chart)])?;
     }
     Ok(Ending::Ok)
 }
 
 /// `run` gives the availability of the design after its first purchases; `explore` shows why a loss
 /// takes a service down.
-fn next(arguments: &CapacityArguments, plan: &CapacityPlan) -> Next {
-    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+fn next(arguments: &CapacityArguments, plan: &CapacityPlan, invocation: &Invocation) -> Next {
+    let about =
+        |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     let is_down = plan.planned_loss().is_some_and(|row| !row.down.is_empty());
     let next = match plan.purchases.first() {
         None if is_down => about("explore"),

@@ -6,11 +6,14 @@ use super::next::Next;
 use super::options::{Format, ScenarioOptions};
 use super::progress::{self, Progress};
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, output, presentation, say};
+use super::{Ending, Invocation, Outcome, output, presentation, say};
 use crate::api::{self, Check, CheckOptions, Diagnostic, Source};
 use crate::render::check_summary;
 use clap::Args;
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::check;
 
 /// Arguments of `quorate check`.
 #[derive(Clone, Debug, Args)]
@@ -38,7 +41,7 @@ pub struct CheckArguments {
 }
 
 /// Reads the scenarios, builds their models, and says what they contain.
-pub fn check(arguments: &CheckArguments) -> Outcome {
+pub(super) fn execute(arguments: &CheckArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
     let options = CheckOptions {
         signals: arguments.signals,
@@ -56,30 +59,29 @@ pub fn check(arguments: &CheckArguments) -> Outcome {
                 let unused = Diagnostic::warning("teaching-unused-overrides");
                 say::diagnostic(&unused.value("file", source.name()));
             }
-            let checked = exercise::check::check(&file, &options)?;
+            let checked = exercise::check::check(&file, &options, invocation.language)?;
             match arguments.format {
                 Format::Json => exercises.push(checked),
-                format => output::print(&presentation::in_full(format, &[&checked]))?,
+                format => output::print(&invocation.in_full(format, &[&checked]))?,
             }
             continue;
         }
         let design = arguments.change.load_source(source)?;
-        let check = api::check(&design, &options, &Progress::new(design.name(), true))?;
+        let check = api::check(&design, &options, &Progress::start(design.name(), true))?;
         match arguments.format {
             Format::Json => checks.push(check),
-
             Format::Human if !options.signals && !options.parameters => {
-                let text = presentation::text(
+                let text = invocation.text(
                     arguments.format,
                     &[&check],
                     &api::Assumed::default(),
                     |wording| check_summary::of(&check, wording),
-                    arguments.next(path, &check),
+                    arguments.next(path, &check, invocation),
                 );
                 // Without blank lines, the findings stay with their file in a list of many.
                 output::print(&text.replace("\n\n", "\n"))?;
             }
-            format => output::print(&presentation::in_full(format, &[&check]))?,
+            format => output::print(&invocation.in_full(format, &[&check]))?,
         }
     }
     if arguments.format == Format::Json {
@@ -101,7 +103,7 @@ struct Checks {
 
 impl CheckArguments {
     /// Suggests a command for a single scenario that can be simulated.
-    fn next(&self, path: &Path, check: &Check) -> Option<Next> {
+    fn next(&self, path: &Path, check: &Check, invocation: &Invocation) -> Option<Next> {
         let has = |code: &str| check.diagnostics.iter().any(|note| note.is(code));
         if self.scenarios.len() > 1 || has("check-no-service") {
             return None;
@@ -112,7 +114,7 @@ impl CheckArguments {
             "run"
         };
         Some(
-            Next::new(command)
+            Next::new(command, invocation)
                 .scenario(path, &self.change)
                 .keeping(&["lang"]),
         )

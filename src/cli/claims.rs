@@ -1,14 +1,13 @@
 //! `quorate claims`: checks the claims that a document makes about a design.
 
-use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{Format, OutputOptions};
-use super::output::{self, Output};
-use super::presentation;
+use super::output;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, invocation, say};
+use super::{Ending, Invocation, Outcome, say};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;
@@ -16,8 +15,10 @@ use quorate_analysis::report::escape::shell_word;
 use quorate_analysis::report::text::claims as text;
 use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
-use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::claims;
 
 /// The name of the result in the output folder.
 const RESULT: &str = "claims.json";
@@ -54,7 +55,7 @@ pub struct ClaimsArguments {
 }
 
 /// Checks claims and prints the verdicts.
-pub fn claims(arguments: &ClaimsArguments) -> Outcome {
+pub(super) fn execute(arguments: &ClaimsArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
     let options = ClaimsOptions {
         claim: arguments.only.clone(),
@@ -63,38 +64,34 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
         effort: arguments.level.preset(),
         plays: arguments.plays,
     };
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new("claims", arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start("claims", arguments.output.no_progress);
     let mut report = api::claims(&arguments.places, &options, &progress)?;
-    invocation::record(&mut report.settings);
+    invocation.record(&mut report.settings);
     progress.finish(options.replications.is_none().then_some(arguments.level));
     for claim in &mut report.claims {
         add_commands(claim, arguments.output.out.as_deref());
     }
-    let json = LazyCell::new(|| marked_json(&report));
-    output::print(&match arguments.output.format {
-        Format::Human if arguments.timelines => {
-            presentation::in_full(Format::Human, &[&WithTimelines(&report)])
-        }
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::of(&report, wording),
-            next(arguments, &report),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&report),
-    })?;
-    if let (Some(output), Some(folder)) = (output, &arguments.output.out) {
-        let earlier = folder.join(RESULT);
-        if report.interrupted && earlier.exists() {
-            say::note(&format!(
-                "{} was not overwritten, because this check was interrupted",
-                earlier.display()
-            ));
-        } else {
-            write(&output, &report, &json)?;
+    if arguments.timelines && arguments.output.format == Format::Human {
+        output::print(&invocation.in_full(Format::Human, &[&WithTimelines(&report)]))?;
+    } else {
+        let summary = |wording| summary::of(&report, wording);
+        let next = || next(arguments, &report, invocation);
+        presenter.text(&[&report], &report.assumed, summary, next)?;
+    }
+    presenter.json(RESULT, &report)?;
+    presenter.unsaved_csv(|| text::csv(&report))?;
+    let earlier = arguments.output.out.as_ref().map(|out| out.join(RESULT));
+    if let Some(earlier) = earlier.filter(|earlier| report.interrupted && earlier.exists()) {
+        say::note(&format!(
+            "{} was not overwritten, because this check was interrupted",
+            earlier.display()
+        ));
+    } else if let Some(output) = presenter.save()? {
+        for claim in &report.claims {
+            for (kind, example) in claim.examples() {
+                output.text(&script_name(kind, &claim.id), &example.script)?;
+            }
         }
     }
     let refuted = report
@@ -109,9 +106,13 @@ pub fn claims(arguments: &ClaimsArguments) -> Outcome {
 }
 
 /// The counter-example of the most urgent claim, or else the evidence for all of them.
-fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
+fn next(
+    arguments: &ClaimsArguments,
+    report: &ClaimsReport,
+    invocation: &Invocation,
+) -> Option<Next> {
     let first = *summary::by_urgency(report).first()?;
-    let next = Next::new("claims").paths(&arguments.places);
+    let next = Next::new("claims", invocation).paths(&arguments.places);
     let next = match (&first.counterexample, &arguments.only[..]) {
         // `--claim` splits its value at commas.
         (Some(_), _) if !first.id.contains(',') => {
@@ -121,16 +122,6 @@ fn next(arguments: &ClaimsArguments, report: &ClaimsReport) -> Option<Next> {
         (_, only) => next.option("claim", only.join(",")).word("--details"),
     };
     Some(next.keeping(&["seed", "replications", "plays", "effort", "lang"]))
-}
-
-fn write(output: &Output, report: &ClaimsReport, json: &str) -> Result<(), Failure> {
-    output.text(RESULT, json)?;
-    for claim in &report.claims {
-        for (kind, example) in claim.examples() {
-            output.text(&script_name(kind, &claim.id), &example.script)?;
-        }
-    }
-    Ok(())
 }
 
 fn script_name(kind: &str, id: &str) -> String {

@@ -144,7 +144,7 @@ pub(super) fn overrides(matches: &ArgMatches) -> Vec<(String, String)> {
 pub(super) fn as_options(
     set: &[(String, String)],
     command: Option<&Command>,
-    is_typed: fn(&str) -> bool,
+    is_typed: impl Fn(&str) -> bool,
 ) -> Vec<(&'static str, String)> {
     let flag = |path: &str| {
         let input = Input::of(path)?;

@@ -1,20 +1,21 @@
 //! `quorate compare`: several designs on the same random numbers.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
-use super::output::{self, Output};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::run::ending_of;
-use super::{Outcome, designs, downtime_cost, invocation, presentation, report, say};
+use super::{Invocation, Outcome, designs, downtime_cost, report, say};
 use crate::api::{self, CompareOptions, Comparison, Design};
 use clap::Args;
+use quorate_analysis::report::document::Details;
 use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::summary::compare as summary;
-use std::cell::LazyCell;
-
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::compare;
 
 /// Arguments of `quorate compare`.
 #[derive(Clone, Debug, Args)]
@@ -52,8 +53,8 @@ impl CompareArguments {
     }
 
     /// Records the command line, with the reference design written out.
-    fn record(&self, settings: &mut json::Settings) {
-        invocation::record(settings);
+    fn record(&self, settings: &mut json::Settings, invocation: &Invocation) {
+        invocation.record(settings);
         let files = self.scenarios.iter().map(|path| path.to_string_lossy());
         settings.insert(json::FILES.to_owned(), files.collect());
         if !self.services.only.is_empty() && !settings.contains_key("service") {
@@ -63,10 +64,14 @@ impl CompareArguments {
 }
 
 /// Runs all designs and prints them side by side, with paired differences.
-pub fn compare(arguments: &CompareArguments) -> Outcome {
+pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> Outcome {
     arguments.effort.start_threads()?;
     let arguments = &arguments.with_reference_design();
-    let designs = Design::to_compare(designs::load(&arguments.scenarios, &arguments.change)?);
+    let designs = Design::to_compare(designs::load(
+        &arguments.scenarios,
+        &arguments.change,
+        invocation,
+    )?);
     arguments
         .services
         .check_designs(&Vec::from_iter(&designs))?;
@@ -74,8 +79,8 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         arguments.effort.describe(first);
     }
     let format = arguments.output.format;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new("compare", arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start("compare", arguments.output.no_progress);
     let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = CompareOptions {
         service: arguments.services.only.clone(),
@@ -87,7 +92,7 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
     let compared = api::compare(&designs, &options, &progress);
     progress.finish(arguments.effort.level_in_force());
     let mut compared = compared?;
-    arguments.record(&mut compared.settings);
+    arguments.record(&mut compared.settings, invocation);
     if format == Format::Csv {
         // Only the other formats have room for warnings.
         let diagnostics = compared.diagnostics();
@@ -97,36 +102,29 @@ pub fn compare(arguments: &CompareArguments) -> Outcome {
         designs: summary::shown(&compared.comparison.designs, &options.service),
         ..compared.comparison.clone()
     };
-    let rows = || csv::replications(&compared.comparison.designs);
     let decision = compared.decision.as_ref();
-    let json = LazyCell::new(|| marked_json(&compared));
-    output::print(&match format {
-        Format::Human | Format::Md => {
-            let summary = compared.summary(presentation::wording());
-            let cautions = summary.parts().cautions;
-            let shown = summary::Compared {
-                designs: &comparison.designs,
-                decision,
-            };
-            presentation::text(
-                format,
-                &[&compared.decision, &cautions, &comparison],
-                &compared.assumed,
-                |_| summary,
-                next(arguments, &designs, &shown),
-            )
-        }
-        Format::Json => json.clone(),
-        Format::Csv => rows(),
+    if matches!(format, Format::Human | Format::Md) {
+        let summary = compared.summary(invocation.wording());
+        let cautions = summary.parts().cautions;
+        let shown = summary::Compared {
+            designs: &comparison.designs,
+            decision,
+        };
+        let details: [&dyn Details; 3] = [&compared.decision, &cautions, &comparison];
+        let next = || next(arguments, &designs, &shown, invocation);
+        presenter.text(&details, &compared.assumed, |_| summary, next)?;
+    }
+    presenter.json("compare.json", &compared)?;
+    presenter.csv("replications.csv", || {
+        csv::replications(&compared.comparison.designs)
     })?;
-    if let Some(output) = output {
-        output.text("compare.json", &json)?;
-        output.text("replications.csv", &rows())?;
+    if let Some(output) = presenter.save()? {
         let chart =
-            decision.and_then(|choice| pictures::decision::chart(choice, presentation::language()));
+            decision.and_then(|choice| pictures::decision::chart(choice, invocation.language));
         output.figure(pictures::decision::NAME, chart.as_ref())?;
         output.plots_of(&comparison.designs, decision)?;
-        let report = report::of_comparison(&json, output.written_folder()?)?;
+        let folder = output.written_folder()?;
+        let report = report::of_comparison(presenter.saved_json(), folder, invocation.language)?;
         output.text("report.html", &report)?;
     }
     Ok(ending_of(
@@ -140,13 +138,14 @@ fn next(
     arguments: &CompareArguments,
     designs: &[Design],
     compared: &summary::Compared<'_>,
+    invocation: &Invocation,
 ) -> Option<Next> {
     let (paths, change) = (&arguments.scenarios, &arguments.change);
-    let is_default_size = arguments.effort.level_in_force().is_some();
-    let can_grow = is_default_size && invocation::value("effort") != Some("thorough");
+    let level = arguments.effort.level_in_force();
+    let can_grow = level.is_some_and(|level| level.preset() != api::Preset::Thorough);
     let next = if compared.is_undecided() && can_grow {
         let (last, others) = paths.split_last()?;
-        let again = Next::new("compare").paths(others);
+        let again = Next::new("compare", invocation).paths(others);
         let again = again.scenario(last, change).option("effort", "thorough");
         let again = again.options("service", &arguments.services.only);
         again.keeping(&[
@@ -165,7 +164,8 @@ fn next(
             set: designs[design].options().set.clone(),
         };
         let about = |command| {
-            Next::new(command).scenario(designs::path_of(design, paths, designs), &options)
+            Next::new(command, invocation)
+                .scenario(designs::path_of(design, paths, designs), &options)
         };
         match service.failures_beyond_downtime() {
             Some(_) => about("load"),

@@ -1,6 +1,91 @@
 //! Items of earlier releases. Each module is merged into the module of `cli` with its name.
 
+use super::invocation::Invocation;
+use super::output::Output;
+use super::progress::Progress;
+use super::{Failure, Outcome, say};
+use std::path::Path;
+use std::process::ExitCode;
+use std::sync::LazyLock;
+
+/// The command line of the process, for released functions that take no [`Invocation`]. The first
+/// call also sets the language of diagnostics.
+fn process_invocation() -> &'static Invocation {
+    static PARSED: LazyLock<Invocation> = LazyLock::new(|| {
+        let parsed = Invocation::parse(std::env::args_os().collect());
+        let invocation = parsed.map(|(_, invocation)| invocation).unwrap_or_default();
+        say::set_language(invocation.language);
+        invocation
+    });
+    &PARSED
+}
+
+/// Prints diagnostics in the language of the process's command line.
+fn use_process_language() {
+    process_invocation();
+}
+
+pub(super) mod commands {
+    /// Defines the released function of each command, which takes only its arguments.
+    macro_rules! commands {
+        ($($name:ident($arguments:ident) => $module:ident::$execute:ident,)*) => {$(
+            /// Carries out the command, with the further options of the process's command line.
+            pub fn $name(arguments: &crate::cli::$module::$arguments) -> crate::cli::Outcome {
+                crate::cli::$module::$execute(arguments, super::process_invocation())
+            }
+        )*};
+    }
+
+    commands! {
+        advise(AdviseArguments) => advise::execute,
+        audit(AuditArguments) => audit::execute,
+        backtest(BacktestArguments) => backtest::execute,
+        capacity(CapacityArguments) => capacity::execute,
+        check(CheckArguments) => check::execute,
+        claims(ClaimsArguments) => claims::execute,
+        compare(CompareArguments) => compare::execute,
+        explain(ExplainArguments) => explain::execute,
+        explore(ExploreArguments) => explore::execute,
+        fit(FitArguments) => fit::execute,
+        gate(GateArguments) => gate::execute,
+        import(ImportArguments) => import::execute,
+        load(LoadArguments) => load::execute,
+        new(NewArguments) => new::execute,
+        plan(PlanArguments) => plan::execute,
+        replay(ReplayArguments) => replay::execute,
+        report(ReportArguments) => report::execute,
+        run(RunArguments) => run::execute,
+        slo(SloArguments) => slo::execute,
+        solve_for(SolveForArguments) => solve_for::execute,
+        study(StudyArguments) => study::execute,
+        sweep(SweepArguments) => sweep::execute,
+        verify(VerifyArguments) => verify::execute,
+        merge(MergeArguments) => study::execute_merge,
+        reproduce(ReproduceArguments) => study::execute_reproduce,
+    }
+}
+
+/// Turns the outcome of a command into an exit code; failures go to stderr.
+pub fn end(outcome: Outcome) -> ExitCode {
+    ExitCode::from(super::exit_code(outcome, process_invocation()))
+}
+
+impl Output {
+    /// Prepares a folder for results.
+    pub fn new(folder: &Path) -> Result<Output, Failure> {
+        Output::create(folder, process_invocation())
+    }
+}
+
+impl Progress {
+    /// A bar for one run; `quiet` hides it.
+    pub fn new(what: &str, quiet: bool) -> Progress {
+        Progress::start(what, quiet).in_language(process_invocation().language)
+    }
+}
+
 pub(super) mod advise {
+    pub use super::commands::advise;
     use crate::api::{self, DesignOptions, Source};
     use crate::cli::Failure;
     use crate::cli::options::{self, Loaded, ScenarioOptions};
@@ -48,6 +133,7 @@ pub(super) mod advise {
 }
 
 pub(super) mod import {
+    pub use super::commands::import;
     use crate::api::import::sources::{self, read_cluster};
     use crate::cli::import::SourceOptions;
     use crate::cli::{Failure, progress::Progress};
@@ -108,6 +194,7 @@ pub(super) mod level {
 }
 
 pub(super) mod load {
+    pub use super::commands::load;
     pub use crate::cli::load::LossOrder as How;
 }
 
@@ -130,6 +217,7 @@ pub(super) mod options {
 
     /// Reads a scenario file and prints its diagnostics.
     pub fn load(path: &Path, options: &ScenarioOptions) -> Result<Loaded, Failure> {
+        super::use_process_language();
         Ok(Loaded {
             scenario: options.load(path)?.scenario().clone(),
             files: DiskFiles::around(path),
@@ -186,12 +274,14 @@ pub(super) mod options {
 }
 
 pub(super) mod run {
+    pub use super::commands::run;
     use crate::cli::Ending;
     use crate::cli::run::ending_of;
     use quorate_runner::runner::RunOutcome;
 
     /// The ending of outcomes that were computed with the relative error `wanted`.
     pub fn ending(outcomes: &[RunOutcome], wanted: Option<f64>) -> Ending {
+        super::use_process_language();
         let misses =
             |run: &RunOutcome| wanted.is_some_and(|limit| run.worst_relative_error() > limit);
         ending_of(

@@ -1,15 +1,22 @@
 //! The designs that `compare` and `load` take side by side: several files, or a list in `--set`.
 
 use super::options::{self, ScenarioOptions};
-use super::{Failure, run, sweep};
+use super::{Failure, Invocation, run, sweep};
 use crate::api::{Design, Source, SweepValues};
 use std::path::{Path, PathBuf};
 
 /// The design of each scenario, or one for each value if an override is a list.
-pub(super) fn load(paths: &[PathBuf], change: &ScenarioOptions) -> Result<Vec<Design>, Failure> {
+pub(super) fn load(
+    paths: &[PathBuf],
+    change: &ScenarioOptions,
+    invocation: &Invocation,
+) -> Result<Vec<Design>, Failure> {
     let is_list = |setting| !matches!(sweep::values(setting), Ok((_, SweepValues::Fixed(_))));
     if !change.set.iter().any(is_list) {
-        return paths.iter().map(|path| run::load(path, change)).collect();
+        return paths
+            .iter()
+            .map(|path| run::load(path, change, invocation))
+            .collect();
     }
     let sources = paths.iter().map(Source::from_path);
     let sources = sources.collect::<Result<Vec<_>, _>>()?;

@@ -138,7 +138,7 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
         &exercise,
         variation,
         &files,
-        &Progress::new(name, true),
+        &Progress::start(name, true),
         language,
     )
     .map_err(|error| Failure::Other(error.to_string()))?;

@@ -1,20 +1,22 @@
 //! `quorate explain`: why a service is down, or the timeline of one outage.
 
-use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, Format, OutputOptions, ScenarioOptions};
-use super::output::{self, Output};
+use super::output;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, invocation, presentation, say};
+use super::{Ending, Invocation, Outcome, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use clap::Args;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::text::{self, summary};
 use quorate_core::diagnostic::Diagnosed;
-use std::cell::LazyCell;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::explain;
 
 /// Arguments of `quorate explain`.
 #[derive(Clone, Debug, Args)]
@@ -58,18 +60,30 @@ pub struct ExplainArguments {
     threads: ThreadOptions,
 }
 
-/// Explains all downtime of a service, or with `--outage` one outage.
-pub fn explain(arguments: &ExplainArguments) -> Outcome {
-    arguments.threads.start()?;
-    let design = arguments.change.load(&arguments.scenario)?;
-    let output = Output::requested(&arguments.output)?;
-    match (arguments.outage, arguments.risk) {
-        (None, None) => all_downtime(arguments, &design, output),
-        (number, _) => one_outage(arguments, number.unwrap_or(1), &design, output),
+impl ExplainArguments {
+    pub(super) fn asks_for_timeline(&self) -> bool {
+        self.outage.is_some() || self.risk.is_some()
     }
 }
 
-fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Output>) -> Outcome {
+/// Explains all downtime of a service, or with `--outage` one outage.
+pub(super) fn execute(arguments: &ExplainArguments, invocation: &Invocation) -> Outcome {
+    arguments.threads.start()?;
+    let design = arguments.change.load(&arguments.scenario)?;
+    let presenter = Presenter::of(&arguments.output, invocation)?;
+    if arguments.asks_for_timeline() {
+        one_outage(arguments, &design, presenter, invocation)
+    } else {
+        all_downtime(arguments, &design, presenter, invocation)
+    }
+}
+
+fn all_downtime(
+    arguments: &ExplainArguments,
+    design: &Design,
+    mut presenter: Presenter,
+    invocation: &Invocation,
+) -> Outcome {
     let options = ExplainOptions {
         service: arguments.service.clone(),
         target: arguments.target,
@@ -77,34 +91,25 @@ fn all_downtime(arguments: &ExplainArguments, design: &Design, output: Option<Ou
         effort: arguments.level.preset(),
         seed: arguments.seed,
     };
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut explanation = api::explain(design, &options, &progress)?;
-    invocation::record(&mut explanation.settings);
+    invocation.record(&mut explanation.settings);
     progress.finish(arguments.replications.is_none().then_some(arguments.level));
 
-    let json = marked_json(&explanation);
-    explanation.reword(presentation::wording());
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&explanation],
-            &explanation.assumed,
-            |wording| summary::explain::of(&explanation, wording),
-            Some(next(arguments, &explanation)),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::explain::csv(&explanation),
-    })?;
-    if let Some(output) = output {
-        output.text("reasons.json", &json)?;
-    }
+    presenter.json("reasons.json", &explanation)?;
+    explanation.reword(invocation.wording());
+    let summary = |wording| summary::explain::of(&explanation, wording);
+    let next = || Some(next(arguments, &explanation, invocation));
+    presenter.text(&[&explanation], &explanation.assumed, summary, next)?;
+    presenter.unsaved_csv(|| text::explain::csv(&explanation))?;
+    presenter.save()?;
     Ok(Ending::ok_unless_interrupted(explanation.interrupted))
 }
 
 /// `advise` for a service with downtime; else `explore`, which finds the faults that would stop it.
-fn next(arguments: &ExplainArguments, explanation: &Explanation) -> Next {
+fn next(arguments: &ExplainArguments, explanation: &Explanation, invocation: &Invocation) -> Next {
     let is_down = (explanation.downtime_s_per_year).is_some_and(|downtime| downtime.estimate > 0.0);
-    Next::new(if is_down { "advise" } else { "explore" })
+    Next::new(if is_down { "advise" } else { "explore" }, invocation)
         .scenario(&arguments.scenario, &arguments.change)
         .option("service", &explanation.service)
         .keeping(&["lang"])
@@ -112,41 +117,35 @@ fn next(arguments: &ExplainArguments, explanation: &Explanation) -> Next {
 
 fn one_outage(
     arguments: &ExplainArguments,
-    number: u64,
     design: &Design,
-    output: Option<Output>,
+    mut presenter: Presenter,
+    invocation: &Invocation,
 ) -> Outcome {
     let options = OutageOptions {
         service: arguments.service.clone(),
-        outage: number,
+        outage: arguments.outage.unwrap_or(1),
         risk: arguments.risk,
         at_least: arguments.at_least,
         seed: arguments.seed,
         all: arguments.all,
     };
-    let mut report = api::outage(design, &options, &Progress::new(design.name(), true))?;
-    invocation::record(&mut report.settings);
+    let mut report = api::outage(design, &options, &Progress::start(design.name(), true))?;
+    invocation.record(&mut report.settings);
 
     say::diagnostics_of_result(&report.diagnostics);
-    let language = presentation::language();
-    let labels = |service: &str| design.label(service, language).to_owned();
-    let next = Next::new("explain").scenario(&arguments.scenario, &arguments.change);
-    let json = LazyCell::new(|| marked_json(&report));
-    output::print(&match arguments.output.format {
+    let labels = |service: &str| design.label(service, invocation.language).to_owned();
+    let next = Next::new("explain", invocation).scenario(&arguments.scenario, &arguments.change);
+    if arguments.all && arguments.output.format == Format::Human {
         // The summary shows no signals.
-        Format::Human if arguments.all => presentation::in_full(Format::Human, &[&report]),
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::outage::of(&report, &labels, wording),
-            Some(next.option("service", &report.service).keeping(&["lang"])),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::replay::csv(std::slice::from_ref(&report.timeline)),
-    })?;
-    if let Some(output) = output {
-        output.text("explain.json", &json)?;
+        output::print(&invocation.in_full(Format::Human, &[&report]))?;
+    } else {
+        let summary = |wording| summary::outage::of(&report, &labels, wording);
+        let next = || Some(next.option("service", &report.service).keeping(&["lang"]));
+        presenter.text(&[&report], &report.assumed, summary, next)?;
+    }
+    presenter.json("explain.json", &report)?;
+    presenter.unsaved_csv(|| text::replay::csv(std::slice::from_ref(&report.timeline)))?;
+    if let Some(output) = presenter.save()? {
         output.bytes("outage.perfetto-trace", &trace::encode(&report.timeline))?;
         say::note("open outage.perfetto-trace in ui.perfetto.dev");
     }

@@ -1,17 +1,20 @@
 //! `quorate explore`: which node losses a design survives, and which faults do harm.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, OutputOptions, ScenarioOptions};
-use super::output::{self, Output};
+use super::output::Output;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, invocation, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, say};
 use crate::api::{self, Exploration, ExploreOptions, FullExploration, HarmKind};
 use clap::Args;
 use quorate_analysis::report::text::{explore as report, harm, summary};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::explore;
 
 /// Arguments of `quorate explore`.
 #[derive(Clone, Debug, Args)]
@@ -46,10 +49,10 @@ pub struct ExploreArguments {
 }
 
 /// Explores one scenario and prints what was found.
-pub fn explore(arguments: &ExploreArguments) -> Outcome {
+pub(super) fn execute(arguments: &ExploreArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = Output::requested(&arguments.output)?;
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
     let options = ExploreOptions {
         lost: arguments.lost,
         order: arguments.order,
@@ -58,77 +61,78 @@ pub fn explore(arguments: &ExploreArguments) -> Outcome {
         seed: arguments.seed,
         service: arguments.services.clone(),
     };
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut result = api::explore_with_harm(&design, &options, &progress)?;
-    invocation::record(&mut result.exploration.settings);
+    invocation.record(&mut result.exploration.settings);
     progress.clear();
 
-    let json = marked_json(&result);
-    result.exploration.reword(presentation::wording());
+    presenter.json("explore.json", &result)?;
+    result.exploration.reword(invocation.wording());
     let exploration = &result.exploration;
-    let language = presentation::language();
-    let labels = |service: &str| design.label(service, language).to_owned();
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&result],
-            &exploration.assumed,
-            |wording| summary::explore::of(exploration, result.harm.as_ref(), &labels, wording),
-            Some(next(&result, arguments)),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => report::csv(exploration),
-    })?;
-    if let Some(output) = output {
-        output.text("explore.json", &json)?;
-        output.text("survivability.csv", &report::csv(exploration))?;
+    let labels = |service: &str| design.label(service, invocation.language).to_owned();
+    let summary =
+        |wording| summary::explore::of(exploration, result.harm.as_ref(), &labels, wording);
+    let next = || Some(next(&result, arguments, invocation));
+    presenter.text(&[&result], &exploration.assumed, summary, next)?;
+    presenter.csv("survivability.csv", || report::csv(exploration))?;
+    if let Some(output) = presenter.save()? {
         for (name, finding) in harm::scripts(&result) {
             output.text(&name, &finding.script)?;
         }
-        scripts(&output, exploration, arguments)?;
+        scripts(output, exploration, arguments, invocation)?;
     }
     Ok(Ending::ok_unless_interrupted(exploration.interrupted))
 }
 
 /// A replay of the smallest cut or the worst harm if scripts are written, or else the overload or
 /// the downtime that results.
-fn next(result: &FullExploration, arguments: &ExploreArguments) -> Next {
+fn next(result: &FullExploration, arguments: &ExploreArguments, invocation: &Invocation) -> Next {
     let exploration = &result.exploration;
     let command = match summary::explore::misses_outages(exploration) {
         true => "load",
         false => "run",
     };
-    let next = replay_of_harm(result, arguments)
-        .or_else(|| replay_of_smallest_cut(exploration, arguments))
-        .unwrap_or_else(|| Next::new(command).scenario(&arguments.scenario, &arguments.change));
+    let next = replay_of_harm(result, arguments, invocation)
+        .or_else(|| replay_of_smallest_cut(exploration, arguments, invocation))
+        .unwrap_or_else(|| {
+            Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change)
+        });
     next.keeping(&["lang"])
 }
 
 /// The command that replays a script; `None` unless scripts are written.
-fn replay_of(file: &str, arguments: &ExploreArguments) -> Option<Next> {
-    let next = Next::new("replay").scenario(&arguments.scenario, &arguments.change);
+fn replay_of(file: &str, arguments: &ExploreArguments, invocation: &Invocation) -> Option<Next> {
+    let next = Next::new("replay", invocation).scenario(&arguments.scenario, &arguments.change);
     let next = next.path(&arguments.output.out.as_ref()?.join(file));
     Some(next.options("seed", arguments.seed))
 }
 
 /// The replay of the worst harm to data, which takes precedence over any cut sequence.
-fn replay_of_harm(result: &FullExploration, arguments: &ExploreArguments) -> Option<Next> {
+fn replay_of_harm(
+    result: &FullExploration,
+    arguments: &ExploreArguments,
+    invocation: &Invocation,
+) -> Option<Next> {
     let (file, worst) = harm::scripts(result)
         .find(|(_, finding)| finding.harm != HarmKind::Outage && finding.not_modelled.is_empty())?;
-    let next = replay_of(&file, arguments)?;
+    let next = replay_of(&file, arguments, invocation)?;
     Some(match worst.replication {
         0 => next,
         last => next.option("replications", last + 1),
     })
 }
 
-fn replay_of_smallest_cut(exploration: &Exploration, arguments: &ExploreArguments) -> Option<Next> {
+fn replay_of_smallest_cut(
+    exploration: &Exploration,
+    arguments: &ExploreArguments,
+    invocation: &Invocation,
+) -> Option<Next> {
     let services = exploration.start.iter();
     let cuts = services.filter_map(|(name, _)| summary::explore::smallest_cut(exploration, name));
     let smallest = cuts.map(|(_, cut)| cut).min_by_key(|cut| cut.order);
     let is_meant = |(_, script): &(String, &str)| smallest.is_none_or(|cut| cut.script == *script);
     let (file, _) = report::scripts(exploration).find(is_meant)?;
-    let next = replay_of(&file, arguments)?;
+    let next = replay_of(&file, arguments, invocation)?;
     // A cut that depends on chance may not stop the service in the first run.
     Some(match smallest.is_some_and(|cut| cut.depends_on_chance()) {
         true => next.option("replications", 20),
@@ -141,12 +145,15 @@ fn scripts(
     output: &Output,
     exploration: &Exploration,
     arguments: &ExploreArguments,
+    invocation: &Invocation,
 ) -> Result<(), Failure> {
     for (name, script) in report::scripts(exploration) {
         output.text(&name, script)?;
     }
-    let has_summary = arguments.output.format == Format::Human && !presentation::wants_details();
-    if let Some(replay) = replay_of_smallest_cut(exploration, arguments).filter(|_| !has_summary) {
+    let has_summary = arguments.output.format == Format::Human && !invocation.wants_details;
+    if let Some(replay) =
+        replay_of_smallest_cut(exploration, arguments, invocation).filter(|_| !has_summary)
+    {
         say::note(&format!("each cut sequence is a fault script: {replay}"));
     }
     Ok(())

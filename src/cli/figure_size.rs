@@ -1,9 +1,9 @@
 //! `--figure-width`, `--figure-height` and `--dpi` of the commands that write figures.
 
-use super::{Failure, invocation, presentation, say};
-use clap::Arg;
+use super::{Failure, say};
+use clap::{Arg, ArgMatches};
 use quorate_analysis::report::pictures::plot::{Length, Size};
-use quorate_core::diagnostic::Diagnostic;
+use quorate_core::diagnostic::{Diagnostic, Wording};
 
 const WIDTH: &str = "figure-width";
 const HEIGHT: &str = "figure-height";
@@ -37,23 +37,39 @@ fn length(text: &str) -> Result<Length, &'static str> {
     Length::parse(text).ok_or("expected whole pixels, or a length in mm, cm, in or pt, e.g. 85mm")
 }
 
-/// The size that the options ask for.
-pub(super) fn chosen() -> Result<Size, Failure> {
-    let [width, height] =
-        [WIDTH, HEIGHT].map(|name| invocation::value(name).and_then(Length::parse));
-    let dpi = invocation::value(DPI).and_then(|dpi| dpi.parse().ok());
-    Size::new(width, height, dpi).map_err(|refusal| refusal.text(presentation::wording()).into())
+/// The values of [`options`].
+#[derive(Clone, Copy, Default)]
+pub(super) struct FigureOptions {
+    width: Option<Length>,
+    height: Option<Length>,
+    dpi: Option<u16>,
 }
 
-/// Refuses an impossible size before anything is simulated.
-pub(super) fn check() -> Result<(), Failure> {
-    chosen()?;
-    if let Some(option) = [WIDTH, HEIGHT, DPI]
-        .into_iter()
-        .find(|name| invocation::is_typed(name))
-        && !invocation::is_typed("out")
-    {
-        say::diagnostic(&Diagnostic::warning("figure-option-unused").value("name", option));
+impl FigureOptions {
+    /// Reads the options of a command, which need not have them.
+    pub fn from_matches(given: &ArgMatches) -> FigureOptions {
+        FigureOptions {
+            width: given.try_get_one(WIDTH).ok().flatten().copied(),
+            height: given.try_get_one(HEIGHT).ok().flatten().copied(),
+            dpi: given.try_get_one(DPI).ok().flatten().copied(),
+        }
     }
-    Ok(())
+
+    /// The size that the options ask for.
+    pub fn size(self, wording: Wording) -> Result<Size, Failure> {
+        Size::new(self.width, self.height, self.dpi.map(f64::from))
+            .map_err(|refusal| refusal.text(wording).into())
+    }
+
+    /// Warns of the first option that was given, for a command line that writes no figure.
+    pub fn warn_unused(self) {
+        let given = [
+            self.width.map(|_| WIDTH),
+            self.height.map(|_| HEIGHT),
+            self.dpi.map(|_| DPI),
+        ];
+        if let Some(option) = given.into_iter().flatten().next() {
+            say::diagnostic(&Diagnostic::warning("figure-option-unused").value("name", option));
+        }
+    }
 }

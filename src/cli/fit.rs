@@ -1,12 +1,12 @@
 //! `quorate fit`: a failure profile from an outage record.
 
 use super::fit_demand::{self, DemandArguments};
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::Format;
-use super::output::{self, Output};
+use super::output;
+use super::presentation::{self, Presenter};
 use super::record_options::{self, RecordArguments};
-use super::{Ending, Outcome, presentation, say};
+use super::{Ending, Invocation, Outcome, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;
@@ -14,6 +14,9 @@ use quorate_analysis::report::text::fit as text;
 use quorate_analysis::report::text::summary::fit as summary;
 use quorate_core::diagnostic::{Diagnosed, message};
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::fit;
 
 /// A shipped design whose nodes take their rates from the profile.
 const EXAMPLE: &str = "@patroni/three-nodes";
@@ -45,11 +48,12 @@ pub struct FitArguments {
 }
 
 /// Fits the records, prints the estimates and writes the profile.
-pub fn fit(arguments: &FitArguments) -> Outcome {
+pub(super) fn execute(arguments: &FitArguments, invocation: &Invocation) -> Outcome {
     if arguments.series.demand {
         let options = arguments.series.options(&arguments.record);
-        let (file, folder) = (arguments.output.as_deref(), arguments.out.as_deref());
-        return fit_demand::fit(&arguments.records, &options, file, folder, arguments.format);
+        let (file, out) = (arguments.output.as_deref(), arguments.out.as_deref());
+        let format = arguments.format;
+        return fit_demand::fit(&arguments.records, &options, file, out, format, invocation);
     }
     let options = FitOptions {
         record: arguments.record.options(),
@@ -62,46 +66,41 @@ pub fn fit(arguments: &FitArguments) -> Outcome {
         super::overwrite::refuse_existing(file)?;
     }
     let mut fit = api::fit(&record_options::read(&arguments.records)?, &options)?;
-    let folder = arguments.out.as_deref().map(Output::new).transpose()?;
-    let wording = presentation::wording();
+    let format = (!prints_profile).then_some(arguments.format);
+    let mut presenter = Presenter::new(format, arguments.out.as_deref(), invocation)?;
+    let wording = invocation.wording();
     if let Some(file) = file {
         super::overwrite::write_unchecked(file, fit.profile.as_bytes())?;
         let wrote = message("fit-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = marked_json(&fit);
+    presenter.json("fit.json", &fit)?;
     fit.reword(wording);
     if prints_profile || matches!(arguments.format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);
     }
-    output::print(&match arguments.format {
-        _ if prints_profile => fit.profile.clone(),
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&fit],
-            &api::Assumed::default(),
-            |wording| summary::of(&fit, wording),
-            next(&fit, file),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&fit),
-    })?;
-    if let Some(folder) = folder {
-        folder.text("fit.json", &json)?;
-        folder.charts(&pictures::fit::charts(
-            &fit,
-            &options.record.zone()?,
-            presentation::language(),
-        ))?;
+    if prints_profile {
+        output::print(&fit.profile)?;
+    }
+    let summary = |wording| summary::of(&fit, wording);
+    let next = || next(&fit, file, invocation);
+    presenter.text(&[&fit], &api::Assumed::default(), summary, next)?;
+    presenter.unsaved_csv(|| text::csv(&fit))?;
+    if let Some(folder) = presenter.save()? {
+        let zone = options.record.zone()?;
+        folder.charts(&pictures::fit::charts(&fit, &zone, invocation.language))?;
     }
     Ok(Ending::Ok)
 }
 
 /// Writes the profile, or uses the one that was written. No shipped design is a single service.
-fn next(fit: &Fit, file: Option<&Path>) -> Option<Next> {
+fn next(fit: &Fit, file: Option<&Path>, invocation: &Invocation) -> Option<Next> {
     if let Some(file) = file {
-        let run = Next::new("run").word(EXAMPLE).word("--profile").path(file);
+        let run = Next::new("run", invocation)
+            .word(EXAMPLE)
+            .word("--profile")
+            .path(file);
         return (!fit.is_service).then(|| run.keeping(&["lang"]));
     }
-    Next::writing("fit", "site")
+    Next::writing("fit", "site", invocation)
 }

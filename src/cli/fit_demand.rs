@@ -1,11 +1,11 @@
 //! `quorate fit --demand`: the shape, peak and growth of demand from a measured series.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::Format;
-use super::output::{self, Output};
+use super::output;
+use super::presentation::Presenter;
 use super::record_options::{self, RecordArguments};
-use super::{Ending, Outcome, presentation, say};
+use super::{Ending, Invocation, Outcome, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;
@@ -76,6 +76,7 @@ pub(super) fn fit(
     target: Option<&Path>,
     out: Option<&Path>,
     format: Format,
+    invocation: &Invocation,
 ) -> Outcome {
     options.validate()?;
     let prints_fit = target == Some(Path::new("-"));
@@ -90,40 +91,28 @@ pub(super) fn fit(
         }
     }
     let mut fit = api::fit_demand(&record_options::read(files)?, options)?;
-    let folder = out.map(Output::new).transpose()?;
-    let wording = presentation::wording();
+    let mut presenter = Presenter::new((!prints_fit).then_some(format), out, invocation)?;
+    let wording = invocation.wording();
     if let Some(file) = file {
         super::overwrite::write_unchecked(file, fit.toml.as_bytes())?;
         let wrote = message("demand-wrote").value("file", file.display().to_string());
         say::note(&format!("{}.", wrote.text(wording)));
     }
-    let json = marked_json(&fit);
+    presenter.json("demand.json", &fit)?;
     fit.reword(wording);
     if prints_fit || matches!(format, Format::Csv) {
         fit.diagnostics.iter().for_each(say::diagnostic);
     }
     let series = series(&fit, options, file);
-    output::print(&match format {
-        _ if prints_fit => fit.toml.clone(),
-        Format::Human | Format::Md => presentation::text(
-            format,
-            &[&fit],
-            &api::Assumed::default(),
-            |wording| summary::of(&fit, series.as_deref(), wording),
-            series
-                .is_none()
-                .then(|| Next::writing("fit", "demand"))
-                .flatten(),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&fit),
-    })?;
-    if let Some(folder) = folder {
-        folder.text("demand.json", &json)?;
-        folder.charts(&pictures::fit_demand::charts(
-            &fit,
-            presentation::language(),
-        ))?;
+    if prints_fit {
+        output::print(&fit.toml)?;
+    }
+    let summary = |wording| summary::of(&fit, series.as_deref(), wording);
+    let next = || Next::writing("fit", "demand", invocation).filter(|_| series.is_none());
+    presenter.text(&[&fit], &api::Assumed::default(), summary, next)?;
+    presenter.unsaved_csv(|| text::csv(&fit))?;
+    if let Some(folder) = presenter.save()? {
+        folder.charts(&pictures::fit_demand::charts(&fit, invocation.language))?;
     }
     Ok(Ending::Ok)
 }

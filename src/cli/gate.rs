@@ -7,7 +7,7 @@ use super::options::{self, ScenarioOptions};
 use super::output::{self, Output};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, invocation, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, presentation, say};
 use crate::api::{
     self, EngineName, GateCheckKind, GateInput, GateMeasure, GateOptions, GateReport, GateVerdict,
     Nanos, Severity, SimulationOptions,
@@ -18,6 +18,9 @@ use quorate_analysis::report::files::replace::probe;
 use quorate_analysis::report::text::gate as text;
 use quorate_analysis::report::text::summary::gate as summary;
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::gate;
 
 /// Arguments of `quorate gate`.
 #[derive(Clone, Debug, Args)]
@@ -109,11 +112,11 @@ enum GateFormat {
 }
 
 /// Runs the checks, writes the reports whatever the verdict, and ends with its exit code.
-pub fn gate(arguments: &GateArguments) -> Outcome {
+pub(super) fn execute(arguments: &GateArguments, invocation: &Invocation) -> Outcome {
     arguments.prepare_files()?;
-    let output = arguments.out.as_deref().map(Output::new).transpose()?;
-    let wording = presentation::wording();
-    let report = arguments.check().inspect_err(|failure| {
+    let output = Output::requested(arguments.out.as_deref(), invocation)?;
+    let wording = invocation.wording();
+    let report = arguments.check(invocation).inspect_err(|failure| {
         let reason = match failure {
             Failure::Scenario(error) => error.on_one_line(say::FLAGS),
             other => other.to_string(),
@@ -130,12 +133,12 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
     let json = marked_json(&report);
     let (markdown, junit) = (report.markdown(wording), report.junit(wording));
     output::print(&match arguments.format {
-        GateFormat::Human => presentation::text(
+        GateFormat::Human => invocation.text(
             super::options::Format::Human,
             &[&report],
             &report.assumed,
             |wording| summary::of(&report, wording),
-            arguments.next(&report),
+            arguments.next(&report, invocation),
         ),
         GateFormat::Json => json.clone(),
         GateFormat::Md => markdown.clone(),
@@ -155,7 +158,7 @@ pub fn gate(arguments: &GateArguments) -> Outcome {
 }
 
 impl GateArguments {
-    fn check(&self) -> Result<GateReport, Failure> {
+    fn check(&self, invocation: &Invocation) -> Result<GateReport, Failure> {
         let options = GateOptions {
             target: self.target,
             tolerance: self.tolerance.clone(),
@@ -176,7 +179,7 @@ impl GateArguments {
         };
         options.validate()?;
         self.threads.start()?;
-        let progress = Progress::new("gate", self.no_progress);
+        let progress = Progress::start("gate", self.no_progress);
         let read = |path: &PathBuf| {
             let input = GateInput::from_path(path, &self.change.design_options(), &progress)?;
             let warnings = input.design().diagnostics().iter();
@@ -190,7 +193,7 @@ impl GateArguments {
         let report = api::gate(&design, baseline.as_ref(), &options, &progress);
         progress.clear();
         let mut report = report?;
-        invocation::record(&mut report.settings);
+        invocation.record(&mut report.settings);
         Ok(report)
     }
 
@@ -241,7 +244,7 @@ impl GateArguments {
     }
 
     /// The command that explains a failure, or that may decide what is open.
-    fn next(&self, report: &GateReport) -> Option<Next> {
+    fn next(&self, report: &GateReport, invocation: &Invocation) -> Option<Next> {
         let (path, change) = (&self.scenario, &self.change);
         let worst = report.checks.iter().min_by_key(|check| check.verdict)?;
         let next = match (worst.verdict, worst.kind, &self.against) {
@@ -250,14 +253,14 @@ impl GateArguments {
             _ if !path.is_dir()
                 && (worst.measure == GateMeasure::Utilisation || report.is_outgrown()) =>
             {
-                Next::new("capacity").scenario(path, change)
+                Next::new("capacity", invocation).scenario(path, change)
             }
             (GateVerdict::Undecided, ..) => {
                 let runs = 4 * report.replications;
                 if runs == 0 || runs > MAX_RUNS || report.interrupted {
                     return None;
                 }
-                let next = Next::new("gate").scenario(path, change);
+                let next = Next::new("gate", invocation).scenario(path, change);
                 let kept = [
                     "against",
                     "target",
@@ -271,11 +274,16 @@ impl GateArguments {
                 let next = next.options("service", &self.service);
                 next.keeping(&kept).option("max-replications", runs)
             }
-            _ if path.is_dir() => Next::new("audit").path(path).keeping(&["profile"]),
+            _ if path.is_dir() => Next::new("audit", invocation)
+                .path(path)
+                .keeping(&["profile"]),
             (_, GateCheckKind::Regression, Some(baseline)) if !baseline.is_dir() => {
-                Next::new("compare").path(baseline).scenario(path, change)
+                Next::new("compare", invocation)
+                    .path(baseline)
+                    .scenario(path, change)
             }
-            _ => (Next::new("advise").scenario(path, change)).option("service", &worst.service),
+            _ => (Next::new("advise", invocation).scenario(path, change))
+                .option("service", &worst.service),
         };
         Some(next.keeping(&["lang"]))
     }

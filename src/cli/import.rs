@@ -4,7 +4,7 @@ use super::cluster_facts::FactOptions;
 use super::interrupted::marked_json;
 use super::next::Next;
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, invocation, output, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, output, presentation, say};
 use crate::api::import::sources::DEFAULT_PROFILE;
 use crate::api::{self, ClusterFacts, ConfigurationFiles, Import, ImportOptions};
 use crate::render::import_summary::{self as summary, Imported};
@@ -74,8 +74,8 @@ impl SourceOptions {
     }
 
     /// Another command on the same files.
-    pub(super) fn command(&self, name: &str, facts: &FactOptions) -> Next {
-        let next = Next::new(name).paths(&self.paths);
+    pub(super) fn command(&self, name: &str, facts: &FactOptions, invocation: &Invocation) -> Next {
+        let next = Next::new(name, invocation).paths(&self.paths);
         let mut next = self.hosts.iter().fold(next, |next, (name, path)| {
             next.option("host", format!("{name}={}", path.display()))
         });
@@ -86,26 +86,26 @@ impl SourceOptions {
     }
 
     /// The profile, unless it was left at its default.
-    pub(super) fn chosen_profile(&self) -> Option<String> {
-        let is_chosen = self.profile != DEFAULT_PROFILE || invocation::is_typed("profile");
+    pub(super) fn chosen_profile(&self, invocation: &Invocation) -> Option<String> {
+        let is_chosen = self.profile != DEFAULT_PROFILE || invocation.is_typed("profile");
         is_chosen.then(|| self.profile.clone())
     }
 }
 
 /// Prints or saves the scenario, or prints everything that was read as JSON.
-pub fn import(arguments: &ImportArguments) -> Outcome {
+pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> Outcome {
     let options = ImportOptions {
-        profile: arguments.source.chosen_profile(),
+        profile: arguments.source.chosen_profile(invocation),
         name: arguments.name.clone(),
         output: arguments.output.clone(),
     };
-    let progress = Progress::new("import", true);
+    let progress = Progress::start("import", true);
     let mut import = api::import(
         &arguments.source.files(arguments.facts.facts()),
         &options,
         &progress,
     )?;
-    invocation::record(&mut import.settings);
+    invocation.record(&mut import.settings);
     if arguments.format == ImportFormat::Json {
         if arguments.output.is_some() {
             say::warning("--output has no effect: --format json includes the scenario in the JSON");
@@ -123,27 +123,31 @@ pub fn import(arguments: &ImportArguments) -> Outcome {
         None => output::print(&format!("{}\n", scenario.trim_end()))?,
         Some(file) => save(file, scenario)?,
     }
-    match presentation::wants_details() {
-        true => print_details(&import, arguments),
-        false => print_summary(&import, arguments)?,
+    match invocation.wants_details {
+        true => print_details(&import, arguments, invocation),
+        false => print_summary(&import, arguments, invocation)?,
     }
     Ok(Ending::Ok)
 }
 
 impl ImportArguments {
-    fn next(&self, can_run: bool) -> Next {
+    fn next(&self, can_run: bool, invocation: &Invocation) -> Next {
         match &self.output {
             Some(file) => {
                 let command = if can_run { "run" } else { "check" };
-                Next::new(command).path(file).keeping(&["lang"])
+                Next::new(command, invocation).path(file).keeping(&["lang"])
             }
-            None => self.source.command("audit", &self.facts),
+            None => self.source.command("audit", &self.facts, invocation),
         }
     }
 }
 
 /// The summary goes to stderr if the scenario is on stdout.
-fn print_summary(import: &Import, arguments: &ImportArguments) -> Result<(), Failure> {
+fn print_summary(
+    import: &Import,
+    arguments: &ImportArguments,
+    invocation: &Invocation,
+) -> Result<(), Failure> {
     let design = import.design().ok();
     let imported = Imported {
         report: &import.report,
@@ -156,8 +160,8 @@ fn print_summary(import: &Import, arguments: &ImportArguments) -> Result<(), Fai
     let can_run = imported
         .scenario
         .is_some_and(|scenario| !scenario.services.is_empty());
-    let next = arguments.next(can_run).to_string();
-    let summary = summary::of(&imported, presentation::wording());
+    let next = arguments.next(can_run, invocation).to_string();
+    let summary = summary::of(&imported, invocation.wording());
     if arguments.output.is_none() {
         let has_colour = presentation::has_colour(&std::io::stderr());
         say::note(&format!(
@@ -172,8 +176,8 @@ fn print_summary(import: &Import, arguments: &ImportArguments) -> Result<(), Fai
 }
 
 /// Every machine, every file that was read and every assumption, on stderr.
-fn print_details(import: &Import, arguments: &ImportArguments) {
-    let rows = summary::rows(&import.cluster, presentation::wording()).into_iter();
+fn print_details(import: &Import, arguments: &ImportArguments, invocation: &Invocation) {
+    let rows = summary::rows(&import.cluster, invocation.wording()).into_iter();
     let lines = rows.map(|row| row.join(": ")).chain(import.notes.clone());
     let assumed = import.report.assumed.iter();
     for line in lines.chain(assumed.map(|text| format!("Assumed: {text}."))) {
@@ -181,7 +185,7 @@ fn print_details(import: &Import, arguments: &ImportArguments) {
     }
     if let Some(file) = &arguments.output {
         let nodes = counted(import.machines, "node");
-        let next = arguments.next(import.design().is_ok());
+        let next = arguments.next(import.design().is_ok(), invocation);
         say::note(&format!("{} has {nodes}.\nNext: {next}", file.display()));
     }
 }

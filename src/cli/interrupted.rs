@@ -1,7 +1,6 @@
 //! Marks what a command prints after a signal, whichever phase the signal has reached.
 
-use super::{invocation, progress};
-use crate::cli::say;
+use super::{Invocation, progress, say};
 use quorate_analysis::report::files::json;
 use serde::Serialize;
 use std::io::Write;
@@ -36,10 +35,10 @@ pub(super) fn marked_json(result: &impl Serialize) -> String {
 
 /// Ends the output of an interrupted command with a line that says so: on stdout where people
 /// read it, and on stderr where it would break a format such as CSV.
-pub(super) fn close() {
+pub(super) fn close(invocation: &Invocation) {
     if !PRINTED.load(Ordering::Relaxed) {
         say::always("interrupted");
-    } else if matches!(invocation::format(), Some("human" | "md")) {
+    } else if matches!(invocation.format.as_deref(), Some("human" | "md")) {
         // The reader may be gone.
         let _ = writeln!(std::io::stdout(), "\n{CLOSING_LINE}");
     } else {

@@ -1,13 +1,11 @@
 //! `quorate load`: utilisation and headroom after the loss of nodes (N+1, N+2).
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions};
-use super::output::{self, Output};
-use super::presentation;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, designs, invocation};
+use super::{Ending, Invocation, Outcome, designs};
 use crate::api::{self, CapacityAnalysis, Design, LoadOptions};
 use clap::Args;
 use quorate_analysis::analysis::assumptions::Assumed;
@@ -18,7 +16,7 @@ use quorate_analysis::report::text::summary::{load as summary, loads};
 use quorate_core::scenario::{Scenario, units};
 use quorate_runner::experiment::load::state::{State, first_problem};
 use quorate_runner::runner::outcome::SCHEMA;
-use std::cell::LazyCell;
+use serde_json::json;
 use std::path::PathBuf;
 
 pub use crate::api::LossOrder;
@@ -62,10 +60,10 @@ pub struct LoadArguments {
 }
 
 /// Simulates the losses and prints the utilisation after each.
-pub fn load(arguments: &LoadArguments) -> Outcome {
+pub(super) fn execute(arguments: &LoadArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
-    let designs = designs::load(&arguments.scenarios, &arguments.change)?;
-    let output = arguments.out.as_deref().map(Output::new).transpose()?;
+    let designs = designs::load(&arguments.scenarios, &arguments.change, invocation)?;
+    let mut presenter = Presenter::new(arguments.format, arguments.out.as_deref(), invocation)?;
     let options = LoadOptions {
         how: arguments.how,
         most: arguments.most.map(usize::from),
@@ -73,29 +71,20 @@ pub fn load(arguments: &LoadArguments) -> Outcome {
         seed: arguments.seed,
     };
     let [design] = &designs[..] else {
-        return side_by_side(arguments, &designs, &options, output);
+        return side_by_side(arguments, &designs, &options, presenter, invocation);
     };
-    let mut capacity = api::load(design, &options, &Progress::new(design.name(), true))?;
-    invocation::record(&mut capacity.settings);
+    let mut capacity = api::load(design, &options, &Progress::start(design.name(), true))?;
+    invocation.record(&mut capacity.settings);
 
-    let json = LazyCell::new(|| marked_json(&capacity));
-    output::print(&match arguments.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&capacity],
-            &capacity.assumed,
-            |wording| summary::of(&capacity, wording),
-            Some(next(arguments, &capacity, design.scenario())),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&capacity),
-    })?;
-    if let Some(output) = output {
-        output.text("load.json", &json)?;
-        output.text("load.csv", &text::csv(&capacity))?;
-        if let Some(chart) = pictures::load::chart_in(&capacity, presentation::language()) {
-            output.chart("load", &chart)?;
-        }
+    let summary = |wording| summary::of(&capacity, wording);
+    let next = || Some(next(arguments, &capacity, design.scenario(), invocation));
+    presenter.text(&[&capacity], &capacity.assumed, summary, next)?;
+    presenter.json("load.json", &capacity)?;
+    presenter.csv("load.csv", || text::csv(&capacity))?;
+    if let Some(output) = presenter.save()?
+        && let Some(chart) = pictures::load::chart_in(&capacity, invocation.language)
+    {
+        output.chart("load", &chart)?;
     }
     Ok(Ending::Ok)
 }
@@ -104,43 +93,41 @@ fn side_by_side(
     arguments: &LoadArguments,
     designs: &[Design],
     options: &LoadOptions,
-    output: Option<Output>,
+    mut presenter: Presenter,
+    invocation: &Invocation,
 ) -> Outcome {
-    let analyses = api::load_side_by_side(designs, options, &Progress::new("load", true))?;
-    let json = || marked_json(&serde_json::json!({ "schema": SCHEMA, "designs": analyses }));
-    output::print(&match arguments.format {
-        Format::Human | Format::Md => {
-            let assumed = analyses
-                .iter()
-                .map(|load| (load.scenario.clone(), load.assumed.clone()));
-            presentation::text(
-                arguments.format,
-                &[&analyses],
-                &Assumed::merged(&Vec::from_iter(assumed)),
-                |wording| loads::of(&analyses, wording),
-                arguments.scenarios.split_last().map(|(last, others)| {
-                    let next = Next::new("compare").paths(others);
-                    next.scenario(last, &arguments.change).keeping(&["lang"])
-                }),
-            )
-        }
-        Format::Json => json(),
-        Format::Csv => text::csv_of_all(&analyses),
-    })?;
-    if let Some(output) = output {
-        output.text("load.json", &json())?;
-        output.text("load.csv", &text::csv_of_all(&analyses))?;
-        output.charts(&[(
-            "load",
-            pictures::load::side_by_side(&analyses, presentation::language()),
-        )])?;
+    let analyses = api::load_side_by_side(designs, options, &Progress::start("load", true))?;
+    let assumed = analyses
+        .iter()
+        .map(|load| (load.scenario.clone(), load.assumed.clone()));
+    let assumed = Assumed::merged(&Vec::from_iter(assumed));
+    let summary = |wording| loads::of(&analyses, wording);
+    let next = || {
+        let (last, others) = arguments.scenarios.split_last()?;
+        let next = Next::new("compare", invocation).paths(others);
+        Some(next.scenario(last, &arguments.change).keeping(&["lang"]))
+    };
+    presenter.text(&[&analyses], &assumed, summary, next)?;
+    let result = json!({ "schema": SCHEMA, "designs": analyses });
+    presenter.json("load.json", &result)?;
+    presenter.csv("load.csv", || text::csv_of_all(&analyses))?;
+    if let Some(output) = presenter.save()? {
+        let chart = pictures::load::side_by_side(&analyses, invocation.language);
+        output.charts(&[("load", chart)])?;
     }
     Ok(Ending::Ok)
 }
 
 /// Without N+1 capacity, `plan` looks for a size that has it, and `explore` shows why a service stops.
-fn next(arguments: &LoadArguments, analysis: &CapacityAnalysis, scenario: &Scenario) -> Next {
-    let about = |command| Next::new(command).scenario(&arguments.scenarios[0], &arguments.change);
+fn next(
+    arguments: &LoadArguments,
+    analysis: &CapacityAnalysis,
+    scenario: &Scenario,
+    invocation: &Invocation,
+) -> Next {
+    let about = |command| {
+        Next::new(command, invocation).scenario(&arguments.scenarios[0], &arguments.change)
+    };
     let rows = analysis
         .planning_year
         .as_ref()

@@ -57,16 +57,18 @@ pub mod verify;
 
 use crate::api;
 use clap::{Parser, Subcommand};
+use invocation::Invocation;
 pub use quorate_runner::runner::Failure;
 use std::ffi::OsString;
 use std::io::Write;
-use std::process::ExitCode;
 use std::time::Instant;
 
 #[cfg(not(test))]
 mod compat;
 #[cfg(not(test))]
 pub use crate::scenario::disk as files;
+#[cfg(not(test))]
+pub use compat::end;
 
 /// How many nines does this cluster really have, and why not more?
 #[derive(Debug, Parser)]
@@ -222,69 +224,75 @@ pub fn main(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
 }
 
 fn parse_and_run(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
-    let arguments = match invocation::parse(words, launcher) {
-        Ok(arguments) => arguments,
+    let (arguments, mut invocation) = match Invocation::parse(words) {
+        Ok(parsed) => parsed,
         // Help and the version also come this way, with the code 0.
         Err(error) => {
             let _ = error.print();
             return u8::try_from(error.exit_code()).unwrap_or(2);
         }
     };
+    invocation.launcher = launcher;
     say::set(arguments.quiet, arguments.verbose);
-    presentation::warn_of_unused_options();
+    say::set_language(invocation.language);
+    invocation.warn_of_unused_details(match &arguments.command {
+        Command::Explain(arguments) => arguments.asks_for_timeline(),
+        command => matches!(command, Command::Replay(_)),
+    });
     progress::catch_interrupt();
     let start = Instant::now();
-    let outcome = figure_size::check().and_then(|()| dispatch(&arguments.command));
+    let outcome = dispatch(&arguments.command, &invocation);
     say::detail(|| format!("done after {:.2} s", start.elapsed().as_secs_f64()));
-    exit_code(outcome)
+    exit_code(outcome, &invocation)
 }
 
-fn dispatch(command: &Command) -> Outcome {
+fn dispatch(command: &Command, invocation: &Invocation) -> Outcome {
+    // Refuse an impossible size before anything is simulated.
+    invocation.figures.size(invocation.wording())?;
+    if !invocation.is_typed("out") {
+        invocation.figures.warn_unused();
+    }
     match command {
-        Command::New(arguments) => new::new(arguments),
-        Command::Import(arguments) => import::import(arguments),
-        Command::Audit(arguments) => audit::audit(arguments),
-        Command::Fit(arguments) => fit::fit(arguments),
+        Command::New(arguments) => new::execute(arguments, invocation),
+        Command::Import(arguments) => import::execute(arguments, invocation),
+        Command::Audit(arguments) => audit::execute(arguments, invocation),
+        Command::Fit(arguments) => fit::execute(arguments, invocation),
         Command::Exercise(arguments) => exercise::exercise(arguments),
         Command::Lab(arguments) => lab::lab(arguments),
-        Command::Run(arguments) => run::run(arguments),
-        Command::Compare(arguments) => compare::compare(arguments),
-        Command::Sweep(arguments) => sweep::sweep(arguments),
-        Command::Study(arguments) => study::study(arguments),
-        Command::Merge(arguments) => study::merge(arguments),
-        Command::Reproduce(arguments) => study::reproduce(arguments),
-        Command::Slo(arguments) => slo::slo(arguments),
-        Command::Load(arguments) => load::load(arguments),
-        Command::Capacity(arguments) => capacity::capacity(arguments),
-        Command::Verify(arguments) => verify::verify(arguments),
-        Command::Advise(arguments) => advise::advise(arguments),
-        Command::Plan(arguments) => plan::plan(arguments),
-        Command::SolveFor(arguments) => solve_for::solve_for(arguments),
-        Command::Claims(arguments) => claims::claims(arguments),
-        Command::Gate(arguments) => gate::gate(arguments),
-        Command::Explore(arguments) => explore::explore(arguments),
-        Command::Explain(arguments) => explain::explain(arguments),
-        Command::Replay(arguments) => replay::replay(arguments),
-        Command::Backtest(arguments) => backtest::backtest(arguments),
-        Command::Report(arguments) => report::report(arguments),
+        Command::Run(arguments) => run::execute(arguments, invocation),
+        Command::Compare(arguments) => compare::execute(arguments, invocation),
+        Command::Sweep(arguments) => sweep::execute(arguments, invocation),
+        Command::Study(arguments) => study::execute(arguments, invocation),
+        Command::Merge(arguments) => study::execute_merge(arguments, invocation),
+        Command::Reproduce(arguments) => study::execute_reproduce(arguments, invocation),
+        Command::Slo(arguments) => slo::execute(arguments, invocation),
+        Command::Load(arguments) => load::execute(arguments, invocation),
+        Command::Capacity(arguments) => capacity::execute(arguments, invocation),
+        Command::Verify(arguments) => verify::execute(arguments, invocation),
+        Command::Advise(arguments) => advise::execute(arguments, invocation),
+        Command::Plan(arguments) => plan::execute(arguments, invocation),
+        Command::SolveFor(arguments) => solve_for::execute(arguments, invocation),
+        Command::Claims(arguments) => claims::execute(arguments, invocation),
+        Command::Gate(arguments) => gate::execute(arguments, invocation),
+        Command::Explore(arguments) => explore::execute(arguments, invocation),
+        Command::Explain(arguments) => explain::execute(arguments, invocation),
+        Command::Replay(arguments) => replay::execute(arguments, invocation),
+        Command::Backtest(arguments) => backtest::execute(arguments, invocation),
+        Command::Report(arguments) => report::execute(arguments, invocation),
         Command::Protocols(arguments) => protocols::protocols(arguments),
         Command::Schema => setup::schema(),
         Command::Completions(arguments) => setup::completions(arguments),
         Command::Man(arguments) => setup::man(arguments),
-        Command::Check(arguments) => check::check(arguments),
+        Command::Check(arguments) => check::execute(arguments, invocation),
     }
 }
 
 /// Turns the outcome of a command into an exit code; failures go to stderr.
-pub fn end(outcome: Outcome) -> ExitCode {
-    ExitCode::from(exit_code(outcome))
-}
-
-fn exit_code(outcome: Outcome) -> u8 {
+fn exit_code(outcome: Outcome, invocation: &Invocation) -> u8 {
     match outcome {
         // A signal outranks every other ending, whichever phase it has reached.
         Ok(_) if progress::is_signalled() => {
-            interrupted::close();
+            interrupted::close(invocation);
             130
         }
         Ok(Ending::Ok) => 0,

@@ -5,7 +5,7 @@ mod listing;
 use super::next::Next;
 use super::options::Format;
 use super::output;
-use super::{Ending, Failure, Outcome, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, say};
 use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
 use crate::api::{self, NewOptions, StackLayout};
@@ -17,6 +17,9 @@ use quorate_core::scenario::size::Size;
 use quorate_core::scenario::template::{TEMPLATES, Template};
 use std::io::{BufRead, IsTerminal};
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::new;
 
 /// The default answer for a time.
 const FROM_PROFILE: &str = "from the profile";
@@ -65,22 +68,19 @@ pub struct NewArguments {
 }
 
 /// Writes a scenario, or lists what it can begin with.
-pub fn new(arguments: &NewArguments) -> Outcome {
+pub(super) fn execute(arguments: &NewArguments, invocation: &Invocation) -> Outcome {
     if arguments.list {
         let family = arguments.template.as_deref();
         output::print(&match arguments.format {
             Format::Json => json::indented(&api::templates()),
-            format => presentation::in_full(format, &[&Listing { family }]),
+            format => invocation.in_full(format, &[&Listing { family }]),
         })?;
         return Ok(Ending::Ok);
     }
     let mut arguments = arguments.clone();
     if arguments.template.is_none() {
         if !std::io::stdin().is_terminal() {
-            output::print(&presentation::in_full(
-                Format::Human,
-                &[&Listing { family: None }],
-            ))?;
+            output::print(&invocation.in_full(Format::Human, &[&Listing { family: None }]))?;
             return Err("name a template, e.g. quorate new galera".to_owned().into());
         }
         super::progress::release();
@@ -99,7 +99,7 @@ pub fn new(arguments: &NewArguments) -> Outcome {
     }
     super::overwrite::refuse_existing(&file)?;
     super::overwrite::write_unchecked(&file, text.as_bytes())?;
-    let next = Next::new("run").path(&file);
+    let next = Next::new("run", invocation).path(&file);
     say::note(&format!("Wrote {}.\nNext: {next}", file.display()));
     Ok(Ending::Ok)
 }

@@ -1,41 +1,49 @@
 //! The command that a summary suggests, ready to be pasted into a shell.
 
+use super::common_inputs;
+use super::invocation::Invocation;
 use super::options::ScenarioOptions;
-use super::{common_inputs, invocation};
 use clap::CommandFactory;
 use quorate_analysis::report::escape::shell_word;
 use quorate_core::scenario::Scenario;
-
 use std::fmt;
 use std::path::{Path, PathBuf};
 
 /// A command line of the program.
 pub(super) struct Next {
     words: Vec<String>,
+    /// The current command line, whose options can be repeated.
+    current: Invocation,
 }
 
 impl Next {
-    pub fn new(command: &str) -> Next {
+    pub fn new(command: &str, current: &Invocation) -> Next {
         Next {
             words: vec!["quorate".to_owned(), command.to_owned()],
+            current: current.clone(),
         }
     }
 
     /// The command that was typed, writing to a file `STEM.toml` that does not exist yet.
-    pub fn writing(command: &str, stem: &str) -> Option<Next> {
-        let words = invocation::words().into_iter();
-        let typed = words.skip_while(|word| word != command).skip(1);
+    pub fn writing(command: &str, stem: &str, current: &Invocation) -> Option<Next> {
         let names = (1..).map(|number| match number {
             1 => format!("{stem}.toml"),
             _ => format!("{stem}-{number}.toml"),
         });
         let free = names.take(100).find(|name| !Path::new(name).exists())?;
-        Some(typed.fold(Next::new(command).word("-o").word(free), Next::word))
+        let next = Next::new(command, current).word("-o").word(free);
+        Some(next.words(current.words_after(command)))
     }
 
     /// Adds a positional argument or a flag without a value.
     pub fn word(mut self, word: impl Into<String>) -> Next {
         self.words.push(word.into());
+        self
+    }
+
+    /// Adds words as they are.
+    pub fn words(mut self, words: &[String]) -> Next {
+        self.words.extend_from_slice(words);
         self
     }
 
@@ -75,7 +83,7 @@ impl Next {
         let set = common_inputs::as_options(
             &options.set,
             program.find_subcommand(&next.words[1]),
-            invocation::is_typed,
+            |flag| next.current.is_typed(flag),
         );
         set.into_iter()
             .fold(next, |next, (flag, value)| next.option(flag, value))
@@ -100,13 +108,12 @@ impl Next {
     }
 
     /// Repeats each named single-valued option that the user typed, such as `lang` or `effort`.
-    pub fn keeping(self, names: &[&str]) -> Next {
-        names
-            .iter()
-            .fold(self, |next, name| match invocation::value(name) {
-                Some(value) => next.option(name, value),
-                None => next,
-            })
+    pub fn keeping(mut self, names: &[&str]) -> Next {
+        for name in names {
+            let typed = self.current.typed_text(name).map(str::to_owned);
+            self = self.options(name, typed);
+        }
+        self
     }
 }
 
@@ -127,7 +134,8 @@ mod tests {
             profile: Some("cloud-vm".to_owned()),
             set: vec![("nodes".to_owned(), "3".to_owned())],
         };
-        let next = Next::new("advise").scenario(Path::new("-my $(shop).toml"), &options);
+        let next = Next::new("advise", &Invocation::default())
+            .scenario(Path::new("-my $(shop).toml"), &options);
         assert_eq!(
             next.to_string(),
             "quorate advise './-my $(shop).toml' --profile cloud-vm --set nodes=3"

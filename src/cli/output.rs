@@ -1,9 +1,8 @@
 //! Writes results to stdout and to a folder. Each file is written under a temporary name and then
 //! renamed, so an interruption leaves the old or the new version.
 
-use super::options::OutputOptions;
 use super::retention::{self, Destination};
-use super::{Failure, figure_size, interrupted, overwrite, presentation, progress, say};
+use super::{Failure, Invocation, interrupted, overwrite, progress, say};
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::report::files::lock::Lock;
 use quorate_analysis::report::files::replace::prepare;
@@ -56,6 +55,8 @@ pub struct Output {
     is_new: bool,
     /// The locked destination folder, which is chosen when the first file is written.
     open: OnceCell<Open>,
+    /// Gives the language and size of figures, and the inputs that must not be overwritten.
+    invocation: Invocation,
 }
 
 struct Open {
@@ -74,19 +75,24 @@ impl Drop for Output {
 
 impl Output {
     /// See [`prepare`].
-    pub fn new(folder: &Path) -> Result<Output, Failure> {
+    pub(super) fn create(folder: &Path, invocation: &Invocation) -> Result<Output, Failure> {
         let is_new = !folder.exists();
         prepare(folder)?;
         Ok(Output {
             folder: folder.to_owned(),
             is_new,
             open: OnceCell::new(),
+            invocation: invocation.clone(),
         })
     }
 
     /// The folder of `--out`, if that was given.
-    pub(super) fn requested(options: &OutputOptions) -> Result<Option<Output>, Failure> {
-        options.out.as_deref().map(Output::new).transpose()
+    pub(super) fn requested(
+        out: Option<&Path>,
+        invocation: &Invocation,
+    ) -> Result<Option<Output>, Failure> {
+        out.map(|folder| Output::create(folder, invocation))
+            .transpose()
     }
 
     /// Writes a text file. Write the JSON result first: it determines whether this command may
@@ -103,14 +109,16 @@ impl Output {
 
     fn put(&self, name: &str, bytes: &[u8], result: Option<&str>) -> Result<(), Failure> {
         let path = self.open_folder(name, result)?.join(name);
-        overwrite::refuse_input(&path)?;
+        overwrite::refuse_input(&path, &self.invocation)?;
         overwrite::write(&path, bytes)
     }
 
     /// Draws one figure.
     pub fn chart(&self, name: &str, chart: &Chart) -> Result<(), Failure> {
+        let folder = self.written_folder()?;
+        let size = self.invocation.figures.size(self.invocation.wording())?;
         let (_, warnings) = chart
-            .write_at(self.open_folder(name, None)?, name, figure_size::chosen()?)
+            .write_at(folder, name, size)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
         warnings.iter().for_each(say::diagnostic);
         Ok(())
@@ -150,7 +158,7 @@ impl Output {
         designs: &[RunOutcome],
         decision: Option<&Decision>,
     ) -> Result<(), Failure> {
-        let drawn = pictures::designs::all_in(designs, decision, presentation::language());
+        let drawn = pictures::designs::all_in(designs, decision, self.invocation.language);
         let folder = self.written_folder()?;
         for name in FIGURES {
             if !drawn.iter().any(|(other, _)| *other == name) {

@@ -1,6 +1,7 @@
 //! A result replaces only an earlier result of its kind, so that a mistyped path loses no work.
 
-use super::{Failure, invocation};
+use super::Failure;
+use super::invocation::Invocation;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::trace;
 use serde_json::{Map, Value};
@@ -34,11 +35,10 @@ pub(super) fn refuse_existing(path: &Path) -> Result<(), Failure> {
 }
 
 /// Refuses to write a file that the command line names as an input.
-pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
+pub(super) fn refuse_input(path: &Path, invocation: &Invocation) -> Result<(), Failure> {
     let Ok(target) = path.canonicalize() else {
         return Ok(());
     };
-    let words = invocation::words();
     let names_target = |pair: &[String]| {
         let (flag, value) = match pair[1].split_once('=') {
             Some((flag, value)) if flag.starts_with("--") => (flag, value),
@@ -49,14 +49,11 @@ pub(super) fn refuse_input(path: &Path) -> Result<(), Failure> {
                 .canonicalize()
                 .is_ok_and(|input| input == target)
     };
-    match words.windows(2).any(names_target) {
-        true => Err(format!(
-            "{} is an input: choose another folder with --out",
-            path.display()
-        )
-        .into()),
-        false => Ok(()),
+    if invocation.words.windows(2).any(names_target) {
+        let file = path.display();
+        return Err(format!("{file} is an input: choose another folder with --out").into());
     }
+    Ok(())
 }
 
 /// Guesses from the contents and the extension whether `old` is a result of the same kind as `new`.

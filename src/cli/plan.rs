@@ -1,20 +1,20 @@
 //! `quorate plan`: the cheapest design that meets targets.
 
-use super::interrupted::marked_json;
 use super::next::Next;
-use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
-use super::output::{self, Output};
+use super::options::{EffortOptions, OutputOptions, ScenarioOptions};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::targets::{self, Target};
-use super::{Ending, Failure, Outcome, invocation};
-use super::{downtime_cost, presentation};
+use super::{Ending, Failure, Invocation, Outcome, downtime_cost};
 use crate::api::{self, Lost, Nanos, PlanOptions, PlanReport};
 use clap::Args;
 use quorate_analysis::report::pictures::plan::chart_in;
 use quorate_analysis::report::text::plan as text;
 use quorate_analysis::report::text::summary::plan as summary;
-use std::cell::LazyCell;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::plan;
 
 /// Arguments of `quorate plan`.
 #[derive(Clone, Debug, Args)]
@@ -72,7 +72,7 @@ pub struct PlanArguments {
 }
 
 /// Searches and prints what meets the targets.
-pub fn plan(arguments: &PlanArguments) -> Outcome {
+pub(super) fn execute(arguments: &PlanArguments, invocation: &Invocation) -> Outcome {
     let (target, latency) = targets::split(arguments.target.as_ref(), arguments.latency.as_ref())?;
     let default = PlanOptions::default().lost;
     let (count, lost_area) = match arguments.lost {
@@ -104,26 +104,18 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut report = api::plan(&design, &options, &progress)?;
-    invocation::record(&mut report.settings);
+    invocation.record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
-    let json = LazyCell::new(|| marked_json(&report));
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::of(&report, wording),
-            next(arguments, &report).map(|next| next.without_superseded(design.scenario())),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&report),
-    })?;
-    if let Some(output) = output {
-        output.text("plan.json", &json)?;
-        let front = |confidence| chart_in(&report, confidence, presentation::language());
+    let summary = |wording| summary::of(&report, wording);
+    let next = || Some(next(arguments, &report, invocation)?.without_superseded(design.scenario()));
+    presenter.text(&[&report], &report.assumed, summary, next)?;
+    presenter.json("plan.json", &report)?;
+    presenter.unsaved_csv(|| text::csv(&report))?;
+    if let Some(output) = presenter.save()? {
+        let front = |confidence| chart_in(&report, confidence, invocation.language);
         if let Some(chart) = report.confidence().and_then(front) {
             output.chart("pareto", &chart)?;
         }
@@ -131,18 +123,18 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
     let is_missed = report.required_probability.is_some() && report.best.is_none();
     match (report.interrupted, &report.failure) {
         (true, _) => Ok(Ending::Interrupted),
-        (false, Some(failure)) => Err(Failure::Other(failure.text(presentation::wording()))),
+        (false, Some(failure)) => Err(Failure::Other(failure.text(invocation.wording()))),
         (false, None) if is_missed => Ok(Ending::Refuted),
         (false, None) => Ok(Ending::Ok),
     }
 }
 
 /// `run` shows all services of the recommended design, and `explain` what limits the closest one.
-fn next(arguments: &PlanArguments, report: &PlanReport) -> Option<Next> {
+fn next(arguments: &PlanArguments, report: &PlanReport, invocation: &Invocation) -> Option<Next> {
     let design = report.featured()?;
     let command = if design.meets { "run" } else { "explain" };
     // The design's overrides include those that were typed.
-    let next = Next::new(command)
+    let next = Next::new(command, invocation)
         .path(&arguments.scenario)
         .keeping(&["profile"]);
     let next = next.options("set", &design.set);

@@ -6,7 +6,7 @@
 
 use super::level::LevelOptions;
 use super::say;
-use crate::api::Diagnostic;
+use crate::api::{Diagnostic, Language};
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorate_analysis::report::escape;
 use quorate_core::automaton::Nanos;
@@ -38,11 +38,12 @@ pub struct Progress {
     stop: Arc<AtomicBool>,
     reads_rows: bool,
     reads_load: bool,
+    language: Language,
 }
 
 impl Progress {
     /// A bar for one run; `quiet` hides it.
-    pub fn new(what: &str, quiet: bool) -> Progress {
+    pub(super) fn start(what: &str, quiet: bool) -> Progress {
         let bar = if quiet || say::is_quiet() || !std::io::stderr().is_terminal() {
             ProgressBar::hidden()
         } else {
@@ -60,6 +61,7 @@ impl Progress {
             stop: catch_interrupt(),
             reads_rows: true,
             reads_load: true,
+            language: Language::default(),
         }
     }
 
@@ -72,6 +74,12 @@ impl Progress {
     /// Sets whether the command needs request counts and node utilisation.
     pub fn reading_load(mut self, reads_load: bool) -> Progress {
         self.reads_load = reads_load;
+        self
+    }
+
+    /// Sets the language of the figures that a study draws.
+    pub(super) fn in_language(mut self, language: Language) -> Progress {
+        self.language = language;
         self
     }
 
@@ -132,8 +140,8 @@ impl ProgressObserver for Progress {
         hold();
     }
 
-    fn language(&self) -> crate::api::Language {
-        super::presentation::language()
+    fn language(&self) -> Language {
+        self.language
     }
 
     fn diagnostic(&self, diagnostic: &Diagnostic) {

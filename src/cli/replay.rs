@@ -2,21 +2,23 @@
 
 mod measured;
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, ScenarioOptions, ServiceOptions};
 use super::output::Output;
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Failure, Outcome, output, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, output, say};
 use crate::api::{self, Replay, ReplayOptions, Source};
 use clap::Args;
 use quorate_analysis::report::files::trace;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{replay as text, replay_load, summary};
-use quorate_core::diagnostic::Diagnostic;
-use std::cell::LazyCell;
+use quorate_core::diagnostic::{Diagnostic, Language};
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::replay;
 
 /// Arguments of `quorate replay`.
 #[derive(Clone, Debug, Args)]
@@ -56,13 +58,13 @@ pub struct ReplayArguments {
 }
 
 /// Replays the script and prints the timeline.
-pub fn replay(arguments: &ReplayArguments) -> Outcome {
+pub(super) fn execute(arguments: &ReplayArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
     let script = Source::from_path(&arguments.faults)?;
-    let folder = arguments.out.as_deref().map(Output::new).transpose()?;
+    let mut presenter = Presenter::new(arguments.format, arguments.out.as_deref(), invocation)?;
     if let Some(log) = &arguments.drill.measured {
-        return measured::compare(arguments, &design, &script, log, folder);
+        return measured::compare(arguments, &design, &script, log, presenter, invocation);
     }
     let options = ReplayOptions {
         replications: arguments
@@ -76,46 +78,40 @@ pub fn replay(arguments: &ReplayArguments) -> Outcome {
         &design,
         &script,
         &options,
-        &Progress::new(design.name(), true),
+        &Progress::start(design.name(), true),
     )?;
 
     if let (Some(path), Some(timeline)) = (&arguments.trace, replay.timelines.first()) {
-        super::overwrite::refuse_input(path)?;
+        super::overwrite::refuse_input(path, invocation)?;
         super::overwrite::write(path, &trace::encode(timeline))?;
     }
-    let language = presentation::language();
-    let labels = |service: &str| design.label(service, language).to_owned();
+    let labels = |service: &str| design.label(service, invocation.language).to_owned();
     let has_operators = !design.scenario().operators.is_empty();
     // `explore` does not model overload.
     let command = match replay.timelines.iter().any(|run| run.has_overload()) {
         true => "load",
         false => "explore",
     };
-    let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
-    let json = LazyCell::new(|| marked_json(&replay));
-    output::print(&match arguments.format {
+    let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
+    if arguments.all && arguments.format == Format::Human {
         // The summary shows no signals.
-        Format::Human if arguments.all => presentation::in_full(Format::Human, &[&replay]),
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&replay],
-            &replay.assumed,
-            |wording| summary::replay::of(&replay, &labels, has_operators, wording),
-            Some(next.keeping(&["lang"])),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&replay.timelines),
-    })?;
-    if let Some(folder) = folder {
-        write(&folder, &replay, &json)?;
+        output::print(&invocation.in_full(Format::Human, &[&replay]))?;
+    } else {
+        let summary = |wording| summary::replay::of(&replay, &labels, has_operators, wording);
+        let next = || Some(next.keeping(&["lang"]));
+        presenter.text(&[&replay], &replay.assumed, summary, next)?;
+    }
+    presenter.json("replay.json", &replay)?;
+    presenter.csv("replay.csv", || text::csv(&replay.timelines))?;
+    if let Some(folder) = presenter.save()? {
+        write_load(folder, &replay, invocation.language)?;
     }
     say::diagnostics_of_result(&replay.diagnostics);
     Ok(Ending::ok_unless_interrupted(replay.interrupted))
 }
 
-fn write(folder: &Output, replay: &Replay, json: &str) -> Result<(), Failure> {
-    folder.text("replay.json", json)?;
-    folder.text("replay.csv", &text::csv(&replay.timelines))?;
+/// Writes the load over time of the first run, as CSV and as a figure for each service.
+fn write_load(folder: &Output, replay: &Replay, language: Language) -> Result<(), Failure> {
     let Some(timeline) = replay
         .timelines
         .first()
@@ -128,8 +124,7 @@ fn write(folder: &Output, replay: &Replay, json: &str) -> Result<(), Failure> {
     for (service, samples) in timeline.load() {
         let is_shown = replay.services.is_empty() || replay.services.contains(service);
         if let Some(chart) =
-            pictures::replay::chart(replay, service, samples, presentation::language())
-                .filter(|_| is_shown)
+            pictures::replay::chart(replay, service, samples, language).filter(|_| is_shown)
         {
             folder.chart(&format!("replay-{service}"), &chart)?;
         }

@@ -5,7 +5,7 @@ pub(super) mod date;
 use super::interrupted::marked_json;
 use super::options::Format;
 use super::output::print;
-use super::{Ending, Failure, Outcome, invocation, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, say};
 use crate::api::variants::price_list;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
@@ -15,6 +15,9 @@ use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::read_text;
 use serde_json::Value;
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::report;
 
 /// The figure that `compare` and `run` draw of availability.
 const FIGURE: &str = "availability.svg";
@@ -52,7 +55,7 @@ pub struct ReportArguments {
 }
 
 /// Reads the results in the folders and writes the report.
-pub fn report(arguments: &ReportArguments) -> Outcome {
+pub(super) fn execute(arguments: &ReportArguments, invocation: &Invocation) -> Outcome {
     let mut results = Results::default();
     let mut figures = Vec::new();
     for folder in &arguments.folders {
@@ -67,7 +70,7 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
         return Err(Failure::Other(nothing));
     }
     if let Some(warning) = results.earlier_model_warning() {
-        say::warning(escape::terminal(&warning.text(presentation::wording())));
+        say::warning(escape::terminal(&warning.text(invocation.wording())));
     }
     let language = LANGUAGES.into_iter().find(|code| *code == arguments.lang);
     let settings = Settings {
@@ -100,13 +103,16 @@ pub fn report(arguments: &ReportArguments) -> Outcome {
 
 /// The report of one comparison, from its JSON and the figure in its folder. It has no date, so
 /// that the same seed gives the same bytes.
-pub(super) fn of_comparison(json: &str, folder: &Path) -> Result<String, Failure> {
+pub(super) fn of_comparison(
+    json: &str,
+    folder: &Path,
+    language: Language,
+) -> Result<String, Failure> {
     let mut results = Results::default();
     results.add("compare", json)?;
-    let chosen = |code: &&str| Some(*code) == invocation::value("lang");
     let settings = Settings {
         title: None,
-        language: LANGUAGES.into_iter().find(chosen).unwrap_or(LANGUAGES[0]),
+        language: language.code(),
         service: None,
     };
     let figure = std::fs::read_to_string(folder.join(FIGURE)).ok();

@@ -3,7 +3,7 @@
 use super::next::Next;
 use super::progress::Progress;
 use super::sweep_json::JsonStream;
-use super::{Ending, Failure, Outcome, options, output, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, options, output, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
 use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
@@ -72,6 +72,7 @@ impl RowOptions {
         what: &str,
         limit: usize,
         next: &Suggest<'_>,
+        invocation: &Invocation,
         compute: impl FnOnce(&mut dyn PointSink, &Progress) -> Result<Sweep, Error>,
     ) -> Outcome {
         let is_terminal = stdout().is_terminal();
@@ -80,14 +81,16 @@ impl RowOptions {
             return Err(Failure::Other(message.to_owned()));
         }
         // Rows that run over the screen show the progress themselves.
-        let progress = Progress::new(what, self.no_progress || (is_terminal && self.streams()));
+        let progress = Progress::start(what, self.no_progress || (is_terminal && self.streams()))
+            .in_language(invocation.language);
         let mut printer = Printer {
             options: self,
             limit,
             next,
             progress: &progress,
+            invocation,
             stream: None,
-            figure_size: super::figure_size::chosen()?,
+            figure_size: invocation.figures.size(invocation.wording())?,
         };
         let sweep = compute(&mut printer, &progress);
         progress.clear();
@@ -113,6 +116,7 @@ struct Printer<'a> {
     limit: usize,
     next: &'a Suggest<'a>,
     progress: &'a Progress,
+    invocation: &'a Invocation,
     stream: Option<Stream>,
     figure_size: Size,
 }
@@ -150,13 +154,9 @@ impl Printer<'_> {
             }
             summary
         };
-        Ok(presentation::text(
-            options::Format::Human,
-            &[],
-            &rows.assumed(),
-            summary,
-            next,
-        ))
+        Ok(self
+            .invocation
+            .text(options::Format::Human, &[], &rows.assumed(), summary, next))
     }
 }
 
@@ -215,7 +215,7 @@ impl PointSink for Printer<'_> {
                 return Ok(output::print_with(|stdout| rows.write_csv(stdout))?);
             }
             (Format::Csv | Format::Json | Format::Parquet, _) => return Ok(()),
-            (Format::Human, _) if !presentation::wants_details() => self.summary(rows)?,
+            (Format::Human, _) if !self.invocation.wants_details => self.summary(rows)?,
             (format, out) => {
                 let is_cut = format == Format::Human && out.is_some();
                 let table = rows.table(if is_cut { self.limit } else { usize::MAX })?;
@@ -228,7 +228,8 @@ impl PointSink for Printer<'_> {
                 } else {
                     options::Format::Human
                 };
-                presentation::in_full(layout, &[&table, &caution, &rows.assumed()])
+                self.invocation
+                    .in_full(layout, &[&table, &caution, &rows.assumed()])
             }
         };
         Ok(output::print(&text)?)

@@ -1,17 +1,15 @@
 //! `quorate run`: simulate one scenario.
 
-use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
-use super::output::{self, Output};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, invocation, presentation, say};
+use super::{Ending, Failure, Invocation, Outcome, say};
 use crate::api::{self, RunOptions};
 use clap::Args;
 use quorate_analysis::report::files::csv;
 use quorate_analysis::report::text::summary::{self, claim};
 use quorate_runner::runner::RunOutcome;
-use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 use std::slice;
 
@@ -35,15 +33,14 @@ pub struct RunArguments {
 }
 
 /// Runs one scenario and prints what was found.
-pub fn run(arguments: &RunArguments) -> Outcome {
+pub(super) fn execute(arguments: &RunArguments, invocation: &Invocation) -> Outcome {
     arguments.effort.start_threads()?;
-    let design = load(&arguments.scenario, &arguments.change)?;
+    let design = load(&arguments.scenario, &arguments.change, invocation)?;
     arguments.services.check_designs(&[&design])?;
     arguments.effort.describe(&design);
-    let format = arguments.output.format;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress)
-        .reading_rows(output.is_some() || format == Format::Csv);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress)
+        .reading_rows(arguments.output.out.is_some() || arguments.output.format == Format::Csv);
     let options = RunOptions {
         simulation: arguments.effort.simulation(),
     };
@@ -53,46 +50,45 @@ pub fn run(arguments: &RunArguments) -> Outcome {
         .is_ok_and(|run| run.outcome.engine == "simulate");
     progress.finish(arguments.effort.level_in_force().filter(|_| simulated));
     let mut run = run?;
-    invocation::record(&mut run.settings);
+    invocation.record(&mut run.settings);
     let shown = arguments.services.shown(&run.outcome);
-    let rows = || csv::replications(slice::from_ref(&run.outcome));
-    let json = LazyCell::new(|| marked_json(&run));
-    output::print(&match format {
-        Format::Human | Format::Md => presentation::text(
-            format,
-            &[&shown],
-            &run.assumed,
-            |wording| summary::run::of(&shown, wording),
-            next(arguments, &shown),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => rows(),
+    let summary = |wording| summary::run::of(&shown, wording);
+    let next = || next(arguments, &shown, invocation);
+    presenter.text(&[&shown], &run.assumed, summary, next)?;
+    presenter.json("run.json", &run)?;
+    presenter.csv("replications.csv", || {
+        csv::replications(slice::from_ref(&run.outcome))
     })?;
-    if let Some(output) = output {
-        output.text("run.json", &json)?;
-        output.text("replications.csv", &rows())?;
+    if let Some(output) = presenter.save()? {
         output.plots(slice::from_ref(&shown))?;
     }
     Ok(ending_of(run.outcome.interrupted, run.is_imprecise()))
 }
 
 /// Reads a design. If an override that looks like a list or a range is refused, points to `sweep`.
-pub(super) fn load(path: &Path, change: &ScenarioOptions) -> Result<api::Design, Failure> {
+pub(super) fn load(
+    path: &Path,
+    change: &ScenarioOptions,
+    invocation: &Invocation,
+) -> Result<api::Design, Failure> {
     change.load_without_notes(path).inspect_err(|_| {
         let is_swept = |(_, value): &(String, String)| {
             value.contains("..") || value.contains(',') && !value.contains(['[', '{', '(', '"'])
         };
         if change.set.iter().any(is_swept) {
-            let sweep = Next::new("sweep").scenario(path, change).to_string();
+            let sweep = Next::new("sweep", invocation)
+                .scenario(path, change)
+                .to_string();
             say::diagnostic(&api::Diagnostic::note("set-takes-one-value").value("command", sweep));
         }
     })
 }
 
 /// The command that looks into the least available service.
-fn next(arguments: &RunArguments, outcome: &RunOutcome) -> Option<Next> {
+fn next(arguments: &RunArguments, outcome: &RunOutcome, invocation: &Invocation) -> Option<Next> {
     let (name, worst) = claim::to_explain(outcome, &claim::worst_first(outcome))?;
-    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+    let about =
+        |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     let next = if worst.failures_beyond_downtime().is_some() {
         about("load")
     } else if worst.unavailability.estimate > 0.0 {

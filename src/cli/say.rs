@@ -5,6 +5,7 @@ use crate::api::{Diagnostic, Severity};
 use quorate_core::diagnostic::{Language, Wording};
 use std::fmt::Display;
 use std::io::Write;
+use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU8, Ordering};
 
 /// Diagnostics as the command line shows them: `rel_err` is `--rel-err`.
@@ -18,6 +19,7 @@ const NORMAL: u8 = 1;
 const VERBOSE: u8 = 2;
 
 static LEVEL: AtomicU8 = AtomicU8::new(NORMAL);
+static LANGUAGE: OnceLock<Language> = OnceLock::new();
 
 /// Sets the verbosity of the process.
 pub fn set(quiet: bool, verbose: bool) {
@@ -27,6 +29,11 @@ pub fn set(quiet: bool, verbose: bool) {
         _ => NORMAL,
     };
     LEVEL.store(level, Ordering::Relaxed);
+}
+
+/// Sets the language of diagnostics, once in a process.
+pub(super) fn set_language(language: Language) {
+    LANGUAGE.get_or_init(|| language);
 }
 
 /// Whether only results, warnings and errors are printed.
@@ -78,7 +85,8 @@ pub(super) fn diagnostic(diagnostic: &Diagnostic) {
         .values
         .get("design")
         .and_then(|name| name.as_str());
-    let text = diagnostic.text(super::presentation::wording());
+    let language = LANGUAGE.get().copied().unwrap_or_default();
+    let text = diagnostic.text(FLAGS.in_language(language));
     let text = match design.filter(|_| diagnostic.is_about_input()) {
         Some(design) => format!("{design}: {text}"),
         None => text,

@@ -1,19 +1,20 @@
 //! `quorate slo`: the probability that a month or a year breaches its SLO.
 
-use super::interrupted::marked_json;
 use super::next::Next;
-use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
-use super::output::{self, Output};
+use super::options::{EffortOptions, OutputOptions, ScenarioOptions, ServiceOptions};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::targets::{self, Target};
-use super::{Ending, Outcome};
-use super::{invocation, presentation};
+use super::{Ending, Invocation, Outcome};
 use crate::api::{self, Nanos, SloOptions, SloReport};
 use clap::Args;
 use quorate_analysis::report::text::slo as text;
 use quorate_analysis::report::text::summary::slo as summary;
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::slo;
 
 /// Arguments of `quorate slo`.
 #[derive(Clone, Debug, Args)]
@@ -44,7 +45,7 @@ pub struct SloArguments {
 }
 
 /// Simulates the scenario and prints how its months and years meet the objective.
-pub fn slo(arguments: &SloArguments) -> Outcome {
+pub(super) fn execute(arguments: &SloArguments, invocation: &Invocation) -> Outcome {
     let (target, latency) = targets::split(arguments.target.as_ref(), arguments.latency.as_ref())?;
     let options = SloOptions {
         target,
@@ -56,44 +57,33 @@ pub fn slo(arguments: &SloArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load_without_notes(&arguments.scenario)?;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut report = api::slo(&design, &options, &progress)?;
-    invocation::record(&mut report.settings);
+    invocation.record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
 
-    let json = marked_json(&report);
-    report.reword(presentation::wording());
-    let lines = text::by_risk(&report);
-    let next = lines.first().map(|line| next(arguments, &report, line));
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::of(&report, wording),
-            next,
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&report),
-    })?;
-    if let Some(output) = output {
-        output.text("slo.json", &json)?;
-    }
+    presenter.json("slo.json", &report)?;
+    report.reword(invocation.wording());
+    let summary = |wording| summary::of(&report, wording);
+    let next = || next(arguments, &report, invocation);
+    presenter.text(&[&report], &report.assumed, summary, next)?;
+    presenter.unsaved_csv(|| text::csv(&report))?;
+    presenter.save()?;
     Ok(Ending::ok_unless_interrupted(report.interrupted))
 }
 
 /// `plan` sizes a design for a latency objective; `advise` improves its availability.
-fn next(arguments: &SloArguments, report: &SloReport, worst: &text::Line<'_>) -> Next {
-    let has_latency = report.latency(worst.service).is_some();
+fn next(arguments: &SloArguments, report: &SloReport, invocation: &Invocation) -> Option<Next> {
+    let service = text::by_risk(report).first()?.service;
+    let has_latency = report.latency(service).is_some();
     let command = if has_latency { "plan" } else { "advise" };
-    let next = Next::new(command).scenario(&arguments.scenario, &arguments.change);
-    let next = next.option("service", worst.service);
-    match (has_latency, invocation::value("after")) {
-        (true, _) => next.keeping(&["target", "latency", "after", "lang"]),
-        (false, Some(after)) => {
-            (next.option("set", format!("load.after={after}"))).keeping(&["lang"])
-        }
-        (false, None) => next.keeping(&["lang"]),
+    let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
+    let next = next.option("service", service);
+    if has_latency {
+        return Some(next.keeping(&["target", "latency", "after", "lang"]));
     }
+    let after = invocation.typed_text("after");
+    let set = after.map(|after| format!("load.after={after}"));
+    Some(next.options("set", set).keeping(&["lang"]))
 }

@@ -1,20 +1,21 @@
 //! `quorate solve-for`: the value of a setting that just reaches a target.
 
-use super::interrupted::marked_json;
 use super::next::Next;
-use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions};
-use super::output::{self, Output};
-use super::presentation;
+use super::options::{EffortOptions, OutputOptions, ScenarioOptions};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::report::date;
 use super::targets::{self, Target};
-use super::{Ending, Outcome, invocation};
+use super::{Ending, Invocation, Outcome};
 use crate::api::{self, SolveForOptions, SolveForReport};
 use clap::Args;
 use quorate_analysis::report::text::solve_for as text;
 use quorate_analysis::report::text::summary::solve_for as summary;
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::solve_for;
 
 /// Arguments of `quorate solve-for`.
 #[derive(Clone, Debug, Args)]
@@ -46,7 +47,7 @@ pub struct SolveForArguments {
 }
 
 /// Searches the value and prints it.
-pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
+pub(super) fn execute(arguments: &SolveForArguments, invocation: &Invocation) -> Outcome {
     let (target, latency) = targets::split(arguments.target.as_ref(), arguments.latency.as_ref())?;
     let options = SolveForOptions {
         what: arguments.what.clone(),
@@ -58,41 +59,38 @@ pub fn solve_for(arguments: &SolveForArguments) -> Outcome {
     options.validate()?;
     arguments.effort.start_threads()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = Output::requested(&arguments.output)?;
-    let progress = Progress::new(design.name(), arguments.output.no_progress);
+    let mut presenter = Presenter::of(&arguments.output, invocation)?;
+    let progress = Progress::start(design.name(), arguments.output.no_progress);
     let mut report = api::solve_for(&design, &options, &progress)?;
-    invocation::record(&mut report.settings);
+    invocation.record(&mut report.settings);
     progress.finish(arguments.effort.level_in_force());
-    let json = marked_json(&report);
-    report.reword(presentation::wording());
+    presenter.json("solve-for.json", &report)?;
+    report.reword(invocation.wording());
     let days = report.demand.and_then(|demand| demand.days);
     let date = days.and_then(|days| match &report.series_end {
         Some(end) => date::after(end, days as u64),
         None => date::in_days(days as u64).ok(),
     });
-    output::print(&match arguments.output.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.output.format,
-            &[&report],
-            &report.assumed,
-            |wording| summary::of(&report, date.as_deref(), wording),
-            Some(
-                next(arguments, &report, options.latency.as_deref())
-                    .without_superseded(design.scenario()),
-            ),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&report),
-    })?;
-    if let Some(output) = output {
-        output.text("solve-for.json", &json)?;
-    }
+    let summary = |wording| summary::of(&report, date.as_deref(), wording);
+    let next = || {
+        let next = next(arguments, &report, options.latency.as_deref(), invocation);
+        Some(next.without_superseded(design.scenario()))
+    };
+    presenter.text(&[&report], &report.assumed, summary, next)?;
+    presenter.unsaved_csv(|| text::csv(&report))?;
+    presenter.save()?;
     Ok(Ending::ok_unless_interrupted(report.interrupted))
 }
 
 /// `run` shows all services with the answer. Without an answer, `explain` shows what else matters.
-fn next(arguments: &SolveForArguments, report: &SolveForReport, latency: Option<&str>) -> Next {
-    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+fn next(
+    arguments: &SolveForArguments,
+    report: &SolveForReport,
+    latency: Option<&str>,
+    invocation: &Invocation,
+) -> Next {
+    let about =
+        |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     if !report.reached {
         return about("explain")
             .option("service", &report.service)

@@ -9,7 +9,7 @@ use super::submit::{Jobs, submit};
 use super::sweep::shard;
 use super::threads::ThreadOptions;
 use super::{
-    Arguments, Command, Ending, Outcome, invocation, output, presentation, say, study_plan,
+    Arguments, Command, Ending, Invocation, Outcome, output, presentation, say, study_plan,
 };
 use crate::api::{
     self, MergeOptions, Nanos, ReproduceOptions, SimulationOptions, Source, StudyOptions,
@@ -17,6 +17,9 @@ use crate::api::{
 use crate::render::sweep_summary;
 use clap::{Args, Parser, Subcommand};
 use std::path::{Path, PathBuf};
+
+#[cfg(not(test))]
+pub use super::compat::commands::{merge, reproduce, study};
 
 /// The most points in the terminal's table, if a folder holds all of them.
 const MAX_SHOWN: usize = 50;
@@ -80,19 +83,19 @@ pub struct ReproduceArguments {
 }
 
 /// Computes a study, or runs `study plan` or `study submit`.
-pub fn study(arguments: &StudyArguments) -> Outcome {
+pub(super) fn execute(arguments: &StudyArguments, invocation: &Invocation) -> Outcome {
     progress::catch_interrupt();
     match (&arguments.action, &arguments.study) {
         (Some(Action::Plan(arguments)), _) => study_plan::plan(arguments),
-        (Some(Action::Submit(jobs)), _) => submit(jobs),
-        (None, Some(path)) => compute(path, arguments),
+        (Some(Action::Submit(jobs)), _) => submit(jobs, invocation),
+        (None, Some(path)) => compute(path, arguments, invocation),
         (None, None) => Err("name a study, e.g. quorate study timers.toml"
             .to_owned()
             .into()),
     }
 }
 
-fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
+fn compute(path: &Path, arguments: &StudyArguments, invocation: &Invocation) -> Outcome {
     progress::stop_after(arguments.time_limit);
     arguments.effort.start_threads()?;
     let output = &arguments.output;
@@ -101,39 +104,39 @@ fn compute(path: &Path, arguments: &StudyArguments) -> Outcome {
         shard: arguments.shard,
         out: output.out.clone(),
         parquet: output.is_parquet(),
-        command: invocation::words(),
+        command: invocation.words.clone(),
     };
     let next = |best: &BestPoint| match &output.out {
-        Some(folder) if best.is_complete || arguments.shard.is_some() => Some(check(folder, best)),
-        Some(_) => Some(same_command()),
+        Some(folder) if best.is_complete || arguments.shard.is_some() => {
+            Some(check(folder, best, invocation))
+        }
+        Some(_) => Some(same_command(invocation)),
         // Only a folder gets the page and the figures.
-        None => Some(same_command().option(
+        None => Some(same_command(invocation).option(
             "out",
             Path::new("outputs").join(path.file_stem()?).display(),
         )),
     };
-    output.show("study", MAX_SHOWN, &next, |sink, progress| {
+    output.show("study", MAX_SHOWN, &next, invocation, |sink, progress| {
         api::study_into(&Source::from_path(path)?, &options, sink, progress)
     })
 }
 
 /// This command again, which resumes a study.
-fn same_command() -> Next {
-    let words = invocation::words().into_iter().skip(1);
-    let arguments = words.skip_while(|word| word != "study").skip(1);
-    arguments.fold(Next::new("study"), Next::word)
+fn same_command(invocation: &Invocation) -> Next {
+    Next::new("study", invocation).words(invocation.words_after("study"))
 }
 
 /// Computes the best point again, which also shows all its services.
-fn check(folder: &Path, best: &BestPoint) -> Next {
-    Next::new("reproduce")
+fn check(folder: &Path, best: &BestPoint, invocation: &Invocation) -> Next {
+    Next::new("reproduce", invocation)
         .path(folder)
         .word(best.point.to_string())
         .keeping(&["lang"])
 }
 
 /// Merges parts into the same file that a single run would write.
-pub fn merge(arguments: &MergeArguments) -> Outcome {
+pub(super) fn execute_merge(arguments: &MergeArguments, invocation: &Invocation) -> Outcome {
     let output = &arguments.output;
     let options = MergeOptions {
         out: output.out.clone(),
@@ -142,37 +145,39 @@ pub fn merge(arguments: &MergeArguments) -> Outcome {
         command_reader: Some(options_in),
     };
     let next = |best: &BestPoint| match &output.out {
-        Some(folder) => Some(check(folder, best)),
+        Some(folder) => Some(check(folder, best, invocation)),
         None => {
-            let again = Next::new("merge").paths(&arguments.parts);
+            let again = Next::new("merge", invocation).paths(&arguments.parts);
             Some(again.option("out", "outputs/merged").keeping(&["lang"]))
         }
     };
-    output.show("merge", MAX_SHOWN, &next, |sink, progress| {
+    output.show("merge", MAX_SHOWN, &next, invocation, |sink, progress| {
         api::merge_into(&arguments.parts, &options, sink, progress)
     })
 }
 
 /// Computes a point again.
-pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
+pub(super) fn execute_reproduce(
+    arguments: &ReproduceArguments,
+    invocation: &Invocation,
+) -> Outcome {
     arguments.threads.start()?;
     let options = ReproduceOptions {
         point: arguments.point,
         row: arguments.row,
         command_reader: Some(options_in),
     };
-    let progress = Progress::new("reproduce", false);
+    let progress = Progress::start("reproduce", false);
     let result = api::reproduce(&arguments.folder, &options, &progress);
     progress.clear();
     let result = result?;
     let table = &result.table;
-    let language = presentation::language();
     let labels = |service: &str| match &result.point.run {
-        Some(run) => run.label(service, language).to_owned(),
+        Some(run) => run.label(service, invocation.language).to_owned(),
         None => service.to_owned(),
     };
     output::print(&match arguments.format {
-        Format::Human | Format::Md => presentation::text(
+        Format::Human | Format::Md => invocation.text(
             arguments.format,
             &[table],
             &result.assumed,
@@ -191,7 +196,7 @@ pub fn reproduce(arguments: &ReproduceArguments) -> Outcome {
         Format::Csv => table.columns.csv(table.rows.iter()),
     })?;
     // The diagnostics before the verdict were printed as they arose.
-    let is_summarised = arguments.format == Format::Human && !presentation::wants_details();
+    let is_summarised = arguments.format == Format::Human && !invocation.wants_details;
     if let Some(verdict) = result.diagnostics.last().filter(|_| !is_summarised) {
         say::diagnostic(verdict);
     }

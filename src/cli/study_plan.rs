@@ -28,7 +28,7 @@ pub fn plan(arguments: &PlanArguments) -> Outcome {
         ..StudyOptions::default()
     };
     let source = Source::from_path(&arguments.study)?;
-    let cost = api::study_cost(&source, &options, &Progress::new("", true))?;
+    let cost = api::study_cost(&source, &options, &Progress::start("", true))?;
     output::print(&match arguments.format.as_str() {
         "json" => marked_json(&cost),
         _ => cost.to_string(),

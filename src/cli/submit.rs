@@ -4,7 +4,7 @@ mod slurm;
 
 use super::options::{self, EffortOptions};
 use super::progress::Progress;
-use super::{Ending, Failure, Outcome, output, say};
+use super::{Ending, Failure, Invocation, Outcome, output, say};
 use crate::api::{self, EngineName, Nanos, Preset, Source, StudyOptions};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::shell_word;
@@ -59,7 +59,7 @@ pub struct Jobs {
 }
 
 /// Submits a job array for the shards, and a dependent job that merges them.
-pub fn submit(jobs: &Jobs) -> Outcome {
+pub(super) fn submit(jobs: &Jobs, invocation: &Invocation) -> Outcome {
     // Validate every point now, rather than after a night in the queue.
     let options = StudyOptions {
         simulation: jobs.effort.simulation(),
@@ -67,9 +67,12 @@ pub fn submit(jobs: &Jobs) -> Outcome {
         ..StudyOptions::default()
     };
     let source = Source::from_path(&jobs.study)?;
-    api::study_manifest(&source, &options, &Progress::new("", true))?;
+    api::study_manifest(&source, &options, &Progress::start("", true))?;
     slurm::check_array_size(jobs.tasks, jobs.max_array_size)?;
-    let (array, last) = (jobs.array_script()?, jobs.merge_script()?);
+    let (array, last) = (
+        jobs.array_script(invocation)?,
+        jobs.merge_script(invocation)?,
+    );
     if jobs.dry_run {
         output::print(&format!("{array}\n# when all parts are done:\n\n{last}"))?;
         return Ok(Ending::Ok);
@@ -95,9 +98,15 @@ fn absolute(path: &Path) -> Result<String, Failure> {
 }
 
 /// The command that starts this program in a script.
-fn program() -> Result<String, Failure> {
-    let words = super::invocation::launcher();
-    let words = words.map_err(|error| format!("cannot find the path of this program: {error}"))?;
+fn program(invocation: &Invocation) -> Result<String, Failure> {
+    let words = match &invocation.launcher {
+        Some(words) => words.clone(),
+        None => {
+            let path = std::env::current_exe()
+                .map_err(|error| format!("cannot find the path of this program: {error}"))?;
+            vec![path.into()]
+        }
+    };
     let quoted = |word: &OsString| shell_word(&word.to_string_lossy()).into_owned();
     Ok(words.iter().map(quoted).collect::<Vec<_>>().join(" "))
 }
@@ -163,7 +172,7 @@ impl Jobs {
         given.into_iter().flatten().collect::<Vec<_>>().join(" ")
     }
 
-    fn array_script(&self) -> Result<String, Failure> {
+    fn array_script(&self, invocation: &Invocation) -> Result<String, Failure> {
         let Jobs { tasks, cpus, .. } = self;
         let given = SbatchOption::all(&self.sbatch)?;
         if self.throttle.is_some() && given.iter().any(SbatchOption::is_array) {
@@ -185,12 +194,12 @@ impl Jobs {
             "{}\nexec {} study {study} --shard \"$SLURM_ARRAY_TASK_ID/{tasks}\" {} \\\n  \
              --format csv --out {out}/part-\"$SLURM_ARRAY_TASK_ID\" >/dev/null\n",
             self.header("part", &defaults, &given),
-            program()?,
+            program(invocation)?,
             self.study_options(),
         ))
     }
 
-    fn merge_script(&self) -> Result<String, Failure> {
+    fn merge_script(&self, invocation: &Invocation) -> Result<String, Failure> {
         let mut given = SbatchOption::all(&self.sbatch)?;
         given.retain(|option| !option.is_for_parts());
         given.extend(SbatchOption::all(&self.merge_sbatch)?);
@@ -207,7 +216,7 @@ impl Jobs {
         Ok(format!(
             "{}\nexec {} merge {out}/part-{{1..{tasks}}} --out {out}{format}\n",
             self.header("merge", &[self.log("merge")?], &given),
-            program()?,
+            program(invocation)?,
         ))
     }
 }

@@ -3,10 +3,13 @@
 use super::next::Next;
 use super::options::{self, EffortOptions, ScenarioOptions};
 use super::rows::{BestPoint, RowOptions};
-use super::{Failure, Outcome, presentation, progress, say};
+use super::{Failure, Invocation, Outcome, presentation, progress, say};
 use crate::api::{self, Nanos, Source, SweepOptions, SweepValues};
 use clap::Args;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::sweep;
 
 /// Arguments of `quorate sweep`.
 #[derive(Clone, Debug, Args)]
@@ -37,7 +40,7 @@ pub struct SweepArguments {
 }
 
 /// Computes the points that are missing and prints all that were asked for.
-pub fn sweep(arguments: &SweepArguments) -> Outcome {
+pub(super) fn execute(arguments: &SweepArguments, invocation: &Invocation) -> Outcome {
     progress::catch_interrupt();
     progress::stop_after(arguments.time_limit);
     arguments.effort.start_threads()?;
@@ -58,10 +61,10 @@ pub fn sweep(arguments: &SweepArguments) -> Outcome {
             profile: arguments.change.profile.clone(),
             set: best.set.clone(),
         };
-        let run = Next::new("run").scenario(&arguments.scenario, &change);
+        let run = Next::new("run", invocation).scenario(&arguments.scenario, &change);
         Some(run.keeping(&["effort", "lang"]))
     };
-    output.show("sweep", usize::MAX, &next, |sink, progress| {
+    output.show("sweep", usize::MAX, &next, invocation, |sink, progress| {
         let source = Source::from_path(&arguments.scenario)?;
         api::sweep_into(&source, &options, sink, progress)
     })

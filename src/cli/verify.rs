@@ -1,19 +1,21 @@
 //! `quorate verify`: runs every applicable engine and checks that their results agree.
 
-use super::interrupted::marked_json;
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, Format, ScenarioOptions};
-use super::output::{self, Output};
+use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Outcome, invocation, presentation};
+use super::{Ending, Invocation, Outcome};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, Verification, VerifyOptions};
 use clap::Args;
 use quorate_analysis::report::text::{summary, verify as text};
 use quorate_core::diagnostic::Diagnosed;
 use std::path::PathBuf;
+
+#[cfg(not(test))]
+pub use super::compat::commands::verify;
 
 /// Arguments of `quorate verify`.
 #[derive(Clone, Debug, Args)]
@@ -48,46 +50,37 @@ pub struct VerifyArguments {
 }
 
 /// Verifies one scenario.
-pub fn verify(arguments: &VerifyArguments) -> Outcome {
+pub(super) fn execute(arguments: &VerifyArguments, invocation: &Invocation) -> Outcome {
     arguments.threads.start()?;
     let design = arguments.change.load(&arguments.scenario)?;
-    let output = arguments.out.as_deref().map(Output::new).transpose()?;
+    let mut presenter = Presenter::new(arguments.format, arguments.out.as_deref(), invocation)?;
     let options = VerifyOptions {
         seed: arguments.seed,
         replications: arguments.replications,
         effort: arguments.level.preset(),
         states: arguments.states,
     };
-    let progress = Progress::new(design.name(), arguments.no_progress);
+    let progress = Progress::start(design.name(), arguments.no_progress);
     let mut verification = api::verify(&design, &options, &progress)?;
-    invocation::record(&mut verification.settings);
+    invocation.record(&mut verification.settings);
     progress.clear();
 
-    let json = marked_json(&verification);
+    presenter.json("verify.json", &verification)?;
     for engine in &mut verification.engines {
-        engine.reword(presentation::wording());
+        engine.reword(invocation.wording());
     }
-    output::print(&match arguments.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&verification],
-            &verification.assumed,
-            |wording| summary::verify::of(&verification, wording),
-            Some(next(arguments, &verification)),
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&verification),
-    })?;
-    if let Some(output) = output {
-        output.text("verify.json", &json)?;
-        output.text("verify.csv", &text::csv(&verification))?;
-    }
+    let summary = |wording| summary::verify::of(&verification, wording);
+    let next = || Some(next(arguments, &verification, invocation));
+    presenter.text(&[&verification], &verification.assumed, summary, next)?;
+    presenter.csv("verify.csv", || text::csv(&verification))?;
+    presenter.save()?;
     Ok(ending(&verification))
 }
 
 /// Another seed tells a false alarm from a defect. If the engines agree, the result can be used.
-fn next(arguments: &VerifyArguments, result: &Verification) -> Next {
-    let about = |command| Next::new(command).scenario(&arguments.scenario, &arguments.change);
+fn next(arguments: &VerifyArguments, result: &Verification, invocation: &Invocation) -> Next {
+    let about =
+        |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     let next = match result.agrees {
         true => about("run"),
         false => (about("verify").option("seed", result.seed.wrapping_add(1))).keeping(&[

@@ -3,11 +3,11 @@
 use super::file::ExerciseFile;
 use crate::api::{self, CheckOptions};
 use crate::cli::progress::Progress;
-use crate::cli::{Failure, presentation, say};
+use crate::cli::{Failure, say};
 use crate::lab::answer;
 use crate::lab::key::Key;
 use quorate_analysis::report::document::{Details, Document};
-use quorate_core::diagnostic::{Diagnostic, Severity, message};
+use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
 use quorate_core::scenario::disk::DiskFiles;
 use quorate_core::scenario::document::Value;
 use quorate_core::scenario::refused;
@@ -29,9 +29,10 @@ pub(in crate::cli) struct Checked {
 pub(in crate::cli) fn check(
     file: &ExerciseFile,
     options: &CheckOptions,
+    language: Language,
 ) -> Result<Checked, Failure> {
     let files = DiskFiles::around(Path::new(file.path()));
-    let keys = file.keys(&files, presentation::language())?;
+    let keys = file.keys(&files, language)?;
     let mut remarks = Vec::new();
     let mut warnings = unused_numbers(file);
     for (variation, key) in file.variations().zip(&keys) {
@@ -42,7 +43,7 @@ pub(in crate::cli) fn check(
             return Err(file.locate(first.error().into(), variation));
         }
         if variation == 1 && (options.signals || options.parameters) {
-            remarks = api::check(&design, options, &Progress::new(file.name(), true))?.remarks;
+            remarks = api::check(&design, options, &Progress::start(file.name(), true))?.remarks;
         }
         for warning in design.diagnostics().iter().chain(&key.warnings) {
             if warning.severity == Severity::Warning && !warnings.contains(warning) {

@@ -183,7 +183,7 @@ fn grade(name: &str, class: &mut [Results]) -> Result<(), String> {
             let right = match solved.entry(given.variation) {
                 Entry::Occupied(entry) => entry.into_mut(),
                 Entry::Vacant(entry) => {
-                    let progress = Progress::new(name, true);
+                    let progress = Progress::start(name, true);
                     let key = Key::find(
                         &exercise,
                         given.variation,

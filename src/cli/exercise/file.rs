@@ -94,7 +94,7 @@ impl ExerciseFile {
     /// Simulates every variation.
     pub(super) fn keys(&self, files: &dyn Files, language: Language) -> Result<Vec<Key>, Failure> {
         let key = |variation| {
-            let progress = Progress::new(self.name(), true);
+            let progress = Progress::start(self.name(), true);
             let key = Key::find(&self.exercise, variation, files, &progress, language);
             match progress::is_stopped() {
                 true => Err(Failure::Interrupted),

@@ -3,7 +3,7 @@
 
 use super::check::check;
 use super::file::ExerciseFile;
-use crate::api::CheckOptions;
+use crate::api::{CheckOptions, Language};
 use crate::cli::{Ending, Failure, Outcome, say};
 use crate::lab::{answer, exercise, packed};
 use clap::Args;
@@ -103,7 +103,7 @@ fn checked_exercises(paths: &[String], lab: Option<&Path>) -> Result<Vec<Exercis
                 other.path()
             ).into());
         }
-        check(&file, &CheckOptions::default())?;
+        check(&file, &CheckOptions::default(), Language::English)?;
         for variation in file.variations() {
             let design = answer::design(&file.exercise.task(variation, "en")?, &OnlyShipped);
             design.map_err(|error| file.locate(error.into(), variation))?;

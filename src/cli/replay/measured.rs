@@ -2,16 +2,14 @@
 
 use super::ReplayArguments;
 use crate::api::{self, DateOrder, Design, MeasuredOptions, Nanos, OutageRecord, Severity, Source};
-use crate::cli::interrupted::marked_json;
 use crate::cli::options::{Format, duration};
-use crate::cli::output::{self, Output};
+use crate::cli::presentation::Presenter;
 use crate::cli::progress::Progress;
 use crate::cli::record_options::date_order;
-use crate::cli::{Ending, Outcome, invocation, presentation, say};
+use crate::cli::{Ending, Invocation, Outcome, say};
 use clap::Args;
 use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::{measured as text, summary};
-use std::cell::LazyCell;
 use std::path::{Path, PathBuf};
 
 const HEADING: &str = "Comparing with a drill";
@@ -55,7 +53,8 @@ pub(super) fn compare(
     design: &Design,
     script: &Source,
     log: &Path,
-    folder: Option<Output>,
+    mut presenter: Presenter,
+    invocation: &Invocation,
 ) -> Outcome {
     if arguments.services.only.len() > 1 {
         return Err(api::needs_one_service(design).into());
@@ -76,25 +75,17 @@ pub(super) fn compare(
     };
     let (log, progress) = (
         OutageRecord::from_path(log)?,
-        Progress::new(design.name(), true),
+        Progress::start(design.name(), true),
     );
     let mut result = api::replay_measured(design, script, &log, &options, &progress)?;
-    invocation::record(&mut result.settings);
+    invocation.record(&mut result.settings);
 
-    let service = design.label(&result.service, presentation::language());
-    let details = summary::measured::details(&result, service, presentation::wording());
-    let json = LazyCell::new(|| marked_json(&result));
-    output::print(&match arguments.format {
-        Format::Human | Format::Md => presentation::text(
-            arguments.format,
-            &[&details],
-            &result.assumed,
-            |wording| summary::measured::of(&result, service, wording),
-            None,
-        ),
-        Format::Json => json.clone(),
-        Format::Csv => text::csv(&result),
-    })?;
+    let service = design.label(&result.service, invocation.language);
+    let details = summary::measured::details(&result, service, invocation.wording());
+    let summary = |wording| summary::measured::of(&result, service, wording);
+    presenter.text(&[&details], &result.assumed, summary, || None)?;
+    presenter.json("measured.json", &result)?;
+    presenter.csv("measured.csv", || text::csv(&result))?;
     // The text has the warnings already.
     let is_text = matches!(arguments.format, Format::Human | Format::Md);
     (result
@@ -103,13 +94,9 @@ pub(super) fn compare(
         .chain(&result.comparison.undecided_because))
     .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
     .for_each(say::diagnostic);
-    if let Some(folder) = folder {
-        folder.text("measured.json", &json)?;
-        folder.text("measured.csv", &text::csv(&result))?;
-        folder.charts(&[(
-            "measured",
-            pictures::measured::chart(&result, presentation::language()),
-        )])?;
+    if let Some(folder) = presenter.save()? {
+        let chart = pictures::measured::chart(&result, invocation.language);
+        folder.charts(&[("measured", chart)])?;
     }
     Ok(Ending::ok_unless_interrupted(result.interrupted))
 }

@@ -38,9 +38,9 @@ fn the_command_line_and_python_use_neither_engine_nor_model() {
 
 #[test]
 fn the_command_line_is_read_in_one_place() {
-    // `main` hands the arguments to `cli::invocation`, which keeps them for all who need them.
+    // `main` hands the arguments to `cli`, which passes an `Invocation` to each command.
     let mut sources = sources();
-    sources.retain(|source| !["main", "cli::invocation"].contains(&source.module().as_str()));
+    sources.retain(|source| source.module() != "main");
     let found = lines_where(&sources, |line| line.contains("env::args"));
     assert!(found.is_empty(), "{found:#?}");
 }
