@@ -17,7 +17,7 @@ use super::{Ending, Failure, Outcome, output};
 use crate::cli::say;
 use crate::lab::course;
 use crate::lab::exercise::{self, Exercise};
-use crate::lab::key::Key;
+use crate::lab::key::{Choice, Key};
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};
 use crate::lab::tell as report;
 use clap::{Args, Subcommand, ValueEnum};
@@ -27,6 +27,7 @@ use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::disk::{DiskFiles, read_text};
+use serde::Serialize;
 use serde_json::{Value, json};
 use std::io::{BufRead, IsTerminal, Write};
 use std::path::{Path, PathBuf};
@@ -123,6 +124,37 @@ fn student_name(arguments: &ExerciseArguments) -> Result<String, Failure> {
     Ok(student)
 }
 
+/// The JSON of a question.
+#[derive(Serialize)]
+struct QuestionJson<'a> {
+    schema: u32,
+    exercise: &'a str,
+    variation: usize,
+    title: &'a str,
+    situation: &'a str,
+    question: &'a str,
+    hint: &'a str,
+    choices: &'a [Choice],
+}
+
+/// The JSON of a question with the student's answer and the solution.
+#[derive(Serialize)]
+struct GradedJson<'a> {
+    #[serde(flatten)]
+    question: QuestionJson<'a>,
+    /// The student's answer.
+    said: &'a str,
+    correct: bool,
+    /// The right answer.
+    answer: String,
+    /// The right answer as a student would give it.
+    says: String,
+    notes: Vec<String>,
+    timeline: Vec<&'a str>,
+    explanation: &'a str,
+    rule: &'a str,
+}
+
 /// Asks the question, then grades and saves the answer.
 fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Outcome {
     let is_json = arguments.format == AnswerFormat::Json;
@@ -143,15 +175,20 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
     )
     .map_err(|error| Failure::Other(error.to_string()))?;
     let task = &key.task;
-    let mut output_json = json!({
-        "schema": SCHEMA, "exercise": name, "variation": variation, "title": task.title,
-        "situation": task.situation, "question": task.question, "hint": task.hint,
-        "choices": key.form.choices,
-    });
+    let question = QuestionJson {
+        schema: SCHEMA,
+        exercise: name,
+        variation,
+        title: &task.title,
+        situation: &task.situation,
+        question: &task.question,
+        hint: &task.hint,
+        choices: &key.form.choices,
+    };
     if !is_json {
         output::print(&report::question_with_help(task, &key.form.help))?;
     } else if arguments.answer.is_none() {
-        output::print(&marked_json(&output_json))?;
+        output::print(&marked_json(&question))?;
         return Ok(Ending::Ok);
     }
     let answer = match &arguments.answer {
@@ -167,15 +204,17 @@ fn attempt(name: &str, arguments: &ExerciseArguments, language: Language) -> Out
     let (solution, notes) = (key.solution(), key.notes(&answer));
     let timeline = &solution.timeline;
     if is_json {
-        output_json["said"] = answer.as_str().into();
-        output_json["correct"] = correct.into();
-        output_json["answer"] = report::right(&solution.answer, language.code()).into();
-        output_json["says"] = key.answer_text().into();
-        output_json["notes"] = notes.into();
-        output_json["timeline"] = timeline.lines().collect::<Vec<_>>().into();
-        output_json["explanation"] = task.explanation.as_str().into();
-        output_json["rule"] = task.rule.as_str().into();
-        output::print(&marked_json(&output_json))?;
+        output::print(&marked_json(&GradedJson {
+            question,
+            said: &answer,
+            correct,
+            answer: report::right(&solution.answer, language.code()),
+            says: key.answer_text(),
+            notes,
+            timeline: timeline.lines().collect(),
+            explanation: &task.explanation,
+            rule: &task.rule,
+        }))?;
     } else {
         output::print(&report::verdict(
             task,

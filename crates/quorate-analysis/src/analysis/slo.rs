@@ -27,7 +27,6 @@ use crate::runner::saved::{self, Word};
 use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 use crate::sort::sort_numbers;
-use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use serde_json::{Map, Value};
 
@@ -86,7 +85,7 @@ pub fn run(
 }
 
 /// The services of a design measured against their objectives.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 #[serde(remote = "Self")]
 pub struct SloReport {
     /// Version of this format.
@@ -112,7 +111,6 @@ pub struct SloReport {
     /// The warnings and notes of the run, in English.
     pub notes: Vec<String>,
     /// The services by name.
-    #[serde(serialize_with = "in_order")]
     #[serde(default, deserialize_with = "saved::in_order")]
     pub services: Vec<(String, Objective)>,
     /// The services over the ranges of the inputs; empty without ranges. JSON has them in
@@ -123,17 +121,14 @@ pub struct SloReport {
     #[serde(skip)]
     pub latency: Vec<(String, LatencyBudget)>,
     /// The services whose availability target was stated, rather than the default.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     #[serde(default)]
     pub(crate) stated_targets: Vec<String>,
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// The structure and failure model of the design, for reports.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub design: Option<Description>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Map::is_empty")]
     #[serde(default)]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
@@ -155,26 +150,83 @@ impl SloReport {
         let entry = self.latency.iter().find(|(name, _)| name == service);
         entry.map(|(_, budget)| budget)
     }
+
+    /// A released form of [`Serialize`] without `forecasts` and `latency`.
+    #[doc(hidden)]
+    pub fn serialize<S: Serializer>(report: &SloReport, to: S) -> Result<S::Ok, S::Error> {
+        let mut plain = report.clone();
+        plain.forecasts.clear();
+        plain.latency.clear();
+        Serialize::serialize(&plain, to)
+    }
 }
 
-// Programs fill in an `Objective`, so it cannot gain fields; its JSON object can.
+/// The JSON of a [`SloReport`].
+#[derive(Serialize)]
+struct SloJson<'a> {
+    schema: u32,
+    version: Word,
+    scenario: &'a str,
+    engine: Word,
+    seed: u64,
+    replications: u64,
+    horizon_years: f64,
+    confidence: f64,
+    interrupted: bool,
+    notes: &'a [String],
+    #[serde(serialize_with = "in_order")]
+    services: Vec<(String, ServiceJson<'a>)>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    stated_targets: &'a [String],
+    diagnostics: &'a [Diagnostic],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    design: &'a Option<Description>,
+    #[serde(skip_serializing_if = "Map::is_empty")]
+    settings: &'a Map<String, Value>,
+    #[serde(flatten)]
+    assumed: &'a Assumed,
+}
+
+/// Programs fill in an [`Objective`], so it cannot gain fields; its JSON object can.
+#[derive(Serialize)]
+struct ServiceJson<'a> {
+    #[serde(flatten)]
+    objective: &'a Objective,
+    #[serde(flatten)]
+    forecast: Option<&'a ObjectiveForecast>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    latency: Option<&'a LatencyBudget>,
+}
+
 impl Serialize for SloReport {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let whole = SloReport::serialize(self, serde_json::value::Serializer);
-        let mut whole = whole.map_err(S::Error::custom)?;
-        for (name, forecast) in &self.forecasts {
-            let keys = serde_json::to_value(forecast).map_err(S::Error::custom)?;
-            if let (Some(Value::Object(service)), Value::Object(keys)) =
-                (whole["services"].get_mut(name), keys)
-            {
-                service.extend(keys);
-            }
-        }
-        for (name, budget) in &self.latency {
-            let budget = serde_json::to_value(budget).map_err(S::Error::custom)?;
-            whole["services"][name]["latency"] = budget;
-        }
-        whole.serialize(to)
+        let services = self.services.iter().map(|(name, objective)| {
+            let service = ServiceJson {
+                objective,
+                forecast: self.forecast(name),
+                latency: self.latency(name),
+            };
+            (name.clone(), service)
+        });
+        let json = SloJson {
+            schema: self.schema,
+            version: self.version,
+            scenario: &self.scenario,
+            engine: self.engine,
+            seed: self.seed,
+            replications: self.replications,
+            horizon_years: self.horizon_years,
+            confidence: self.confidence,
+            interrupted: self.interrupted,
+            notes: &self.notes,
+            services: services.collect(),
+            stated_targets: &self.stated_targets,
+            diagnostics: &self.diagnostics,
+            design: &self.design,
+            settings: &self.settings,
+            assumed: &self.assumed,
+        };
+        json.serialize(to)
     }
 }
 

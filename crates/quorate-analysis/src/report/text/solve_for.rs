@@ -18,7 +18,6 @@ use crate::runner::outcome::SCHEMA;
 use crate::runner::saved::{self, Word};
 use crate::scenario::advice::assignments;
 use crate::sort::Sort;
-use serde::ser::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// The inputs and the run parameters of a search.
@@ -48,7 +47,7 @@ pub struct About<'a> {
 }
 
 /// The value of a setting that just reaches a target. `Display` gives the text for people.
-#[derive(Clone, Debug, Serialize, Deserialize)]
+#[derive(Clone, Debug, Deserialize)]
 #[serde(remote = "Self")]
 pub struct SolveForReport {
     /// Version of this format.
@@ -77,19 +76,14 @@ pub struct SolveForReport {
     /// The share of requests that fail with them, where the service has a demand.
     pub failed_share: Option<Estimate>,
     /// The latency objective, if the service has one.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub latency: Option<LatencyGoal>,
     /// The share of requests that miss it with these settings.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub missed_share: Option<Estimate>,
     /// With a latency objective: the target that decides the answer.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub binding: Option<TargetKind>,
     /// The answer, if the demand was sought.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub demand: Option<HighestDemand>,
     /// If the days of `demand` count from the end of a measured series, that date.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub series_end: Option<String>,
     /// Everything that was tried.
@@ -98,7 +92,7 @@ pub struct SolveForReport {
     #[serde(skip)]
     pub tried_missed_shares: Vec<Estimate>,
     /// The `at` of each of `tried` that misses an RPO or RTO.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[serde(default)]
     pub(crate) misses_recovery_at: Vec<f64>,
     /// Whether numbers of the load were varied.
     #[serde(default)]
@@ -115,11 +109,9 @@ pub struct SolveForReport {
     /// `notes` as data, and the diagnostics of the design.
     pub diagnostics: Vec<Diagnostic>,
     /// The structure and failure model of the design, for reports.
-    #[serde(skip_serializing_if = "Option::is_none")]
     #[doc(hidden)]
     pub design: Option<Description>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Settings::is_empty")]
     #[serde(default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
@@ -129,16 +121,98 @@ pub struct SolveForReport {
 
 diagnosed!(SolveForReport, notes);
 
-// Programs fill in a `TriedReport`, so it cannot gain fields; its JSON object can.
+/// The JSON of a [`SolveForReport`].
+#[derive(Serialize)]
+struct SolveForJson<'a> {
+    schema: u32,
+    version: Word,
+    scenario: &'a str,
+    service: &'a str,
+    target: f64,
+    target_means: Meaning,
+    what: &'a str,
+    reached: bool,
+    at: Option<Estimate>,
+    turned: &'a [VariedSetting],
+    unavailability: Option<Estimate>,
+    failed_share: Option<Estimate>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    latency: &'a Option<LatencyGoal>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    missed_share: Option<Estimate>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    binding: &'a Option<TargetKind>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    demand: &'a Option<HighestDemand>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    series_end: &'a Option<String>,
+    tried: Vec<TriedJson<'a>>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    misses_recovery_at: &'a [f64],
+    is_of_load: bool,
+    seed: u64,
+    replications: u64,
+    interrupted: bool,
+    notes: &'a [String],
+    diagnostics: &'a [Diagnostic],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    design: &'a Option<Description>,
+    #[serde(skip_serializing_if = "Settings::is_empty")]
+    settings: &'a Settings,
+    #[serde(flatten)]
+    assumed: &'a Assumed,
+}
+
+/// Programs fill in a [`TriedReport`], so it cannot gain fields; its JSON object can.
+#[derive(Serialize)]
+struct TriedJson<'a> {
+    #[serde(flatten)]
+    tried: &'a TriedReport,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    missed_share: Option<&'a Estimate>,
+}
+
 impl Serialize for SolveForReport {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        let whole = SolveForReport::serialize(self, serde_json::value::Serializer);
-        let mut whole = whole.map_err(S::Error::custom)?;
-        let tried = whole["tried"].as_array_mut().into_iter().flatten();
-        for (tried, missed) in tried.zip(&self.tried_missed_shares) {
-            tried["missed_share"] = serde_json::to_value(missed).map_err(S::Error::custom)?;
-        }
-        whole.serialize(to)
+        let tried = self
+            .tried
+            .iter()
+            .enumerate()
+            .map(|(index, tried)| TriedJson {
+                tried,
+                missed_share: self.tried_missed_shares.get(index),
+            });
+        let json = SolveForJson {
+            schema: self.schema,
+            version: self.version,
+            scenario: &self.scenario,
+            service: &self.service,
+            target: self.target,
+            target_means: self.target_means,
+            what: &self.what,
+            reached: self.reached,
+            at: self.at,
+            turned: &self.turned,
+            unavailability: self.unavailability,
+            failed_share: self.failed_share,
+            latency: &self.latency,
+            missed_share: self.missed_share,
+            binding: &self.binding,
+            demand: &self.demand,
+            series_end: &self.series_end,
+            tried: tried.collect(),
+            misses_recovery_at: &self.misses_recovery_at,
+            is_of_load: self.is_of_load,
+            seed: self.seed,
+            replications: self.replications,
+            interrupted: self.interrupted,
+            notes: &self.notes,
+            diagnostics: &self.diagnostics,
+            design: &self.design,
+            settings: &self.settings,
+            assumed: &self.assumed,
+        };
+        json.serialize(to)
     }
 }
 
@@ -182,6 +256,14 @@ pub struct TriedReport {
 }
 
 impl SolveForReport {
+    /// A released form of [`Serialize`] without `tried_missed_shares`.
+    #[doc(hidden)]
+    pub fn serialize<S: Serializer>(report: &SolveForReport, to: S) -> Result<S::Ok, S::Error> {
+        let mut plain = report.clone();
+        plain.tried_missed_shares.clear();
+        Serialize::serialize(&plain, to)
+    }
+
     /// A report of an answer.
     pub fn new(solved: &Solved, about: About<'_>) -> SolveForReport {
         let mut tried = solved.tried.clone();
