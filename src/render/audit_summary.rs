@@ -51,10 +51,8 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
         let [_, write] = first.texts(wording.language());
         summary.finding(&fix.value("fix", write));
     }
-    if let Some(sentence) = import::guess_count(diagnostics) {
-        summary.verdict(tone, &sentence);
-    }
-    import::unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
+    summary.add_verdicts(tone, import::guess_count(diagnostics));
+    summary.add_cautions(import::unread_files(diagnostics));
     for note in diagnostics {
         let is_unknown = note.is("audit-costs-unknown") || note.is("audit-fix-not-simulated");
         if is_unknown || import::is_other_warning(note) && !note.is("audit-interrupted") {

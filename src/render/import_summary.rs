@@ -34,9 +34,7 @@ pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
         Some(scenario) => summary.verdict(Tone::Neutral, &contents(scenario)),
         None => summary.verdict(Tone::Bad, &message("summary-import-invalid")),
     }
-    if let Some(sentence) = guess_count(diagnostics) {
-        summary.verdict(Tone::Undecided, &sentence);
-    }
+    summary.add_verdicts(Tone::Undecided, guess_count(diagnostics));
     let assumed = match &import.file {
         Some(file) => message("summary-import-check-file").value("file", file),
         None => message("summary-import-check"),
@@ -54,14 +52,11 @@ pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
     if guesses.values > 0 {
         summary.finding(&message("summary-import-values").value("count", guesses.values));
     }
-    unread_files(diagnostics).for_each(|caution| summary.caution(&caution));
-    for note in diagnostics {
-        if note.is("import-no-model")
-            || is_other_warning(note) && !note.is("import-scenario-invalid")
-        {
-            summary.caution(note);
-        }
-    }
+    summary.add_cautions(unread_files(diagnostics));
+    let is_caution = |note: &&Diagnostic| {
+        note.is("import-no-model") || is_other_warning(note) && !note.is("import-scenario-invalid")
+    };
+    summary.add_cautions(diagnostics.iter().filter(is_caution));
     summary
 }
 

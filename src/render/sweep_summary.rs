@@ -27,6 +27,9 @@ const MAX_ROWS: usize = 14;
 /// A setting with a longer text is named by the number of its point.
 const MAX_SETTING_BYTES: usize = 70;
 
+/// Ends of paths up to this length, such as `mean` or `repair`, do not identify a setting.
+const MAX_GENERIC_BYTES: usize = 6;
+
 /// The indices of the settings in a table, and the sentence that says how they were chosen.
 type Selection = (Vec<usize>, Option<Diagnostic>);
 
@@ -44,20 +47,18 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
     };
     let recommendation = sizes.map(survey::sentences).unwrap_or_default();
     if let Some(sizes) = sizes.filter(|sizes| sizes.leads()) {
-        recommendation
-            .iter()
-            .for_each(|sentence| summary.verdict(Tone::Neutral, sentence));
+        summary.add_verdicts(Tone::Neutral, &recommendation);
         summary.table(survey::table(sizes, MAX_ROWS, wording));
         warn_of_points(&mut summary, scores);
         return summary;
     }
     let unbeaten = scores.unbeaten(|setting| Some(setting.worst.0));
-    let language = wording.language();
     let name = scores.space.name.unwrap_or(sample.scenario());
-    verdict(&mut summary, scores, best, &unbeaten, name, language);
-    for reason in recommendation.iter().chain(&scores.space.ruled_out.reasons) {
-        summary.verdict(Tone::Neutral, reason);
-    }
+    verdict(&mut summary, scores, best, &unbeaten, name);
+    summary.add_verdicts(
+        Tone::Neutral,
+        recommendation.iter().chain(&scores.space.ruled_out.reasons),
+    );
     let missed = scores
         .settings
         .iter()
@@ -72,7 +73,12 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
         );
     }
     let (chosen, how) = select(scores, &unbeaten);
-    let mut table = table(&summary, scores, &chosen, &unbeaten, sample, language);
+    let shown = Shown {
+        summary: &summary,
+        scores,
+        chosen: &chosen,
+    };
+    let mut table = table(&shown, &unbeaten, sample);
     let legend = how.into_iter().chain(method_legend(scores, &table, sample));
     table
         .legend
@@ -141,8 +147,8 @@ fn verdict(
     best: &Setting,
     unbeaten: &[bool],
     name: &str,
-    language: Language,
 ) {
+    let language = summary.language();
     let measure = scores.measure;
     let subject = match &scores.services[..] {
         [_] => message("sweep-subject-service").value("service", scores.label(0, language)),
@@ -298,16 +304,27 @@ fn select(scores: &Scores<'_>, unbeaten: &[bool]) -> Selection {
 /// A column: its header, then its cells.
 type Column = Vec<String>;
 
-fn column_of(
-    scores: &Scores<'_>,
-    chosen: &[usize],
-    title: String,
-    cell: &dyn Fn(usize, &Setting) -> String,
-) -> Column {
-    let cells = chosen
-        .iter()
-        .map(|&index| cell(index, &scores.settings[index]));
-    [title].into_iter().chain(cells).collect()
+/// The settings that a table shows.
+struct Shown<'a, 's> {
+    summary: &'a Summary,
+    scores: &'a Scores<'s>,
+    /// The index of the setting in each row.
+    chosen: &'a [usize],
+}
+
+impl Shown<'_, '_> {
+    /// A column with a cell for each shown setting and its index.
+    fn named_column(&self, name: String, cell: &dyn Fn(usize, &Setting) -> String) -> Column {
+        let cell = |&index: &usize| cell(index, &self.scores.settings[index]);
+        [name]
+            .into_iter()
+            .chain(self.chosen.iter().map(cell))
+            .collect()
+    }
+
+    fn column(&self, title: Diagnostic, cell: &dyn Fn(usize, &Setting) -> String) -> Column {
+        self.named_column(capitalised(&self.summary.text(&title)), cell)
+    }
 }
 
 /// A column for each service would leave no room for a forecast.
@@ -316,21 +333,11 @@ fn has_service_columns(scores: &Scores<'_>) -> bool {
 }
 
 /// The alternative sets of result columns, from the widest to the narrowest.
-fn result_layouts(
-    summary: &Summary,
-    scores: &Scores<'_>,
-    chosen: &[usize],
-    unbeaten: &[bool],
-    sample: &Row,
-    language: Language,
-) -> Vec<Vec<Column>> {
+fn result_layouts(shown: &Shown, unbeaten: &[bool], sample: &Row) -> Vec<Vec<Column>> {
+    let (scores, language) = (shown.scores, shown.summary.language());
     let measure = scores.measure;
-    let column = |title: String, cell: &dyn Fn(usize, &Setting) -> String| {
-        column_of(scores, chosen, title, cell)
-    };
-    let titled = |title: Diagnostic| capitalised(&summary.text(&title));
     let is_marked = |unbeaten: &[bool], index: usize| unbeaten[index] && unbeaten.contains(&false);
-    let worst = column(titled(scores.measure_name()), &|index, setting| {
+    let worst = shown.column(scores.measure_name(), &|index, setting| {
         marked(measure.text(&setting.worst.0), is_marked(unbeaten, index))
     });
     let mut layouts = Vec::new();
@@ -338,7 +345,7 @@ fn result_layouts(
     if has_service_columns(scores) {
         let of_service = |service: usize| {
             let unbeaten = scores.unbeaten(|setting| setting.result(service));
-            column(
+            shown.named_column(
                 shortened(scores.label(service, language)),
                 &|index, setting| match setting.result(service) {
                     Some(result) => marked(measure.text(&result), is_marked(&unbeaten, index)),
@@ -352,23 +359,23 @@ fn result_layouts(
         let name = |_, setting: &Setting| shortened(scores.label(setting.worst.1, language));
         full.insert(
             0,
-            column(titled(message("sweep-column-worst-service")), &name),
+            shown.column(message("sweep-column-worst-service"), &name),
         );
     }
     if scores.has_forecast() {
         let range = |forecast| measure.range(forecast, language);
         let cell = |_, setting: &Setting| setting.forecast.map_or("-".to_owned(), range);
-        full.push(column(titled(message("column-forecast-range")), &cell));
+        full.push(shown.column(message("column-forecast-range"), &cell));
     }
     if measure.seconds(&numbers::exact(0.0)).is_some() {
         let title = design::interval_header(measure.of(sample).confidence);
-        full.push(column(titled(title), &|_, setting| {
+        full.push(shown.column(title, &|_, setting| {
             interval(measure, &setting.worst.0, language)
         }));
     }
     if measure.is_unavailability() {
         let cell = |_, setting: &Setting| numbers::availability(&setting.worst.0);
-        full.push(column(titled(message("column-availability")), &cell));
+        full.push(shown.column(message("column-availability"), &cell));
     }
     full.retain(|column| column[1..].iter().any(|cell| !cell.is_empty()));
     layouts.extend(
@@ -380,36 +387,31 @@ fn result_layouts(
     layouts
 }
 
-fn table(
-    summary: &Summary,
-    scores: &Scores<'_>,
-    chosen: &[usize],
-    unbeaten: &[bool],
-    sample: &Row,
-    language: Language,
-) -> SummaryTable {
-    let column = |title: String, cell: &dyn Fn(usize, &Setting) -> String| {
-        column_of(scores, chosen, title, cell)
-    };
-    let titled = |title: Diagnostic| capitalised(&summary.text(&title));
-    let point = column(titled(message("sweep-column-point")), &|_, setting| {
+fn table(shown: &Shown, unbeaten: &[bool], sample: &Row) -> SummaryTable {
+    let Shown {
+        summary,
+        scores,
+        chosen,
+    } = *shown;
+    let language = summary.language();
+    let point = shown.column(message("sweep-column-point"), &|_, setting| {
         (setting.point + 1).to_string()
     });
     let mut fixed = Vec::new();
     if scores.space.costs.is_some() {
         let cell = |_, setting: &Setting| scores.cost(setting).map(money).unwrap_or_default();
-        fixed.push(column(titled(message("sweep-column-cost")), &cell));
+        fixed.push(shown.column(message("sweep-column-cost"), &cell));
     }
     if scores
         .settings
         .iter()
         .any(|setting| setting.recovery != Default::default())
     {
-        fixed.push(column("RPO / RTO".to_owned(), &|_, setting| {
+        fixed.push(shown.named_column("RPO / RTO".to_owned(), &|_, setting| {
             recovery(setting, summary)
         }));
     }
-    let layouts = result_layouts(summary, scores, chosen, unbeaten, sample, language);
+    let layouts = result_layouts(shown, unbeaten, sample);
 
     // Take the widest layout that fits, with full or short paths. If none does, drop paths.
     let paths = [false, true].map(|is_short| path_columns(scores, chosen, is_short));
@@ -429,7 +431,7 @@ fn table(
         let rows = rows(paths, &layouts[*layout]);
         design::fitting_columns(&rows) == rows[0].len()
     };
-    let (shown, layout) = whole.chain(cut).find(fits).unwrap_or((&[], narrowest));
+    let (kept_paths, layout) = whole.chain(cut).find(fits).unwrap_or((&[], narrowest));
     let mut legend = Vec::new();
     if has_service_columns(scores) && layout == 0 {
         legend.push(message("sweep-legend-services").value("measure", scores.measure_name()));
@@ -437,12 +439,12 @@ fn table(
     let lacking = (0..scores.services.len()).filter(|service| scores.lacks_requests[*service]);
     let lacking = lacking.map(|service| scores.label(service, language).to_owned());
     legend.extend(without_demand(lacking.collect(), language));
-    if shown.len() < full_paths.len() {
+    if kept_paths.len() < full_paths.len() {
         legend.push(
-            message("sweep-legend-more-paths").value("count", full_paths.len() - shown.len()),
+            message("sweep-legend-more-paths").value("count", full_paths.len() - kept_paths.len()),
         );
     }
-    let mut rows = rows(shown, &layouts[layout]);
+    let mut rows = rows(kept_paths, &layouts[layout]);
     SummaryTable {
         header: rows.remove(0),
         rows,
@@ -515,7 +517,7 @@ fn file_name(path: &str) -> &str {
 fn unique_end<'a>(path: &'a str, paths: &[String]) -> &'a str {
     let mut ends = path.rmatch_indices('.').map(|(dot, _)| &path[dot + 1..]);
     let is_unique = |end: &str| paths.iter().filter(|other| other.ends_with(end)).count() == 1;
-    ends.find(|end| end.len() > 6 && is_unique(end))
+    ends.find(|end| end.len() > MAX_GENERIC_BYTES && is_unique(end))
         .unwrap_or(path)
 }
 

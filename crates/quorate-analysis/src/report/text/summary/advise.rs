@@ -56,9 +56,7 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
     }) {
         summary.cause(&message("advise-main-cause").value("cause", cause));
     }
-    if let Some(omitted) = advice.omitted() {
-        summary.finding(&omitted);
-    }
+    summary.add_findings(advice.omitted());
     if (report.diagnostics.iter()).any(|note| note.is("advise-default-service")) {
         summary.finding(&message("target-chosen-service").value("service", advice.service()));
     }
@@ -69,7 +67,7 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
         }
     }
     targets::caution_if_static(&mut summary, design);
-    targets::add_cautions(&mut summary, &report.diagnostics, design, language);
+    targets::add_warnings(&mut summary, &report.diagnostics, design);
     summary
 }
 

@@ -5,7 +5,7 @@ use super::targets::{self, LINES, NONE};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, BacktestVerdict};
 use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::backtest::{causes, members, method, some_of, verdict};
 use crate::report::text::forecast::Spread;
@@ -18,21 +18,21 @@ use crate::sort::Sort;
 const LISTED: usize = 5;
 
 pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
-    let (language, services) = (wording.language(), result.ranked());
+    let services = result.ranked();
     let mut summary = Summary::new(wording, LINES);
     targets::note_interruption(&mut summary, result.interrupted);
     if let Some((name, worst)) = services.first() {
         if result.split.is_some() {
             compare(&mut summary, result);
         }
-        let label = scenario.label(name, language);
+        let label = scenario.label(name, wording.language());
         summary.verdict(
             Tone::Neutral,
             &headline(result, worst).value("service", label),
         );
         describe_example(&mut summary, result, label, worst);
     }
-    let table = table(&summary, result, scenario, language);
+    let table = table(&summary, result, scenario);
     summary.table(table);
     if !result.not_replayed.is_empty() {
         let causes = some_of(result.not_replayed.iter().cloned());
@@ -45,7 +45,7 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
     let mut diagnostics = Vec::from_iter(diagnostics);
     diagnostics.order_by_key(|note| !note.code.starts_with("record-severities"));
     let design = Description::of(scenario);
-    targets::add_cautions(&mut summary, diagnostics, &design, language);
+    targets::add_warnings(&mut summary, diagnostics, &design);
     targets::caution_if_static(&mut summary, &design);
     summary
 }
@@ -131,12 +131,8 @@ fn column<'a>(header: Diagnostic, cell: impl Fn(&BacktestService) -> String + 'a
     (header, Box::new(cell))
 }
 
-fn table(
-    summary: &Summary,
-    result: &Backtest,
-    scenario: &Scenario,
-    language: Language,
-) -> SummaryTable {
+fn table(summary: &Summary, result: &Backtest, scenario: &Scenario) -> SummaryTable {
+    let language = summary.language();
     let services = result.ranked();
     // A forecast covers only unplanned downtime.
     let downtime = |service: &BacktestService| -> Estimate {

@@ -25,9 +25,7 @@ pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
         Some(_) => Tone::Neutral,
         None => Tone::Good,
     };
-    for sentence in text::answer(plan) {
-        summary.verdict(tone, &sentence);
-    }
+    summary.add_verdicts(tone, text::answer(plan));
     let (header, rows) = text::schedule(plan, wording);
     summary.table(SummaryTable {
         numeric: (1..header.len()).collect(),
@@ -36,11 +34,8 @@ pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
         legend: (text::legend(plan).iter().map(|line| summary.text(line))).collect(),
     });
     summary.finding(&text::basis(plan));
-    for finding in text::findings(plan) {
-        summary.finding(&finding);
-    }
+    summary.add_findings(text::findings(plan));
     targets::caution_if_demand_unplaced(&mut summary, &plan.diagnostics);
-    let language = wording.language();
-    targets::add_cautions(&mut summary, &plan.diagnostics, design, language);
+    targets::add_warnings(&mut summary, &plan.diagnostics, design);
     summary
 }

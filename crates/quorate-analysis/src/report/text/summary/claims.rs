@@ -80,9 +80,10 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         ..SummaryTable::default()
     };
     summary.table(table);
-    add_reasons(&mut summary, &claims, wording.language());
+    add_reasons(&mut summary, &claims);
+    let is_warning = |note: &&Diagnostic| note.severity != Severity::Note;
     for claim in &claims {
-        let warnings = (claim.diagnostics.iter()).filter(|note| note.severity != Severity::Note);
+        let warnings = claim.diagnostics.iter().filter(is_warning);
         for text in claim.what_decides.iter().chain(warnings) {
             summary.caution(
                 &message("claims-reason")
@@ -100,9 +101,7 @@ pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
         let ids = super::timeline::at_most(ids, wording.language());
         summary.finding(&message("claims-broken-by-gray-failure").value("ids", ids));
     }
-    for warning in (report.diagnostics.iter()).filter(|note| note.severity != Severity::Note) {
-        summary.caution(warning);
-    }
+    summary.add_cautions(report.diagnostics.iter().filter(is_warning));
     summary
 }
 
@@ -111,10 +110,10 @@ fn id(claim: &ClaimReport) -> String {
 }
 
 /// Adds the reasons of the first claims, as far as they fit. The first is clipped if it does not.
-fn add_reasons(summary: &mut Summary, claims: &[&ClaimReport], language: Language) {
+fn add_reasons(summary: &mut Summary, claims: &[&ClaimReport]) {
     let mut budget = REASONS_WIDTH;
     for (index, claim) in claims.iter().take(REASONS).enumerate() {
-        let reason = match language {
+        let reason = match summary.language() {
             Language::Korean => &claim.reason.ko,
             _ => &claim.reason.en,
         };

@@ -5,7 +5,7 @@ use super::design::{self, shortened};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::decision::{Decision, DecisionRule, rule::is_materially_worse};
 use crate::automaton::Nanos;
-use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::causes;
 use crate::report::grouping::group_entry;
 use crate::report::ranking::ClaimStatus;
@@ -177,7 +177,7 @@ pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
                     .any(|title| cells[0].trim().starts_with(*title))
             })
         };
-        summary.spare_rows = Some(spare.iter().rev().filter_map(index_of).collect());
+        summary.droppable_rows = Some(spare.iter().rev().filter_map(index_of).collect());
         // Keep only the last step, which leads to the next size.
         let is_step =
             |(_, sentence): &(Tone, Diagnostic)| sentence.code.starts_with("decision-step-");
@@ -243,7 +243,7 @@ fn with_table(
         .legend
         .push(sentences(&Vec::from_iter(legend), wording));
     summary.table(table);
-    main_cause(&mut summary, compared, language);
+    main_cause(&mut summary, compared);
     add_featured_findings(&mut summary, designs, decision);
     let others = claims.iter().skip(1).map(|(_, claim)| claim);
     let refuted = others.filter(|claim| claim.status == ClaimStatus::Fails);
@@ -251,7 +251,7 @@ fn with_table(
     if !others.is_empty() {
         summary.finding(&message("compare-other-claims").value("list", listed(&others)));
     }
-    cautions(&mut summary, compared, language);
+    cautions(&mut summary, compared);
     summary
 }
 
@@ -369,7 +369,8 @@ fn main_services(compared: &Compared<'_>, decision: &Decision) -> Option<Diagnos
         .then(|| message("compare-legend-main").value("list", repeated))
 }
 
-fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language) {
+fn main_cause(summary: &mut Summary, compared: &Compared<'_>) {
+    let language = summary.language();
     let Some((index, (name, service))) = compared.focus() else {
         return;
     };
@@ -384,21 +385,19 @@ fn main_cause(summary: &mut Summary, compared: &Compared<'_>, language: Language
     }
 }
 
-fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) {
+fn cautions(summary: &mut Summary, compared: &Compared<'_>) {
     let designs = compared.designs;
     let mut order = Vec::from_iter(0..designs.len());
     let focus = compared.focus().map(|(index, _)| index);
     order.order_by_key(|index| Some(*index) != focus);
     let is_missing_designs = |note: &&Diagnostic| note.is("compare-interrupted");
     let remarks = designs.iter().flat_map(RunOutcome::remarks);
-    remarks
-        .filter(is_missing_designs)
-        .for_each(|note| summary.caution(note));
+    summary.add_cautions(remarks.filter(is_missing_designs));
     caution_if_ranges_differ(summary, compared);
     // Designs with the same caution share a line.
     let mut cautions: Vec<(Diagnostic, Vec<usize>)> = Vec::new();
     for index in order {
-        let notes = design::cautions(&designs[index], language).into_iter();
+        let notes = design::cautions(&designs[index], summary.language()).into_iter();
         for caution in notes
             .filter(|note| !is_missing_designs(&note) && compared.could_change_choice(index, note))
         {
@@ -423,9 +422,7 @@ fn cautions(summary: &mut Summary, compared: &Compared<'_>, language: Language) 
             .iter()
             .filter_map(|run| run.service(service)?.load.as_ref());
         let judged = demands.filter(|load| load.latency_objective.is_some());
-        for caution in judged.flat_map(|load| &load.latency_cautions) {
-            summary.caution(caution);
-        }
+        summary.add_cautions(judged.flat_map(|load| &load.latency_cautions));
     }
     if designs.iter().all(RunOutcome::is_arithmetic) {
         summary.caution(&message("run-static-model"));

@@ -128,11 +128,8 @@ pub(super) fn figure_headers(confidence: f64) -> Vec<Diagnostic> {
 }
 
 /// The main figures of a service.
-pub(super) fn figures(
-    summary: &Summary,
-    service: &ServiceOutcome,
-    language: Language,
-) -> Vec<String> {
+pub(super) fn figures(summary: &Summary, service: &ServiceOutcome) -> Vec<String> {
+    let language = summary.language();
     let downtime = &service.downtime_s_per_year;
     let interval = match numbers::duration_interval(downtime, language) {
         interval if interval.is_empty() && downtime.high.is_finite() => {
@@ -167,11 +164,8 @@ pub(super) fn forecast_headers(confidence: f64) -> Vec<Diagnostic> {
 }
 
 /// The range of a forecast, then its mean with an interval.
-pub(super) fn forecast_figures(
-    summary: &Summary,
-    service: &ServiceOutcome,
-    language: Language,
-) -> Vec<String> {
+pub(super) fn forecast_figures(summary: &Summary, service: &ServiceOutcome) -> Vec<String> {
+    let language = summary.language();
     let Some(forecast) = &service.forecast else {
         let central =
             message("cell-central").value("time", numbers::duration(&service.downtime_s_per_year));

@@ -37,12 +37,8 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
         summary.verdict(Tone::Bad, &design::request_cause(excess, service));
     }
     let lead = uncertainty::lead(explanation, service, language);
-    if let Some(lead) = &lead {
-        summary.verdict(Tone::Neutral, lead);
-    }
-    for sentence in uncertainty::sentences(explanation, language) {
-        summary.finding(&sentence);
-    }
+    summary.add_verdicts(Tone::Neutral, &lead);
+    summary.add_findings(uncertainty::sentences(explanation, language));
     let (downtime, parts) = &explanation.expected();
     match downtime {
         Some(downtime) if downtime.estimate > 0.0 => {
@@ -58,16 +54,14 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
             }
             summary.verdict(Tone::Neutral, &why(parts, language));
             if parts.risks.is_empty() {
-                summary.table(root_causes(&summary, parts, downtime, language));
+                summary.table(root_causes(&summary, parts, downtime));
             } else {
                 summary.verdict(Tone::Neutral, &risks::floor(&parts.risks));
                 summary.table(risk_table(parts, downtime, wording));
             }
             // Importance is measured at the central values, so it may not explain a forecast.
             let component = component(explanation).filter(|_| lead.is_none());
-            for finding in strongest(explanation, language).chain(component) {
-                summary.finding(&finding);
-            }
+            summary.add_findings(strongest(explanation, language).chain(component));
         }
         Some(downtime) if downtime.high > 0.0 => {
             let verdict =
@@ -80,9 +74,7 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     if explanation.diagnostics.iter().any(is_default) {
         summary.finding(&message("explain-other-services"));
     }
-    for caution in cautions(explanation, service) {
-        summary.caution(&caution);
-    }
+    summary.add_cautions(cautions(explanation, service));
     summary
 }
 
@@ -107,12 +99,8 @@ fn risk_table(parts: &Breakdown, downtime: &Estimate, wording: Wording) -> Summa
     }
 }
 
-fn root_causes(
-    summary: &Summary,
-    parts: &Breakdown,
-    downtime: &Estimate,
-    language: Language,
-) -> SummaryTable {
+fn root_causes(summary: &Summary, parts: &Breakdown, downtime: &Estimate) -> SummaryTable {
+    let language = summary.language();
     let row = |root: &RootCause| {
         let wait = root.mechanisms.first().map(|main| {
             let (wait, share) = (causes::wait(main, language), main.share / root.share);

@@ -242,13 +242,9 @@ impl View<'_> {
         }
         let more = (hidden > 0).then(|| message("harm-more").value("count", hidden));
         let extent = harm::extent(search, self.report.nodes.len(), &list);
-        for sentence in more
-            .into_iter()
-            .chain(harm::no_lost_writes(search))
-            .chain(extent)
-        {
-            summary.finding(&sentence);
-        }
+        summary.add_findings(more);
+        summary.add_findings(harm::no_lost_writes(search));
+        summary.add_findings(extent);
     }
 
     /// How many node failures each service tolerates. There must be a service.

@@ -44,14 +44,11 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
         legend: summary.texts(legend.iter().flatten()),
     };
     summary.table(table);
-    let findings = (reading(fit)
-        .into_iter()
-        .chain(tail(fit))
-        .chain(overlap(fit)))
-    .chain(text::apart(fit))
-    .chain(causes(fit))
-    .chain([text::goodness(fit)]);
-    findings.for_each(|finding| summary.finding(&finding));
+    summary.add_findings(reading(fit));
+    summary.add_findings(tail(fit).into_iter().chain(overlap(fit)));
+    summary.add_findings(text::apart(fit));
+    summary.add_findings(causes(fit));
+    summary.finding(&text::goodness(fit));
     let base = fit
         .diagnostics
         .iter()

@@ -34,15 +34,9 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     };
     summary.table(table);
     let shown = |code: &str| fit.diagnostics.iter().find(|note| note.is(code));
-    let findings = [
-        Some(text::source(fit)),
-        shown("series-summed").cloned(),
-        text::shape(fit),
-    ];
-    findings
-        .iter()
-        .flatten()
-        .for_each(|note| summary.finding(note));
+    summary.finding(&text::source(fit));
+    summary.add_findings(shown("series-summed"));
+    summary.add_findings(text::shape(fit));
     let (warnings, notes): (Vec<_>, Vec<_>) =
         (fit.diagnostics.iter()).partition(|note| note.severity == Severity::Warning);
     if !notes.is_empty() {
@@ -51,6 +45,6 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     if let Some(series) = series {
         summary.finding(&message("demand-use").value("series", series));
     }
-    warnings.into_iter().for_each(|note| summary.caution(note));
+    summary.add_cautions(warnings);
     summary
 }

@@ -20,9 +20,7 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
     if report.verdict != GateVerdict::Pass || checks.len() == 1 {
         summary.verdict(tone, &words.sentence(checks[0]));
     }
-    if let Some(downtime) = words.downtime() {
-        summary.verdict(tone, &downtime);
-    }
+    summary.add_verdicts(tone, words.downtime());
     let (header, mut rows) = words.table(false);
     rows.iter_mut().for_each(|row| row[0] = shortened(&row[0]));
     let legend = words.legend().into_iter();
@@ -32,9 +30,7 @@ pub fn of(report: &GateReport, wording: Wording) -> Summary {
         rows,
         legend: legend.map(|line| words.text(&line) + ".").collect(),
     });
-    words.advice().iter().for_each(|text| summary.finding(text));
-    for caution in words.cautions() {
-        summary.caution(&caution);
-    }
+    summary.add_findings(words.advice());
+    summary.add_cautions(words.cautions());
     summary
 }

@@ -1,7 +1,7 @@
 //! Latency in the summaries of `run` and `load`.
 
 use super::{Summary, Tone};
-use crate::diagnostic::{Diagnostic, Language, message};
+use crate::diagnostic::{Diagnostic, message};
 use crate::experiment::load::{Row, ServiceRow};
 use crate::report::text::load::latency::{self, is_met};
 use crate::report::text::numbers;
@@ -26,7 +26,8 @@ fn tightest(outcome: &RunOutcome) -> Option<(&String, &LatencyObjectiveOutcome)>
 }
 
 /// Adds a missed latency objective to the answer.
-pub(super) fn add_verdict(summary: &mut Summary, outcome: &RunOutcome, language: Language) {
+pub(super) fn add_verdict(summary: &mut Summary, outcome: &RunOutcome) {
+    let language = summary.language();
     if let Some((name, goal)) = tightest(outcome).filter(|(_, goal)| is_met(goal) == Some(false)) {
         summary.verdict(
             Tone::Bad,
@@ -37,11 +38,7 @@ pub(super) fn add_verdict(summary: &mut Summary, outcome: &RunOutcome, language:
 
 /// Adds the latency of the service with the tightest objective, or else of the slowest, and
 /// returns its other cautions.
-pub(super) fn add_findings(
-    summary: &mut Summary,
-    outcome: &RunOutcome,
-    language: Language,
-) -> Vec<Diagnostic> {
+pub(super) fn add_findings(summary: &mut Summary, outcome: &RunOutcome) -> Vec<Diagnostic> {
     let tightest = tightest(outcome);
     let services = outcome.services.iter();
     let all = services.filter_map(|(name, service)| Some((name, service.load.as_ref()?)));
@@ -50,7 +47,7 @@ pub(super) fn add_findings(
     let Some((name, load)) = all.reduce(|a, b| if p99(b.1) > p99(a.1) { b } else { a }) else {
         return Vec::new();
     };
-    let label = outcome.label(name, language);
+    let label = outcome.label(name, summary.language());
     if let Some(times) = load.latency_s() {
         let [p50, p95, p99] = times
             .with_intervals()

@@ -132,16 +132,12 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     add_ranges(&mut summary, analysis, tolerated);
     targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
 
-    if let Some(scope) = &analysis.loss_scope {
-        summary.caution(&scope.caution());
-    }
+    summary.add_cautions(analysis.loss_scope.as_ref().map(|scope| scope.caution()));
     if let Some(row) = analysis.rows.iter().find(|row| row.is_sample()) {
         summary.caution(&about("load-sampled", row));
     }
-    for caution in latency::legend(&analysis.latency_cautions).1 {
-        summary.caution(caution);
-    }
-    targets::add_cautions(&mut summary, &analysis.diagnostics, design, language);
+    summary.add_cautions(latency::legend(&analysis.latency_cautions).1);
+    targets::add_warnings(&mut summary, &analysis.diagnostics, design);
     summary
 }
 

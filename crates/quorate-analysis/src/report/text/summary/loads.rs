@@ -24,19 +24,9 @@ pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
         let design = &analysis.design.clone().unwrap_or_default();
         targets::caution_if_demand_unplaced(&mut summary, &analysis.diagnostics);
 
-        if let Some(scope) = &analysis.loss_scope {
-            summary.caution(&scope.caution());
-        }
-        analysis
-            .latency_cautions
-            .iter()
-            .for_each(|note| summary.caution(note));
-        targets::add_cautions(
-            &mut summary,
-            &analysis.diagnostics,
-            design,
-            wording.language(),
-        );
+        summary.add_cautions(analysis.loss_scope.as_ref().map(|scope| scope.caution()));
+        summary.add_cautions(&analysis.latency_cautions);
+        targets::add_warnings(&mut summary, &analysis.diagnostics, design);
     }
     summary
 }

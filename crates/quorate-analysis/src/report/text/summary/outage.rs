@@ -43,7 +43,7 @@ pub fn of(report: &OutageReport, labels: Labels<'_>, wording: Wording) -> Summar
     let earlier = incidents.partition_point(|event| event.t_s < since - ROUNDING_S);
     timeline::add_damage(&mut summary, &incidents[earlier..]);
     let over = incidents.partition_point(|event| event.t_s <= began + outage.lasted_s + ROUNDING_S);
-    timeline::add_fencing(&mut summary, &incidents[earlier..over], language);
+    timeline::add_fencing(&mut summary, &incidents[earlier..over]);
     let waits = outage.waited_for.iter();
     if let Some(longest) = waits.max_by(|a, b| a.lasted_s.total_cmp(&b.lasted_s)) {
         let sentence = message("outage-longest-wait").value("lasted", longest.lasted_s);

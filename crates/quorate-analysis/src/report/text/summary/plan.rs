@@ -54,9 +54,7 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
         summary.finding(&message("target-chosen-service").value("service", service));
     }
     targets::caution_if_demand_unplaced(&mut summary, &report.diagnostics);
-    if let Some(scope) = &report.loss_scope {
-        summary.caution(&scope.caution());
-    }
+    summary.add_cautions(report.loss_scope.as_ref().map(|scope| scope.caution()));
     plan.add_cautions(&mut summary);
     targets::caution_if_static(&mut summary, design);
     let of_design = plan
@@ -64,7 +62,7 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
         .into_iter()
         .flat_map(|design| &design.diagnostics);
     let of_plan = (report.diagnostics.iter()).filter(|note| !note.is("plan-target-unknown"));
-    targets::add_cautions(&mut summary, of_design.chain(of_plan), design, language);
+    targets::add_warnings(&mut summary, of_design.chain(of_plan), design);
     summary
 }
 

@@ -77,7 +77,7 @@ impl View<'_> {
         add_hanging_shutdowns(&mut summary, timeline);
         timeline::add_damage(&mut summary, timeline.incidents());
         self.add_intact_data(&mut summary, std::slice::from_ref(timeline));
-        timeline::add_fencing(&mut summary, timeline.incidents(), self.language);
+        timeline::add_fencing(&mut summary, timeline.incidents());
         self.add_cautions(&mut summary);
         self.add_final_reasons(&mut summary, self.final_reasons(timeline).collect());
         if (self.services.iter()).any(|name| timeline.course(name).ends_in_outage) {
@@ -358,7 +358,7 @@ impl View<'_> {
         let sentence = sentence.value("runs", timelines.len()).value("count", hit);
         summary.verdict(tone, &sentence.value("left", still_down));
         self.add_failed_requests(&mut summary);
-        damage.iter().for_each(|note| summary.verdict(tone, note));
+        summary.add_verdicts(tone, &damage);
         self.add_intact_data(&mut summary, timelines);
         let fencings = |run: &Timeline| timeline::fenced(run.incidents()).count();
         let repeated = Vec::from_iter(timelines.iter().map(fencings).filter(|count| *count > 1));

@@ -29,34 +29,27 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             }
             let is_stated = claim.is_some_and(|claim| claim.deciding().0 == *name);
             let (tone, sentence) = headline(outcome, name, worst, is_stated, language);
-            latency::add_verdict(&mut summary, outcome, language);
+            latency::add_verdict(&mut summary, outcome);
             summary.verdict(tone, &sentence);
-            summary.table(services(&summary, outcome, language));
-            add_causes(&mut summary, outcome, explained_name, explained, language);
-            let break_even = claim.and_then(|claim| claim.break_even(language));
-            for finding in design::largest_uncertainty(worst, language)
-                .iter()
-                .chain(&break_even)
-            {
-                summary.finding(finding);
-            }
+            summary.table(services(&summary, outcome));
+            add_causes(&mut summary, outcome, explained_name, explained);
+            summary.add_findings(design::largest_uncertainty(worst, language));
+            summary.add_findings(claim.and_then(|claim| claim.break_even(language)));
         }
         None => without_services(&mut summary, outcome),
     }
-    let of_latency = latency::add_findings(&mut summary, outcome, language);
+    let of_latency = latency::add_findings(&mut summary, outcome);
     for recovery in &outcome.disaster_recovery {
-        (disaster::sentences(recovery, wording).iter()).for_each(|text| summary.finding(text));
+        summary.add_findings(disaster::sentences(recovery, wording));
     }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
     let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
-    unplaced.iter().for_each(|text| summary.caution(text));
+    summary.add_cautions(&unplaced);
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", numbers::percentage(&delayed)));
     }
-    for caution in cautions.into_iter().chain(of_latency) {
-        summary.caution(&caution);
-    }
+    summary.add_cautions(cautions.into_iter().chain(of_latency));
     if outcome.is_arithmetic() {
         summary.caution(&message("run-static-model"));
     }
@@ -64,13 +57,8 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
 }
 
 /// Adds the main causes of a service's failed requests and of its downtime.
-fn add_causes(
-    summary: &mut Summary,
-    outcome: &RunOutcome,
-    name: &str,
-    explained: &ServiceOutcome,
-    language: Language,
-) {
+fn add_causes(summary: &mut Summary, outcome: &RunOutcome, name: &str, explained: &ServiceOutcome) {
+    let language = summary.language();
     if let Some(cause) = cause_of_failed_requests(outcome, name, language) {
         summary.cause(&message("run-main-cause").value("cause", cause));
     }
@@ -193,7 +181,8 @@ fn optional_columns() -> [OptionalColumn; 3] {
     ]
 }
 
-fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> SummaryTable {
+fn services(summary: &Summary, outcome: &RunOutcome) -> SummaryTable {
+    let language = summary.language();
     let services = worst_first(outcome);
     let mut header = vec![message("column-service")];
     let has_forecast = design::has_forecast([outcome]);
@@ -204,8 +193,8 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
     let row = |(name, service): &&(String, ServiceOutcome)| {
         let name = shortened(outcome.label(name, language));
         let figures = match has_forecast {
-            true => design::forecast_figures(summary, service, language),
-            false => design::figures(summary, service, language),
+            true => design::forecast_figures(summary, service),
+            false => design::figures(summary, service),
         };
         [vec![name], figures].concat()
     };
@@ -223,6 +212,7 @@ fn services(summary: &Summary, outcome: &RunOutcome, language: Language) -> Summ
     rows.insert(0, summary.texts(&header));
     // If the line is too narrow, drop the nines, which repeat the availability, then the outages.
     // For a forecast, drop the availability, which is the wider of the two, then the interval.
+    // Each index applies after the removal before it.
     design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
     SummaryTable {
         header: rows.remove(0),

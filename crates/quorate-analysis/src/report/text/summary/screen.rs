@@ -1,7 +1,7 @@
 //! The parts of a summary, and their layout on a screen. The report and the lab lay out the same parts.
 
 use crate::analysis::assumptions::Assumed;
-use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::report::document::{Details, Document, terminal};
 use crate::report::escape;
 use crate::report::text::assumptions;
@@ -10,12 +10,13 @@ use crate::report::text::layout::folded;
 use anstyle::{AnsiColor, Style};
 use comfy_table::TableStyle;
 use serde::Serialize;
+use std::borrow::Borrow;
 
 /// Lines for cautions, including one for the count of those left out.
 const CAUTION_LINES: usize = 3;
 const GRAVE_CAUTIONS: usize = 3;
 /// The height of a small terminal.
-const FIRST_LOOK_LINES: usize = 25;
+const BRIEF_LINES: usize = 25;
 const COLUMN_GAP: u16 = 3;
 
 /// What a verdict means for the user. It chooses the colour, so the words must say the same.
@@ -113,9 +114,9 @@ pub struct Summary {
     cautions: Vec<Diagnostic>,
     assumptions: Vec<String>,
     has_brief_assumptions: bool,
-    /// Set for a first look, a summary that has to fit a small terminal: the rows of the table
-    /// that may be dropped, in that order.
-    pub(super) spare_rows: Option<Vec<usize>>,
+    /// Set if the summary has to fit a small terminal: the rows of the table that may be dropped,
+    /// in that order.
+    pub(super) droppable_rows: Option<Vec<usize>>,
 }
 
 impl Summary {
@@ -132,7 +133,7 @@ impl Summary {
             cautions: Vec::new(),
             assumptions: Vec::new(),
             has_brief_assumptions: false,
-            spare_rows: None,
+            droppable_rows: None,
         }
     }
 
@@ -140,6 +141,10 @@ impl Summary {
     pub fn with_brief_assumptions(mut self) -> Summary {
         self.has_brief_assumptions = true;
         self
+    }
+
+    pub fn language(&self) -> Language {
+        self.wording.language()
     }
 
     /// The text of a label or a cell.
@@ -155,6 +160,13 @@ impl Summary {
     /// Adds a sentence to the answer. The first sets the tone.
     pub fn verdict(&mut self, tone: Tone, sentence: &Diagnostic) {
         self.verdict.push((tone, sentence.clone()));
+    }
+
+    /// [`Self::verdict`] for each sentence of a list or an `Option`.
+    pub fn add_verdicts(&mut self, tone: Tone, all: impl IntoIterator<Item: Borrow<Diagnostic>>) {
+        for sentence in all {
+            self.verdict(tone, sentence.borrow());
+        }
     }
 
     pub fn table(&mut self, mut table: SummaryTable) {
@@ -179,11 +191,23 @@ impl Summary {
         self.findings.push(sentence.clone());
     }
 
+    pub fn add_findings(&mut self, all: impl IntoIterator<Item: Borrow<Diagnostic>>) {
+        for sentence in all {
+            self.finding(sentence.borrow());
+        }
+    }
+
     /// Adds a reason to distrust the answer, most important first. Those that do not fit are counted.
     pub fn caution(&mut self, caution: &Diagnostic) {
         let text = self.text(caution);
         if self.cautions.iter().all(|other| self.text(other) != text) {
             self.cautions.push(caution.clone());
+        }
+    }
+
+    pub fn add_cautions(&mut self, all: impl IntoIterator<Item: Borrow<Diagnostic>>) {
+        for caution in all {
+            self.caution(caution.borrow());
         }
     }
 
@@ -234,8 +258,7 @@ impl Summary {
 
     /// Adds what the result assumes and leaves out, in brief.
     pub fn assuming(mut self, assumed: &Assumed) -> Summary {
-        let effects = assumptions::effects(assumed);
-        effects.iter().for_each(|effect| self.finding(effect));
+        self.add_findings(assumptions::effects(assumed));
         self.assumptions = match self.has_brief_assumptions {
             true => assumptions::one_line(assumed, self.wording),
             false => assumptions::brief(assumed, self.wording),
@@ -259,7 +282,7 @@ impl Summary {
     /// The whole screen. `next` is a command line, which is never wrapped.
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
         let blocks = self.shortened(next).blocks(next);
-        let is_dense = self.spare_rows.is_some() && exceeds_first_look(&blocks);
+        let is_dense = self.droppable_rows.is_some() && exceeds_brief_lines(&blocks);
         let paint = |(style, line): &Line| match has_colour {
             true => format!("{style}{line}{style:#}\n"),
             false => format!("{line}\n"),
@@ -274,16 +297,16 @@ impl Summary {
     /// Cuts a first look until it fits a small terminal. The choice, its reasons and the cautions stay.
     fn shortened(&self, next: Option<&str>) -> Summary {
         let mut shorter = self.clone();
-        let Some(spare_rows) = &self.spare_rows else {
+        let Some(droppable_rows) = &self.droppable_rows else {
             return shorter;
         };
-        let is_long = |summary: &Summary| exceeds_first_look(&summary.blocks(next));
-        for dropped in 1..=spare_rows.len() {
+        let is_long = |summary: &Summary| exceeds_brief_lines(&summary.blocks(next));
+        for dropped in 1..=droppable_rows.len() {
             if is_long(&shorter) {
                 shorter.table = self
                     .table
                     .as_ref()
-                    .map(|table| table.without(&spare_rows[..dropped]));
+                    .map(|table| table.without(&droppable_rows[..dropped]));
             }
         }
         // The table has the costs and downtimes of the steps, `advise` the remedy, and `explain` the cause.
@@ -303,7 +326,7 @@ impl Summary {
     /// The verdict, the table and the rest. A first look joins sentences to save lines.
     fn blocks(&self, next: Option<&str>) -> [Vec<Line>; 3] {
         let parts = self.parts();
-        let joined = |style, sentences: &[String]| match self.spare_rows {
+        let joined = |style, sentences: &[String]| match self.droppable_rows {
             Some(_) => styled(style, &[sentences.join(" ")]),
             None => styled(style, sentences),
         };
@@ -393,8 +416,8 @@ impl Details for Summary {
 type Line = (Style, String);
 
 /// Counts a blank line between each two blocks.
-fn exceeds_first_look(blocks: &[Vec<Line>]) -> bool {
-    blocks.iter().map(|block| block.len() + 1).sum::<usize>() > FIRST_LOOK_LINES + 1
+fn exceeds_brief_lines(blocks: &[Vec<Line>]) -> bool {
+    blocks.iter().map(|block| block.len() + 1).sum::<usize>() > BRIEF_LINES + 1
 }
 
 /// Paragraphs as wrapped lines.
@@ -406,7 +429,6 @@ fn styled(style: Style, paragraphs: &[String]) -> Vec<Line> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::diagnostic::Language;
     use crate::report::text::layout::display_width;
 
     fn summary(language: Language, rows: usize, cautions: u64) -> Summary {
@@ -430,12 +452,12 @@ mod tests {
         for (rows, has_cause) in [(19, true), (20, false), (22, false)] {
             let mut summary = Summary {
                 max_lines: 40,
-                spare_rows: Some(Vec::new()),
+                droppable_rows: Some(Vec::new()),
                 ..summary(Language::English, rows, 1)
             };
             summary.cause(&message("details-root-unknown"));
             let text = summary.render(None, false);
-            assert_eq!(text.lines().count(), FIRST_LOOK_LINES, "{text}");
+            assert_eq!(text.lines().count(), BRIEF_LINES, "{text}");
             assert!(
                 text.contains("Caution") && text.contains("root cause") == has_cause,
                 "{text}"

@@ -29,15 +29,13 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     targets::note_interruption(&mut summary, report.interrupted);
     let has_ranges = !report.forecasts.is_empty();
     let (header, rows) = if has_ranges {
-        add_forecast_verdict(&mut summary, lines, design, language);
+        add_forecast_verdict(&mut summary, lines, design);
         forecast_table(lines, design, language)
     } else {
-        add_central_verdict(&mut summary, lines, design, language);
-        central_table(&summary, lines, design, language)
+        add_central_verdict(&mut summary, lines, design);
+        central_table(&summary, lines, design)
     };
-    if let Some(reason) = targets::unreachable(&report.diagnostics) {
-        summary.verdict(Tone::Bad, reason);
-    }
+    summary.add_verdicts(Tone::Bad, targets::unreachable(&report.diagnostics));
     if let Some(worst) = lines.first() {
         add_latency(&mut summary, report, worst.service);
     }
@@ -60,17 +58,10 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     };
     summary.table(table);
     let diagnostics = || report.diagnostics.iter();
-    for note in diagnostics().filter(|note| note.is("horizon-below-month")) {
-        summary.caution(note);
-    }
+    summary.add_cautions(diagnostics().filter(|note| note.is("horizon-below-month")));
     targets::caution_if_static(&mut summary, design);
     let applies = |note: &&Diagnostic| lines.iter().any(|line| note.concerns(line.service));
-    targets::add_cautions(
-        &mut summary,
-        diagnostics().filter(applies),
-        design,
-        language,
-    );
+    targets::add_warnings(&mut summary, diagnostics().filter(applies), design);
     summary
 }
 
@@ -95,12 +86,7 @@ fn add_latency(summary: &mut Summary, report: &SloReport, service: &str) {
 type Table = ([&'static str; 6], Vec<Vec<String>>);
 
 /// Adds the verdict of a design without ranges.
-fn add_central_verdict(
-    summary: &mut Summary,
-    lines: &[Line<'_>],
-    design: &Description,
-    language: Language,
-) {
+fn add_central_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Description) {
     let Some(objective) = lines.first() else {
         return;
     };
@@ -122,7 +108,7 @@ fn add_central_verdict(
     } else {
         "slo-breach-unknown"
     })
-    .value("service", design.label(name, language))
+    .value("service", design.label(name, summary.language()))
     .value("target", target)
     .value(
         "probability",
@@ -145,12 +131,7 @@ fn add_central_verdict(
     }
 }
 
-fn central_table(
-    summary: &Summary,
-    lines: &[Line<'_>],
-    design: &Description,
-    language: Language,
-) -> Table {
+fn central_table(summary: &Summary, lines: &[Line<'_>], design: &Description) -> Table {
     let row = |objective: &Line<'_>| {
         let name = objective.service;
         let (month, used) = (objective.month, &objective.month.budget_used);
@@ -158,7 +139,7 @@ fn central_table(
             .year
             .map(|year| numbers::percentage(&year.breach_probability));
         vec![
-            shortened(design.label(name, language)),
+            shortened(design.label(name, summary.language())),
             target_cell(objective),
             numbers::exact_duration(month.budget_s),
             match is_many(used) {
@@ -181,12 +162,8 @@ fn central_table(
 }
 
 /// Adds the verdict of a design with ranges.
-fn add_forecast_verdict(
-    summary: &mut Summary,
-    lines: &[Line<'_>],
-    design: &Description,
-    language: Language,
-) {
+fn add_forecast_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Description) {
+    let language = summary.language();
     let Some(objective) = lines.first() else {
         return;
     };

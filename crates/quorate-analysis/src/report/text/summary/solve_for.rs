@@ -77,7 +77,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
         _ => (Tone::Undecided, about("solve-undecided"), closest),
     };
     summary.verdict(tone, &headline);
-    figures.iter().for_each(|text| summary.verdict(tone, text));
+    summary.add_verdicts(tone, &figures);
     summary.table(table(report, &summary, wording));
     if let Some(kind) = report
         .binding
@@ -91,12 +91,10 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
     if has("solve-for-default-service") {
         summary.finding(&message("solve-for-chosen-service").value("service", service));
     }
-    targets::add_cautions(&mut summary, &report.diagnostics, design, language);
-    for note in &report.diagnostics {
-        if note.is("solve-for-over-budget") || note.is("solve-for-placement") {
-            summary.caution(note);
-        }
-    }
+    targets::add_warnings(&mut summary, &report.diagnostics, design);
+    let is_caution =
+        |note: &&Diagnostic| note.is("solve-for-over-budget") || note.is("solve-for-placement");
+    summary.add_cautions(report.diagnostics.iter().filter(is_caution));
     targets::caution_if_static(&mut summary, design);
     summary
 }

@@ -5,7 +5,7 @@ use super::design::{IMPORTANT_NOTES, is_unplaced_demand, listed, merge_by_code, 
 use super::{Summary, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::analysis::planning_year::BusiestDay;
-use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
+use crate::diagnostic::{Diagnostic, Severity, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::numbers::{self, trimmed_percent};
 use crate::report::text::target::{self, LatencyGoal, Meaning};
@@ -105,12 +105,12 @@ pub(super) fn note_interruption(summary: &mut Summary, is_interrupted: bool) {
 }
 
 /// Adds the warnings among `diagnostics`, in their short forms.
-pub(super) fn add_cautions<'a>(
+pub(super) fn add_warnings<'a>(
     summary: &mut Summary,
     diagnostics: impl IntoIterator<Item = &'a Diagnostic>,
     design: &Description,
-    language: Language,
 ) {
+    let language = summary.language();
     let matters = |note: &&Diagnostic| {
         // The verdict has said that an objective is unreachable.
         note.severity != Severity::Note && !note.is("latency-unreachable")
@@ -139,7 +139,7 @@ pub(super) fn add_cautions<'a>(
 /// Says that the load may be on the wrong nodes, ahead of what follows from that.
 pub(super) fn caution_if_demand_unplaced(summary: &mut Summary, diagnostics: &[Diagnostic]) {
     let warnings = diagnostics.iter().filter(|note| is_unplaced_demand(note));
-    warnings.for_each(|note| summary.caution(note));
+    summary.add_cautions(warnings);
 }
 
 /// Says that the figures of a static k-of-n model are no basis for a decision.

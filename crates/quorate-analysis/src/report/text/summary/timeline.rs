@@ -149,7 +149,8 @@ pub(super) fn add_damage(summary: &mut Summary, incidents: &[Incident]) {
 }
 
 /// Adds the number of fencing actions to the verdict, if there are several.
-pub(super) fn add_fencing(summary: &mut Summary, incidents: &[Incident], language: Language) {
+pub(super) fn add_fencing(summary: &mut Summary, incidents: &[Incident]) {
+    let language = summary.language();
     let mut counts: BTreeMap<&String, usize> = BTreeMap::new();
     fenced(incidents).for_each(|node| *counts.entry(node).or_default() += 1);
     let total: usize = counts.values().sum();
