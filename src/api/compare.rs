@@ -14,7 +14,7 @@ use super::{SimulationOptions, design::find_service, ineffective, quantity, run,
 pub(super) use names::named_scenarios;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::decision::{self, ComparedDesign, Decision, Query, remedy};
-use quorate_analysis::report::document::Document;
+use quorate_analysis::report::document::{Details, plain_text};
 use quorate_analysis::report::text::summary::{Summary, compare as summary};
 use quorate_core::diagnostic::{Diagnosed, Wording};
 use quorate_core::scenario::advice::Costs;
@@ -131,13 +131,8 @@ impl Compared {
 /// The text that the command line prints.
 impl fmt::Display for Compared {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let document = Document::of(&self.decision, Wording::NEUTRAL);
-        f.write_str(
-            &document
-                .with(&self.comparison)
-                .with(&self.assumed)
-                .terminal(),
-        )
+        let parts: [&dyn Details; 3] = [&self.decision, &self.comparison, &self.assumed];
+        f.write_str(&plain_text(&parts))
     }
 }
 

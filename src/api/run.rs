@@ -3,7 +3,7 @@
 use super::{Design, Diagnostic, Error, Progress, RunOutcome, Settings};
 use super::{SimulationOptions, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::report::document::Document;
+use quorate_analysis::report::document::plain_text;
 use quorate_core::diagnostic::Diagnosed;
 use quorate_runner::runner::description::Description;
 use quorate_runner::runner::evaluator::Purpose;
@@ -52,11 +52,7 @@ impl Run {
 /// The text that the command line prints.
 impl fmt::Display for Run {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(
-            &Document::of(&self.outcome, super::Wording::NEUTRAL)
-                .with(&self.assumed)
-                .terminal(),
-        )
+        f.write_str(&plain_text(&[&self.outcome, &self.assumed]))
     }
 }
 

@@ -164,10 +164,7 @@ impl Invocation {
 
     /// Lays out the sections as Markdown if that is the format, and otherwise for a terminal.
     pub(super) fn in_full(&self, format: Format, sections: &[&dyn Details]) -> String {
-        let document = sections
-            .iter()
-            .copied()
-            .fold(Document::new(self.wording()), Document::with);
+        let document = Document::of_all(sections, self.wording());
         if format == Format::Md {
             document.markdown()
         } else {

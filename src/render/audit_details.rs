@@ -3,9 +3,10 @@
 use super::audit::{AuditReport, Cost, FindingReport, grouped, severity_counts};
 use quorate_analysis::report::document::{Details, Document, headings};
 use quorate_analysis::report::escape::terminal;
+use quorate_analysis::report::grouping::group_entry;
+use quorate_analysis::report::text::layout::first_items;
 use quorate_analysis::report::text::numbers;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
-use std::collections::BTreeSet;
 
 /// Further locations of one finding that are listed; the others are counted.
 const MAX_LOCATIONS: usize = 4;
@@ -76,16 +77,10 @@ fn add_repeats(document: &mut Document, first: &FindingReport, repeats: &[&Findi
             format!("{}:{}", repeat.file, repeat.line)
         }
     };
-    let listed = Vec::from_iter(repeats.iter().take(MAX_LOCATIONS).map(location));
-    let list = match repeats.len() - listed.len() {
-        0 => message("list-whole"),
-        more => message("list-cut").value("more", more),
-    };
-    if !listed.is_empty() {
-        document.indented(
-            1,
-            message("details-audit-repeats").value("list", list.value("items", listed)),
-        );
+    if !repeats.is_empty() {
+        let locations = Vec::from_iter(repeats.iter().map(location));
+        let list = first_items(&locations, MAX_LOCATIONS);
+        document.indented(1, message("details-audit-repeats").value("list", list));
     }
 }
 
@@ -108,21 +103,23 @@ pub(super) fn cost_text(cost: &Cost) -> Diagnostic {
 
 /// A table in Markdown.
 pub fn markdown(report: &AuditReport) -> String {
+    let mut groups = Vec::new();
+    for finding in &report.findings {
+        group_entry(&mut groups, (&finding.code, &finding.message)).push(finding);
+    }
     let mut rows = Vec::new();
-    let mut seen = BTreeSet::new();
-    for finding in
-        (report.findings.iter()).filter(|finding| seen.insert((&finding.code, &finding.message)))
-    {
+    for (_, repeats) in groups {
+        let finding = repeats[0];
         let minutes = finding.cost.as_ref().map_or(String::new(), |cost| {
             numbers::significant(cost.minutes_per_year.estimate, 3)
         });
-        let repeats = (report.findings.iter())
-            .filter(|other| (&other.code, &other.message) == (&finding.code, &finding.message));
-        let locations = Vec::from_iter(repeats.map(|copy| format!("{}:{}", copy.file, copy.line)));
+        let locations = repeats
+            .iter()
+            .map(|copy| format!("{}:{}", copy.file, copy.line));
         rows.push(vec![
             finding.code.clone(),
             finding.severity.to_owned(),
-            locations.join(", "),
+            Vec::from_iter(locations).join(", "),
             finding.message.clone(),
             minutes,
         ]);

@@ -1,8 +1,8 @@
 //! The contents of a checked design.
 
-use quorate_analysis::report::document::{Details, Document};
+use quorate_analysis::report::document::{Details, Document, plain_text};
 use quorate_analysis::report::files::json::Settings;
-use quorate_core::diagnostic::{Diagnostic, Wording, message};
+use quorate_core::diagnostic::{Diagnostic, message};
 use serde::Serialize;
 use std::collections::BTreeMap;
 use std::fmt;
@@ -138,6 +138,6 @@ impl Details for Check {
 /// The text that the command line prints.
 impl fmt::Display for Check {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
+        f.write_str(&plain_text(&[self]))
     }
 }

@@ -1,6 +1,7 @@
 //! The summary of an import: what was found in the files, and what was assumed.
 
 use crate::render::audit::ImportReport;
+use quorate_analysis::report::text::layout::if_any;
 use quorate_analysis::report::text::summary::{Summary, SummaryTable, Tone};
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 use quorate_core::scenario::Scenario;
@@ -46,12 +47,9 @@ pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
         let text = assumption.text(wording.language());
         summary.finding(&message("summary-import-assumed").value("text", text));
     }
-    if count > MAX_ASSUMPTIONS {
-        summary.finding(&message("summary-import-more").value("count", count - MAX_ASSUMPTIONS));
-    }
-    if guesses.values > 0 {
-        summary.finding(&message("summary-import-values").value("count", guesses.values));
-    }
+    let hidden = count.saturating_sub(MAX_ASSUMPTIONS);
+    summary.add_findings(if_any(message("summary-import-more"), hidden));
+    summary.add_findings(if_any(message("summary-import-values"), guesses.values));
     summary.add_cautions(unread_files(diagnostics));
     let is_caution = |note: &&Diagnostic| {
         note.is("import-no-model") || is_other_warning(note) && !note.is("import-scenario-invalid")
@@ -167,14 +165,7 @@ pub(super) fn unread_files(diagnostics: &[Diagnostic]) -> impl Iterator<Item = D
         .iter()
         .filter(|note| note.is("import-syntax-error"));
     let skipped: u64 = diagnostics.iter().map(skipped_files).sum();
-    [
-        (
-            message("summary-import-syntax-errors"),
-            broken.count() as u64,
-        ),
-        (message("summary-import-skipped"), skipped),
-    ]
-    .into_iter()
-    .filter(|(_, count)| *count > 0)
-    .map(|(caution, count)| caution.value("count", count))
+    let broken = if_any(message("summary-import-syntax-errors"), broken.count());
+    let skipped = if_any(message("summary-import-skipped"), skipped as usize);
+    broken.into_iter().chain(skipped)
 }

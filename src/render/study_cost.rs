@@ -1,7 +1,7 @@
 //! The estimated size and run time of a study, and its text for a terminal.
 
-use quorate_analysis::report::document::{Details, Document};
-use quorate_core::diagnostic::{Wording, message};
+use quorate_analysis::report::document::{Details, Document, plain_text};
+use quorate_core::diagnostic::message;
 use serde::Serialize;
 use std::fmt;
 
@@ -69,6 +69,6 @@ fn size(bytes: f64) -> String {
 /// The text that the command line prints.
 impl fmt::Display for StudyCost {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
+        f.write_str(&plain_text(&[self]))
     }
 }

@@ -1,9 +1,9 @@
 //! Finished points of a sweep or study as a whole table: title, downtime and requests.
 
-use quorate_analysis::report::document::{Details, Document};
+use quorate_analysis::report::document::{Details, Document, plain_text};
 use quorate_analysis::report::files::sweep::{Columns, Row};
 use quorate_analysis::report::text::details::sweep;
-use quorate_core::diagnostic::{Wording, message};
+use quorate_core::diagnostic::message;
 use std::fmt;
 
 /// The rows of some finished points.
@@ -47,6 +47,6 @@ impl Details for SweepTable {
 /// The text that the command line prints.
 impl fmt::Display for SweepTable {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
+        f.write_str(&plain_text(&[self]))
     }
 }

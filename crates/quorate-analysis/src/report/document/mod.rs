@@ -74,6 +74,11 @@ struct Table {
     bars: Vec<f64>,
 }
 
+/// The parts of a result as English text for a terminal, which is what `Display` gives.
+pub fn plain_text(parts: &[&dyn Details]) -> String {
+    Document::of_all(parts, Wording::NEUTRAL).terminal()
+}
+
 impl Document {
     pub fn new(wording: Wording) -> Document {
         Document {
@@ -84,6 +89,13 @@ impl Document {
 
     pub fn of(result: &dyn Details, wording: Wording) -> Document {
         Document::new(wording).with(result)
+    }
+
+    pub fn of_all(parts: &[&dyn Details], wording: Wording) -> Document {
+        parts
+            .iter()
+            .copied()
+            .fold(Document::new(wording), Document::with)
     }
 
     #[must_use]

@@ -58,6 +58,24 @@ pub struct Provenance {
     pub confidence: f64,
 }
 
+impl Provenance {
+    /// Its cells, in the order of [`PROVENANCE`].
+    fn cells(&self) -> [String; 10] {
+        [
+            env!("CARGO_PKG_VERSION").to_owned(),
+            self.fingerprint.clone(),
+            self.engine.to_owned(),
+            self.generator.to_owned(),
+            self.seed.to_string(),
+            number(self.horizon_years),
+            number(self.warm_up_s),
+            self.rel_err.map(number).unwrap_or_default(),
+            self.replications.to_string(),
+            number(self.confidence),
+        ]
+    }
+}
+
 /// The columns of one sweep.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Columns {
@@ -369,19 +387,8 @@ fn head(
 ) -> Vec<String> {
     let mut cells = vec![scenario.to_owned(), profile.unwrap_or_default().to_owned()];
     cells.extend_from_slice(values);
-    cells.extend([
-        env!("CARGO_PKG_VERSION").to_owned(),
-        made.fingerprint.clone(),
-        made.engine.to_owned(),
-        made.generator.to_owned(),
-        made.seed.to_string(),
-        number(made.horizon_years),
-        number(made.warm_up_s),
-        made.rel_err.map(number).unwrap_or_default(),
-        made.replications.to_string(),
-        number(made.confidence),
-        events.to_string(),
-    ]);
+    cells.extend(made.cells());
+    cells.push(events.to_string());
     cells
 }
 
@@ -556,24 +563,13 @@ impl Row {
 
     /// Whether a computation with these inputs would reproduce the row.
     pub fn is_made_by(&self, provenance: &Provenance) -> bool {
-        let rel_err = provenance.rel_err.map(number).unwrap_or_default();
         let replications: u64 = self.made("replications").parse().unwrap_or(0);
         let enough = match provenance.rel_err {
             Some(_) if provenance.replications > 0 => replications >= provenance.replications,
             _ => replications == provenance.replications,
         };
-        let expected = [
-            ("version", env!("CARGO_PKG_VERSION").to_owned()),
-            ("fingerprint", provenance.fingerprint.clone()),
-            ("engine", provenance.engine.to_owned()),
-            ("generator", provenance.generator.to_owned()),
-            ("seed", provenance.seed.to_string()),
-            ("horizon_years", number(provenance.horizon_years)),
-            ("warm_up_s", number(provenance.warm_up_s)),
-            ("rel_err", rel_err),
-            ("confidence", number(provenance.confidence)),
-        ];
-        enough && expected.iter().all(|(name, text)| self.made(name) == text)
+        let mut expected = PROVENANCE.into_iter().zip(provenance.cells());
+        enough && expected.all(|(name, text)| name == "replications" || self.made(name) == text)
     }
 }
 

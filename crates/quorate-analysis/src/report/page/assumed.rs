@@ -6,6 +6,7 @@ use crate::analysis::assumptions::{Assumed, DESIGNS, readable};
 use crate::diagnostic::{Diagnostic, message};
 use crate::report::grouping::group_entry;
 use crate::report::text::assumptions::{effects, grouped};
+use crate::report::text::layout::if_any;
 use serde_json::{Value, json};
 
 /// Entries in one row of the first page; a count stands for the rest.
@@ -68,9 +69,8 @@ pub fn rates(assumed: &Assumed, words: Words) -> Option<(String, String)> {
             .take(MAX_IN_ROW)
             .map(|entry| worded(entry, words)),
     );
-    if entries.len() > MAX_IN_ROW {
-        parts.push(message("report-others").value("count", entries.len() - MAX_IN_ROW));
-    }
+    let hidden = entries.len().saturating_sub(MAX_IN_ROW);
+    parts.extend(if_any(message("report-others"), hidden));
     let text = (!parts.is_empty()).then(|| message("report-parts").value("parts", parts))?;
     Some(row(message("report-term-servers"), text, words))
 }
@@ -117,7 +117,7 @@ pub fn add_details(sheet: &mut Sheet, assumed: &Assumed, words: Words) {
     let (ranges, others): (Vec<_>, Vec<_>) = all.partition(|entry| entry.is("assumed-range"));
     let list = |title: Diagnostic, entries: &[Diagnostic]| {
         let hidden = entries.len().saturating_sub(MAX_IN_LIST);
-        let more = (hidden > 0).then(|| message("report-others").value("count", hidden));
+        let more = if_any(message("report-others"), hidden);
         let shown = entries.iter().take(MAX_IN_LIST);
         let items = shown.map(|entry| worded(entry, words)).chain(more);
         List {
@@ -158,11 +158,6 @@ fn table_of_ranges(ranges: &[Diagnostic], words: Words) -> Table {
         message("report-range-central"),
         message("report-range-high"),
     ];
-    Table {
-        title: words.text(message("report-all-ranges")),
-        header: header.map(|label| words.cell(label)).to_vec(),
-        text_columns: 1,
-        rows: ranges.iter().filter_map(row).collect(),
-        ..Table::default()
-    }
+    let rows = ranges.iter().filter_map(row).collect();
+    words.table(message("report-all-ranges"), &header, rows)
 }

@@ -159,6 +159,20 @@ impl Words {
         Cell::new(self.text(message))
     }
 
+    /// A table whose first column has words, and the others numbers.
+    pub fn table(self, title: Diagnostic, header: &[Diagnostic], rows: Vec<Vec<Cell>>) -> Table {
+        Table {
+            title: self.text(title),
+            header: header
+                .iter()
+                .map(|label| self.cell(label.clone()))
+                .collect(),
+            text_columns: 1,
+            rows,
+            ..Table::default()
+        }
+    }
+
     pub fn sentence(self, message: Diagnostic) -> String {
         sentences(&[message], self.0)
     }

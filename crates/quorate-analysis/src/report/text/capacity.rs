@@ -9,12 +9,12 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
+use crate::report::text::layout::{NONE, listed};
 use crate::report::text::numbers::{self, trimmed_percent, whole};
 use crate::sort::sort_numbers;
 use serde_json::Value;
 
-const NONE: &str = "-";
-/// A longer list of nodes is given as a count.
+/// Purchases that the answer names, at most.
 const MAX_NAMED: usize = 4;
 
 /// A header and rows.
@@ -68,15 +68,6 @@ fn expansion(step: &Expansion) -> Diagnostic {
         .value("size", step.size)
 }
 
-fn nodes(names: &[String]) -> Diagnostic {
-    match names.len().checked_sub(MAX_NAMED + 1) {
-        None => message("list-whole").value("items", names),
-        Some(more) => {
-            (message("list-cut").value("items", &names[..MAX_NAMED - 1])).value("more", more + 2)
-        }
-    }
-}
-
 /// `120 to 340`; a date that has passed counts as today.
 fn days_range(range: &DayRange) -> Diagnostic {
     let end = |days: f64| day(days.max(0.0));
@@ -123,7 +114,7 @@ fn shortfall(plan: &CapacityPlan, row: &Headroom) -> Diagnostic {
             message("capacity-verdict-never-up").services(&row.down)
         }
         (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
-            .value("nodes", nodes(&row.lost_nodes)),
+            .value("nodes", listed(&row.lost_nodes)),
         (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
         (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|rate| rate < 0.0) => {
             message("capacity-verdict-falls")
@@ -236,7 +227,7 @@ fn finding(row: &Headroom) -> Diagnostic {
             message("capacity-row-never-up").services(&row.down)
         }
         (None, _) => (message("capacity-row-down").services(&row.down))
-            .value("nodes", nodes(&row.lost_nodes)),
+            .value("nodes", listed(&row.lost_nodes)),
         (Some(headroom), _) if percent(headroom) < 0.0 => {
             message("capacity-row-short").value("percent", -percent(headroom))
         }

@@ -2,10 +2,11 @@
 //!
 //! The designs ran on the same random numbers, see [`crate::runner::paired`].
 
-use super::forecast::{self, Spread};
+use super::forecast::Spread;
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
 use crate::report::text::numbers;
+use crate::report::text::target::Meaning;
 use crate::runner::RunOutcome;
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::paired::{failed_share, unavailability};
@@ -77,10 +78,7 @@ impl Odds {
     pub fn saving(&self, is_by_requests: bool, language: Language) -> (String, String) {
         let text = |excess: f64| {
             let sign = if excess > 0.0 { "-" } else { "" };
-            match is_by_requests {
-                true => format!("{sign}{}", forecast::percent(excess.abs())),
-                false => format!("{sign}{}", forecast::downtime(excess.abs())),
-            }
+            sign.to_owned() + &Meaning::of(is_by_requests).amount(excess.abs())
         };
         let Spread { low, median, high } = self.forecast;
         (

@@ -3,13 +3,13 @@
 use super::forecast;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::report::document::Document;
+use crate::report::text::details::row_label;
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers;
 use crate::runner::RunOutcome;
 use crate::runner::disaster::cause_name;
 use crate::runner::disaster::{DisasterCause, DisasterKind, DisasterRecovery, Objective};
 use crate::runner::target::TargetStatus;
-
-const NONE: &str = "-";
 
 /// Smaller probabilities are shown as a bound, because unmodelled causes dominate them.
 const MIN_SHOWN: f64 = 1e-9;
@@ -99,10 +99,7 @@ pub(super) fn add_table(document: &mut Document, designs: &[RunOutcome]) {
 
     for design in designs {
         for recovery in &design.disaster_recovery {
-            rows.push(vec![match designs.len() {
-                1 => recovery.data.clone(),
-                _ => format!("{}: {}", design.scenario, recovery.data),
-            }]);
+            rows.push(vec![row_label(designs, design, &recovery.data)]);
             rows.extend(recovery.causes.iter().map(|cause| {
                 vec![
                     format!(" {}", cause_name(cause).text(wording)),

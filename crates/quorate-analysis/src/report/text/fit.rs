@@ -3,10 +3,9 @@
 use super::forecast::number;
 use crate::analysis::fit::{Bounds, Fit, Fitted, RecurringFit};
 use crate::automaton::Nanos;
-use crate::diagnostic::Wording;
 use crate::diagnostic::numbers::unit_for;
 use crate::diagnostic::{Diagnostic, Language, message};
-use crate::report::document::Document;
+use crate::report::document::plain_text;
 use crate::report::files::csv::number_cell;
 use crate::report::text::numbers::range;
 use std::fmt::{self, Write};
@@ -114,7 +113,7 @@ pub(super) fn goodness(fit: &Fit) -> Diagnostic {
 
 impl fmt::Display for Fit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
+        f.write_str(&plain_text(&[self]))
     }
 }
 

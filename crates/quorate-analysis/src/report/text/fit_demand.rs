@@ -4,7 +4,7 @@ use crate::analysis::fit::{Bounds, Ranged};
 use crate::analysis::fit_demand::DemandFit;
 use crate::diagnostic::numbers::length;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
-use crate::report::document::Document;
+use crate::report::document::plain_text;
 use crate::report::text::numbers::{grouped, range};
 use crate::scenario::range::rounded;
 use std::fmt;
@@ -122,7 +122,7 @@ pub(crate) fn shape(fit: &DemandFit) -> Option<Diagnostic> {
 
 impl fmt::Display for DemandFit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&Document::of(self, Wording::NEUTRAL).terminal())
+        f.write_str(&plain_text(&[self]))
     }
 }
 

@@ -12,11 +12,10 @@ use crate::estimate::Estimate;
 use crate::report::document::{Details, Document};
 use crate::report::files::junit::{self, Case, Outcome};
 use crate::report::grouping::distinct;
+use crate::report::text::layout::{NONE, identifier};
 use crate::report::text::numbers::{self, trimmed_percent};
+use crate::report::text::target::Meaning;
 use crate::sort::Sort;
-
-/// Stands for a figure that does not exist.
-const NONE: &str = "-";
 
 impl GateReport {
     /// Whether growth may break the targets within the planning year. A longer run cannot decide
@@ -136,12 +135,6 @@ fn typed(seconds: f64) -> String {
     let fitting = units.into_iter().find(|(unit, _)| seconds >= 5.0 * unit);
     let (unit, name) = fitting.unwrap_or((1.0, "s"));
     format!("{}{name}", (seconds / unit).ceil())
-}
-
-/// The name of a variant in JSON.
-fn identifier(variant: &impl serde::Serialize) -> String {
-    let value = serde_json::to_value(variant).unwrap_or_default();
-    value.as_str().unwrap_or_default().to_owned()
 }
 
 /// A report in one language.
@@ -502,10 +495,7 @@ impl<'a> Words<'a> {
 
 /// A bad share with two digits, in the unit of a check.
 fn size(check: &GateCheck, share: f64) -> String {
-    match check.measure {
-        GateMeasure::Time => forecast::downtime(share),
-        _ => forecast::percent(share),
-    }
+    Meaning::of(check.measure != GateMeasure::Time).amount(share)
 }
 
 fn signed(check: &GateCheck, share: f64) -> String {

@@ -3,8 +3,8 @@
 use crate::analysis::explore::harm::{
     FaultCoverage, FullExploration, HarmFinding, HarmKind, HarmSearch,
 };
-use crate::diagnostic::{Diagnostic, Wording, message};
-use crate::report::document::{Details, Document};
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::document::{Details, Document, plain_text};
 use crate::report::grouping::distinct;
 use std::fmt;
 
@@ -122,10 +122,6 @@ impl Details for FullExploration {
 
 impl fmt::Display for FullExploration {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(
-            &Document::of(self, Wording::NEUTRAL)
-                .with(&self.exploration.assumed)
-                .terminal(),
-        )
+        f.write_str(&plain_text(&[self, &self.exploration.assumed]))
     }
 }

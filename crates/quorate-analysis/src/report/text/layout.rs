@@ -5,15 +5,35 @@ use crate::diagnostic::{Diagnostic, message};
 use crate::report::grouping::distinct;
 use crate::runner::RunOutcome;
 
+/// The cell of a figure that does not exist.
+pub(crate) const NONE: &str = "-";
 /// Names listed in a sentence before the rest are counted.
 const LISTED: usize = 3;
 
 /// The first few items, and the number of the others.
 pub(crate) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
-    match items.len().saturating_sub(LISTED) {
-        0 | 1 => message("list-whole").value("items", items),
-        more => (message("list-cut").value("items", &items[..LISTED])).value("more", more),
+    // A single further item is no longer than its count.
+    let has_one_more = items.len() == LISTED + 1;
+    first_items(items, LISTED + usize::from(has_one_more))
+}
+
+/// The first `count` items, and the number of the others.
+pub fn first_items(items: &[impl serde::Serialize], count: usize) -> Diagnostic {
+    match items.len().saturating_sub(count) {
+        0 => message("list-whole").value("items", items),
+        more => (message("list-cut").value("items", &items[..count])).value("more", more),
     }
+}
+
+/// A message with its `count`, unless that is zero.
+pub fn if_any(text: Diagnostic, count: usize) -> Option<Diagnostic> {
+    (count > 0).then(|| text.value("count", count))
+}
+
+/// The name of a variant in JSON.
+pub(crate) fn identifier(variant: &impl serde::Serialize) -> String {
+    let value = serde_json::to_value(variant).unwrap_or_default();
+    value.as_str().unwrap_or_default().to_owned()
 }
 
 /// Wraps lines at the table width, and indents the continuations.

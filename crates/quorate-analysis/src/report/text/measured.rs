@@ -3,19 +3,16 @@
 use super::summary;
 use crate::analysis::measured::MeasuredReplay;
 use crate::diagnostic::Wording;
-use crate::report::document::Document;
+use crate::report::document::plain_text;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
+use crate::report::text::layout::identifier;
 use std::fmt;
 
 impl fmt::Display for MeasuredReplay {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let details = summary::measured::details(self, &self.service, Wording::NEUTRAL);
-        f.write_str(
-            &Document::of(&details, Wording::NEUTRAL)
-                .with(&self.assumed)
-                .terminal(),
-        )
+        f.write_str(&plain_text(&[&details, &self.assumed]))
     }
 }
 
@@ -34,7 +31,6 @@ pub fn csv(result: &MeasuredReplay) -> String {
         "agreement",
     ]);
     for row in &result.comparison.rows {
-        let agreement = serde_json::to_value(row.agreement).unwrap_or_default();
         rows.add([
             row.step.at_s.to_string(),
             csv_cell(&row.step.faults.join("; ")).to_string(),
@@ -45,7 +41,7 @@ pub fn csv(result: &MeasuredReplay) -> String {
             row.predicted.high_s.to_string(),
             row.predicted_recovered_share.to_string(),
             row.tolerance_s.to_string(),
-            agreement.as_str().unwrap_or_default().to_owned(),
+            identifier(&row.agreement),
         ]);
     }
     rows.text()

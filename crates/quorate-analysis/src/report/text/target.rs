@@ -1,9 +1,9 @@
 //! Availability targets in the reports of `plan`, `solve-for` and `advise`.
 
 use crate::analysis::latency_target::LatencyTarget;
-use crate::diagnostic::{Diagnostic, message};
+use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
-use crate::report::text::forecast;
+use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::{self, intervals};
 use serde::{Deserialize, Serialize};
 
@@ -22,9 +22,26 @@ pub enum Meaning {
 
 impl Meaning {
     pub(crate) fn of(by_requests: bool) -> Meaning {
-        match by_requests {
-            true => Meaning::Requests,
-            false => Meaning::Time,
+        if by_requests {
+            Meaning::Requests
+        } else {
+            Meaning::Time
+        }
+    }
+
+    /// A bad share as downtime per year, or as a percentage of requests.
+    pub(crate) fn amount(self, share: f64) -> String {
+        match self {
+            Meaning::Time => forecast::downtime(share),
+            Meaning::Requests => forecast::percent(share),
+        }
+    }
+
+    /// [`Self::amount`] for the range of a forecast.
+    pub(crate) fn range(self, spread: Spread, language: Language) -> String {
+        match self {
+            Meaning::Time => spread.downtime(language),
+            Meaning::Requests => spread.percent(language),
         }
     }
 }

@@ -5,6 +5,7 @@ use crate::analysis::claims::Verdict;
 use crate::diagnostic::message;
 use crate::report::page::saved::Body;
 use crate::report::page::sheet::{Cell, Sheet, Table, Tone};
+use crate::report::text::layout::if_any;
 
 /// Claims that are quoted where the first page has no other table, the refuted ones first.
 const MAX_QUOTED: usize = 6;
@@ -33,10 +34,8 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
         0 => Tone::Open,
         _ => Tone::Bad,
     };
-    let parts = counts.into_iter().filter(|(count, _)| *count > 0);
-    let parts: Vec<_> = parts
-        .map(|(count, text)| text.value("count", count))
-        .collect();
+    let parts = counts.map(|(count, text)| if_any(text, count));
+    let parts = Vec::from_iter(parts.into_iter().flatten());
     let answer = message("report-claims").value("count", claims.len());
     (sheet.answers).push(words.answer(tone, answer.value("parts", parts)));
     if sheet.tables.is_empty() {
@@ -66,19 +65,16 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
         }
         let hidden = rows.len().saturating_sub(MAX_QUOTED);
         rows.truncate(MAX_QUOTED);
-        let more = (hidden > 0).then(|| message("report-more-claims").value("count", hidden));
+        let more = if_any(message("report-more-claims"), hidden);
         let header = [
             message("report-statement"),
             message("report-verdict"),
             message("report-finding"),
         ];
         sheet.tables.push(Table {
-            title: words.text(message("report-checked-claims")),
-            header: header.map(|label| words.cell(label)).to_vec(),
             text_columns: 3,
-            rows,
-            foot: Vec::new(),
             legend: more.into_iter().map(|text| words.sentence(text)).collect(),
+            ..words.table(message("report-checked-claims"), &header, rows)
         });
     }
 }

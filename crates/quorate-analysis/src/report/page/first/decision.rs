@@ -8,6 +8,7 @@ use crate::report::page::sheet::{Cell, List, Panel, Sheet, Table, Tone};
 use crate::report::page::uncertain;
 use crate::report::text::decision::table::has_ranges;
 use crate::report::text::decision::{DecisionText, Row, Weight, name};
+use crate::report::text::layout::if_any;
 use crate::report::text::summary::compare::{self, Compared};
 
 /// Rows of the table that fit on the first page.
@@ -80,19 +81,16 @@ pub fn table(page: &Composer<'_>, designs: &Designs<'_>, decision: &Decision) ->
     let (costs, figures): (Vec<&Row>, Vec<&Row>) =
         document.rows.iter().partition(|row| row.is_cost);
     let room = MAX_ROWS - costs.len();
-    let more = [
-        (
-            figures.len().saturating_sub(room),
-            message("report-more-rows"),
-        ),
-        (
-            designs.all.len() - shown.len(),
-            message("report-more-designs"),
-        ),
-    ];
-    let more = more.into_iter().filter(|(count, _)| *count > 0);
-    let more = more.map(|(count, text)| text.value("count", count));
-    let legend = document.legend.iter().cloned().chain(more);
+    let more_rows = if_any(
+        message("report-more-rows"),
+        figures.len().saturating_sub(room),
+    );
+    let more_designs = if_any(
+        message("report-more-designs"),
+        designs.all.len() - shown.len(),
+    );
+    let legend = document.legend.iter().cloned();
+    let legend = legend.chain(more_rows).chain(more_designs);
     Table {
         title: words.text(message("decision-table-title")),
         header: line(&document.service, &document.designs),

@@ -116,13 +116,10 @@ fn shares(page: &Composer<'_>, design: &str, service: &str, inputs: &[InputShare
         message("report-downtime-over-range"),
     ];
     let title = message("report-shares").value("design", quoted(design));
+    let title = title.value("service", page.named(service));
     Table {
-        title: words.text(title.value("service", page.named(service))),
-        header: header.map(|label| words.cell(label)).to_vec(),
-        text_columns: 1,
-        rows: inputs.iter().map(row).collect(),
         legend: vec![words.sentence(message("report-shares-legend"))],
-        ..Table::default()
+        ..words.table(title, &header, inputs.iter().map(row).collect())
     }
 }
 
@@ -157,11 +154,8 @@ fn pairs(page: &Composer<'_>, designs: &Designs<'_>) -> Option<Table> {
         message("report-plausible-cases"),
     ];
     (!rows.is_empty()).then(|| Table {
-        title: words.text(message("report-pairs")),
-        header: header.map(|label| words.cell(label)).to_vec(),
         text_columns: 3,
-        rows,
         legend: vec![words.sentence(message("report-pairs-legend"))],
-        ..Table::default()
+        ..words.table(message("report-pairs"), &header, rows)
     })
 }

@@ -9,6 +9,7 @@ use crate::report::page::sheet::{Cell, Table, Tone, money, target};
 use crate::report::page::uncertain;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::forecast::{self, Spread};
+use crate::report::text::layout::if_any;
 use crate::report::text::numbers;
 use crate::report::text::summary::claim::Claim;
 use crate::sort::Sort;
@@ -33,13 +34,11 @@ impl<'a> Designs<'a> {
         }
         let more_designs = self.all.len() - self.shown.len();
         let omitted = [
-            (hidden, message("report-more-services")),
-            (more_designs, message("report-more-designs")),
+            if_any(message("report-more-services"), hidden),
+            if_any(message("report-more-designs"), more_designs),
         ];
-        for (count, text) in omitted.into_iter().filter(|(count, _)| *count > 0) {
-            table
-                .legend
-                .push(words.sentence(text.value("count", count)));
+        for text in omitted.into_iter().flatten() {
+            table.legend.push(words.sentence(text));
         }
         Some(table)
     }
@@ -87,13 +86,8 @@ impl<'a> Designs<'a> {
             message("report-availability"),
             message("report-outages"),
         ];
-        Table {
-            title: words.text(message("report-table-of-one").value("design", &design.name)),
-            header: header.map(|label| words.cell(label)).to_vec(),
-            text_columns: 1,
-            rows: services.iter().filter_map(row).collect(),
-            ..Table::default()
-        }
+        let title = message("report-table-of-one").value("design", &design.name);
+        words.table(title, &header, services.iter().filter_map(row).collect())
     }
 
     fn forecasts_of_one(
@@ -210,7 +204,9 @@ impl<'a> Designs<'a> {
         design: &Design<'_>,
         service: &str,
     ) -> Option<String> {
-        self.by_requests.contains(&service).then_some(())?;
+        if !self.by_requests.contains(&service) {
+            return None;
+        }
         let outcome = design.service(service)?;
         let share = match &outcome.request_forecast {
             Some(forecast) => Spread::from(forecast).percent(page.words.language()),

@@ -7,6 +7,7 @@ use crate::report::page::sheet::{Cell, Table, Tone, Words, money, quoted, target
 use crate::report::page::uncertain;
 use crate::report::settings;
 use crate::report::text::forecast::Spread;
+use crate::report::text::layout::if_any;
 use crate::report::text::numbers;
 use crate::scenario::study::{FAULTS, PROFILE, SCENARIO, is_time};
 
@@ -254,20 +255,13 @@ impl Writer<'_> {
             self.measure(),
         ];
         let hidden = self.findings.services.len().saturating_sub(MAX_ROWS);
-        let more = (hidden > 0).then(|| message("report-more-services").value("count", hidden));
+        let more = if_any(message("report-more-services"), hidden);
+        let shown = self.findings.services.iter().take(MAX_ROWS);
+        let rows = shown.map(row).collect();
         Table {
-            title: words.text(message("study-page-by-service")),
-            header: header.map(|label| words.cell(label)).to_vec(),
             text_columns: 2,
-            rows: self
-                .findings
-                .services
-                .iter()
-                .take(MAX_ROWS)
-                .map(row)
-                .collect(),
-            foot: Vec::new(),
             legend: more.into_iter().map(|text| words.sentence(text)).collect(),
+            ..words.table(message("study-page-by-service"), &header, rows)
         }
     }
 }

@@ -6,25 +6,14 @@ use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::settings;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::range;
-use crate::runner::forecast::{BreakEven, Forecast};
-
-/// A forecast as downtime per year, or as the share of requests that fail.
-pub(crate) fn amount(forecast: &Forecast, means: Meaning, language: Language) -> String {
-    match means {
-        Meaning::Time => Spread::from(forecast).downtime(language),
-        Meaning::Requests => Spread::from(forecast).percent(language),
-    }
-}
+use crate::runner::forecast::BreakEven;
 
 /// A saving in the same units: `2.1 to 35 min`, `-40 s to 3.5 h`.
 pub(crate) fn saving(minutes: SavingRange, means: Meaning, language: Language) -> String {
     let [low, median, high] =
         [minutes.low, minutes.median, minutes.high].map(|time| time / MINUTES);
     let signed = |share: f64| {
-        let size = match means {
-            Meaning::Time => forecast::downtime(share.abs()),
-            Meaning::Requests => forecast::percent(share.abs()),
-        };
+        let size = means.amount(share.abs());
         let is_negative = share < 0.0 && !size.starts_with('<');
         format!("{}{size}", if is_negative { "-" } else { "" })
     };

@@ -13,7 +13,7 @@ use crate::estimate::Estimate;
 use crate::report::grouping::distinct;
 use crate::report::text::disaster;
 use crate::report::text::forecast::{self, Spread};
-use crate::report::text::layout::listed;
+use crate::report::text::layout::{NONE, listed};
 use crate::report::text::numbers::{self, trimmed_percent};
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use std::collections::BTreeSet;
@@ -22,7 +22,6 @@ use std::collections::BTreeSet;
 const MAX_STEP_SENTENCES: usize = 3;
 /// A price with a larger relative error is shown as a range.
 const PRECISE_PRICE: f64 = 0.1;
-const NONE: &str = "-";
 
 pub(crate) fn has_step_row(decision: &Decision) -> bool {
     let steps = decision

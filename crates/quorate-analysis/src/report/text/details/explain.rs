@@ -10,6 +10,7 @@ use crate::report::settings;
 use crate::report::text::explain::uncertainty;
 use crate::report::text::forecast;
 use crate::report::text::numbers::{self, intervals};
+use crate::report::text::target::Meaning;
 use crate::runner::causes::wait_text;
 
 /// The characters of a setting's value that fit in half a line.
@@ -59,11 +60,7 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
     ));
     document.sentences(uncertainty::sentences(explanation, language));
     if let Some(uncertainty) = &explanation.uncertainty {
-        let show = if uncertainty.counts_requests() {
-            forecast::percent
-        } else {
-            forecast::downtime
-        };
+        let show = |share| Meaning::of(uncertainty.counts_requests()).amount(share);
         let inputs = uncertainty.inputs.iter().take(MAX_ROWS).map(|input| {
             let flip = uncertainty
                 .decision

@@ -34,8 +34,8 @@ pub use claims::WithTimelines;
 
 use super::layout::all_services;
 use crate::analysis;
-use crate::diagnostic::{Diagnostic, Wording, message};
-use crate::report::document::{Cell, Document};
+use crate::diagnostic::{Diagnostic, message};
+use crate::report::document::{Cell, plain_text};
 use crate::runner::RunOutcome;
 use crate::runner::outcome::ServiceOutcome;
 
@@ -44,7 +44,7 @@ macro_rules! display_details {
     ($($result:ty),+) => {$(
         impl std::fmt::Display for $result {
             fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-                f.write_str(&Document::of(self, Wording::NEUTRAL).with(&self.assumed).terminal())
+                f.write_str(&plain_text(&[self, &self.assumed]))
             }
         }
     )+};
@@ -78,7 +78,7 @@ fn labelled_services(designs: &[RunOutcome]) -> impl Iterator<Item = (String, &S
 }
 
 /// Puts the design before a name if there are several.
-fn row_label(designs: &[RunOutcome], design: &RunOutcome, name: &str) -> String {
+pub(super) fn row_label(designs: &[RunOutcome], design: &RunOutcome, name: &str) -> String {
     match designs {
         [_] => name.to_owned(),
         _ => format!("{}: {name}", design.scenario),

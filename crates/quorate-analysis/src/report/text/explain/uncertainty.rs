@@ -4,7 +4,7 @@ use crate::analysis::explain::Explanation;
 use crate::analysis::explain::uncertainty::{Alternative, TargetSource, Uncertainty};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::settings;
-use crate::report::text::advise::over_ranges::{amount, condition, when_it_helps};
+use crate::report::text::advise::over_ranges::{condition, when_it_helps};
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::numbers::trimmed_percent;
 use crate::report::text::target::Meaning;
@@ -46,9 +46,9 @@ pub(crate) fn sentences(explanation: &Explanation, language: Language) -> Vec<Di
                     .value("is_time", means == Meaning::Time)
                     .value(
                         "before",
-                        amount(forecasts.of(all.counts_requests()), means, language),
+                        means.range(forecasts.of(all.counts_requests()).into(), language),
                     )
-                    .value("after", amount(narrowed, means, language)),
+                    .value("after", means.range(narrowed.into(), language)),
             );
             let share = |input: &InputShare| {
                 format!("{} {}", name(input), forecast::input_share(input, language))

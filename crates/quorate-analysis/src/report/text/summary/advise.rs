@@ -1,7 +1,7 @@
 //! The summary of `advise`: the best change, and the others that help.
 
 use super::design::{listed, request_cause};
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::advise::over_ranges::Helps;
 use crate::analysis::decision::downtime_cost;
@@ -11,6 +11,7 @@ use crate::report::grouping::find_or_push;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
 use crate::report::text::advise::{AdviceReport, ChangeReport};
 use crate::report::text::forecast;
+use crate::report::text::layout::{NONE, if_any};
 use crate::report::text::numbers::{self, money};
 use crate::report::text::target::Meaning;
 use crate::report::{causes, changes};
@@ -177,7 +178,7 @@ impl Advice<'_> {
         };
         let is_time = report.ranked_by == Meaning::Time;
         let now = now.of(!is_time);
-        let range = over_ranges::amount(now, report.ranked_by, self.language);
+        let range = report.ranked_by.range(now.into(), self.language);
         let mean = if is_time {
             forecast::mean_downtime(now)
         } else {
@@ -378,9 +379,8 @@ impl Advice<'_> {
             ("advise-count-idle", ineffective),
             ("advise-count-untried", untried),
         ];
-        let counts = counts.into_iter().filter(|(_, count)| *count > 0);
-        let counts =
-            Vec::from_iter(counts.map(|(code, count)| message(code).value("count", count)));
+        let counts = counts.map(|(code, count)| if_any(message(code), count));
+        let counts = Vec::from_iter(counts.into_iter().flatten());
         (!counts.is_empty()).then(|| message("advise-omitted").value("counts", counts))
     }
 }

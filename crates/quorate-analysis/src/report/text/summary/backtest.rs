@@ -1,7 +1,7 @@
 //! The summary of `backtest`: the replayed downtime of each service, beside its forecast.
 
 use super::design::shortened;
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, BacktestVerdict};
 use crate::automaton::Nanos;
@@ -9,6 +9,7 @@ use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::backtest::{causes, members, method, some_of, verdict};
 use crate::report::text::forecast::Spread;
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers;
 use crate::runner::description::Description;
 use crate::scenario::Scenario;

@@ -5,7 +5,7 @@ use super::{Summary, SummaryTable, Tone};
 use crate::analysis::claims::Verdict;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::report::text::claims::{ClaimReport, ClaimsReport};
-use crate::report::text::layout::{WIDTH, display_width};
+use crate::report::text::layout::{WIDTH, display_width, first_items};
 use crate::sort::Sort;
 
 /// The verdicts, the most urgent first.
@@ -134,12 +134,7 @@ fn add_verdict(summary: &mut Summary, claims: &[&ClaimReport]) {
     let with = |verdict| claims.iter().filter(move |claim| claim.verdict == verdict);
     let count = |verdict| with(verdict).count();
     let (total, refuted) = (claims.len(), count(Verdict::Refuted));
-    let ids = with(Verdict::Refuted).take(IDS).map(|claim| id(claim));
-    let ids = match refuted.saturating_sub(IDS) {
-        0 => message("list-whole"),
-        more => message("list-cut").value("more", more),
-    }
-    .value("items", Vec::from_iter(ids));
+    let ids = Vec::from_iter(with(Verdict::Refuted).map(|claim| id(claim)));
     let is_open = count(Verdict::Undecided) + count(Verdict::Depends) > 0;
     let tone = match refuted {
         0 if is_open || count(Verdict::Supported) == 0 => Tone::Undecided,
@@ -155,7 +150,7 @@ fn add_verdict(summary: &mut Summary, claims: &[&ClaimReport]) {
         _ if refuted == 0 => message("claims-none-refuted"),
         _ => message("claims-some-refuted")
             .value("count", refuted)
-            .value("ids", ids),
+            .value("ids", first_items(&ids, IDS)),
     };
     summary.verdict(tone, &headline.value("total", total));
     let others = ORDER[1..].iter().filter(|verdict| count(**verdict) > 0);

@@ -14,6 +14,7 @@ use crate::report::grouping::distinct;
 use crate::report::text::explore::late_losses;
 use crate::report::text::explore::{select, sets};
 use crate::report::text::harm;
+use crate::report::text::layout::if_any;
 use crate::sort::Sort;
 
 /// The ways in which nodes fail, as opposed to being shut down or cut off.
@@ -240,7 +241,7 @@ impl View<'_> {
         if !harms.is_empty() {
             summary.verdict(Tone::Bad, &message("harm-verdict").value("harms", harms));
         }
-        let more = (hidden > 0).then(|| message("harm-more").value("count", hidden));
+        let more = if_any(message("harm-more"), hidden);
         let extent = harm::extent(search, self.report.nodes.len(), &list);
         summary.add_findings(more);
         summary.add_findings(harm::no_lost_writes(search));

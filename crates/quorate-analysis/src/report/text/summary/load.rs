@@ -1,13 +1,14 @@
 //! The summary of `load`: how many lost nodes the capacity covers, the headroom and the bottleneck.
 
 use super::design::listed;
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone, latency};
 use crate::analysis::load::{CapacityAnalysis, OverRange};
 use crate::analysis::planning_year::BusiestDay;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::experiment::load::Row;
 use crate::experiment::load::state::{State, exceeds, first_problem};
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers::exact_percent as percent;
 use crate::report::text::{forecast, recovery};
 use crate::runner::description::Description;

@@ -1,12 +1,13 @@
 //! The summary of `load` for several designs: the busiest node of each after each loss.
 
 use super::design::{fitting_columns, listed, shortened};
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone, load};
 use crate::analysis::load::CapacityAnalysis;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::load::Row;
 use crate::experiment::load::state::State;
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers;
 
 pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {

@@ -1,13 +1,14 @@
 //! The summary of `plan`: the cheapest design that meets the targets, beside each size.
 
 use super::design::yearly;
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::experiment::lost::Lost;
 use crate::report::changes;
 use crate::report::text::forecast;
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers::{self, money, trimmed_percent};
 use crate::report::text::plan::{DesignReport, Meaning, PlanReport, Verdict, shortlist};
 use crate::report::text::target::{self, LatencyGoal};

@@ -7,6 +7,7 @@ use crate::estimate::Estimate;
 use crate::report::files::sweep::{Columns, Row};
 use crate::report::text::forecast::Spread;
 use crate::report::text::numbers;
+use crate::report::text::target::Meaning;
 use crate::scenario::Scenario;
 use crate::scenario::study::{FAULTS, PROFILE, is_time};
 use std::collections::HashMap;
@@ -83,10 +84,7 @@ impl Measure {
     }
 
     pub fn range(self, forecast: Spread, language: Language) -> String {
-        match self.is_of_requests() {
-            true => forecast.percent(language),
-            false => forecast.downtime(language),
-        }
+        Meaning::of(self.is_of_requests()).range(forecast, language)
     }
 
     fn name(self) -> Diagnostic {

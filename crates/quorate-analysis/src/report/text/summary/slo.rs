@@ -1,13 +1,14 @@
 //! The summary of `slo`: the probability of a breach, and the error budget consumed.
 
 use super::design::{shortened, simulated};
-use super::targets::{self, LINES, NONE};
+use super::targets::{self, LINES};
 use super::{Summary, SummaryTable, Tone};
 use crate::analysis::plan::TargetKind;
 use crate::analysis::slo::SloReport;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::text::forecast;
+use crate::report::text::layout::NONE;
 use crate::report::text::numbers::{self, trimmed_percent};
 use crate::report::text::slo::{Line, by_risk};
 use crate::report::text::target::{Meaning, latency};

@@ -6,6 +6,7 @@ use super::{Summary, SummaryTable, Tone};
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::estimate::Estimate;
 use crate::report::settings;
+use crate::report::text::layout::first_items;
 use crate::report::text::numbers;
 use crate::report::text::solve_for::{self, SolveForReport, TriedReport};
 use crate::runner::target::TargetStatus;
@@ -135,10 +136,7 @@ fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
     }
     values.order_by_key(|(is_unchanged, _)| *is_unchanged);
     let values = Vec::from_iter(values.into_iter().map(|(_, sentence)| sentence));
-    match values.len().saturating_sub(NAMED) {
-        0 => message("list-whole").value("items", values),
-        more => (message("list-cut").value("items", &values[..NAMED])).value("more", more),
-    }
+    first_items(&values, NAMED)
 }
 
 /// The cell for a set of values, from the value of each path that differs from the present one.

@@ -15,9 +15,6 @@ use crate::sort::Sort;
 /// Lines of each of these summaries at most.
 pub(super) const LINES: usize = 30;
 
-/// Stands for a figure that does not exist.
-pub(super) const NONE: &str = "-";
-
 /// A target as it was typed: `99.99% availability`.
 pub(super) fn target(share: f64, means: Meaning) -> Diagnostic {
     message("target-availability")
