@@ -68,7 +68,7 @@ pub(crate) fn joint(down: Estimate, allowed: f64, missed: Option<Missed>) -> Est
 }
 
 /// The maximum of two intervals, end by end, at the confidence level of the first.
-pub(super) fn larger(a: Estimate, b: Estimate) -> Estimate {
+pub(crate) fn larger(a: Estimate, b: Estimate) -> Estimate {
     Estimate {
         estimate: a.estimate.max(b.estimate),
         low: a.low.max(b.low),

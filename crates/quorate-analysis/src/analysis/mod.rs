@@ -21,6 +21,7 @@ pub mod load;
 #[cfg(feature = "history")]
 pub mod measured;
 pub(crate) mod modification;
+pub(crate) mod numeric;
 pub mod objective;
 pub mod plan;
 pub mod planning_year;

@@ -2,13 +2,14 @@
 //! random numbers. See docs/explanation/methods.md#decisions-over-ranges.
 
 use super::{Advice, MINUTES, Tried};
+use crate::analysis::numeric::percentiles;
 use crate::analysis::uncertain::{DesignForecast, ServiceForecaster, unless_interrupted};
 use crate::diagnostic::Diagnostic;
 use crate::runner::forecast::{BreakEven, Forecast};
 use crate::runner::share::SplitProgress;
 use crate::runner::{ProgressObserver, RunError, parallel};
 use crate::scenario::Scenario;
-use crate::sort::{Sort, sort_numbers};
+use crate::sort::Sort;
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of changes that get a forecast.
@@ -154,7 +155,7 @@ impl ChangeForecast {
             _ => Helps::Unclear,
         };
         let saved = |before, after| MINUTES * (before - after);
-        let [low, median, high] = percentiles(before, after, saved, [0.05, 0.5, 0.95]);
+        let [low, median, high] = effect_percentiles(before, after, saved, [0.05, 0.5, 0.95]);
         ChangeForecast {
             probability_helps: probability,
             helps,
@@ -178,19 +179,18 @@ impl ChangeForecast {
 fn helps_and_harms(before: &Forecast, after: &Forecast) -> bool {
     let tiny = f64::MIN_POSITIVE;
     let gain = |before: f64, after: f64| libm::log((before + tiny) / (after + tiny));
-    let [worst, best] = percentiles(before, after, gain, [EXCEPTIONS, 1.0 - EXCEPTIONS]);
+    let [worst, best] = effect_percentiles(before, after, gain, [EXCEPTIONS, 1.0 - EXCEPTIONS]);
     let error = libm::log1p(before.sampling_error().max(after.sampling_error())).max(1e-3);
     worst < -error && best > error
 }
 
-fn percentiles<const N: usize>(
+fn effect_percentiles<const N: usize>(
     before: &Forecast,
     after: &Forecast,
     effect: impl Fn(f64, f64) -> f64,
     ranks: [f64; N],
 ) -> [f64; N] {
     let cases = before.cases().iter().zip(after.cases());
-    let mut effects = Vec::from_iter(cases.map(|(before, after)| effect(*before, *after)));
-    sort_numbers(&mut effects);
-    ranks.map(|rank| effects[(rank * effects.len() as f64) as usize])
+    let effects = cases.map(|(before, after)| effect(*before, *after));
+    percentiles(effects.collect(), ranks)
 }

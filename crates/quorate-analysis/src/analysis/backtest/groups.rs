@@ -8,6 +8,7 @@
 use super::fleet::{Donor, Fleet, Random};
 use super::placement::Placement;
 use crate::automaton::Nanos;
+use crate::automaton::special::binomial;
 use crate::estimate::Estimate;
 use crate::estimate::control::{Controls, stratified_mean};
 use crate::sort::Sort;
@@ -40,10 +41,7 @@ pub(super) struct Groups {
 
 /// The number of sets of `size` among `pool` nodes.
 pub(super) fn count(pool: usize, size: usize) -> f64 {
-    let factors = (0..size.min(pool.saturating_sub(size))).map(|i| ((pool - i) as f64, i + 1));
-    factors
-        .fold(1.0, |count: f64, (a, b)| count * a / b as f64)
-        .round()
+    binomial(pool, size).round().max(1.0)
 }
 
 impl Groups {

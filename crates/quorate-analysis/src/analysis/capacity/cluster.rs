@@ -2,6 +2,7 @@
 //! today's busiest hour.
 
 use super::result::{Bottleneck, LimitedResource};
+use crate::analysis::numeric::bisect;
 use crate::engine::load::latency::Route;
 use crate::engine::load::recovery::recovers_below;
 use crate::engine::load::steady::Network;
@@ -169,16 +170,14 @@ impl Cluster {
             if worst.capacity == 0.0 || is_met(worst.capacity) {
                 continue;
             }
-            let (mut low, mut high) = (0.0, worst.capacity);
-            if is_met(IDLE * high) {
-                low = IDLE * high;
-                for _ in 0..HALVINGS {
-                    let middle = low.midpoint(high);
-                    *(if is_met(middle) { &mut low } else { &mut high }) = middle;
-                }
-            }
+            let idle = IDLE * worst.capacity;
+            let capacity = if is_met(idle) {
+                bisect((idle, worst.capacity), HALVINGS, is_met).0
+            } else {
+                0.0
+            };
             worst = Ceiling {
-                capacity: low,
+                capacity,
                 ..ceiling
             };
         }

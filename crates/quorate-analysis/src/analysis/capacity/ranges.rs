@@ -8,6 +8,7 @@ use super::cluster::{Limit, peak_per_s};
 use super::designs::{Designs, Layout};
 use super::result::{DayRange, ShortfallInput};
 use crate::analysis::capacity::trend::{MAX_DAYS, Surge, Trend, surges};
+use crate::analysis::numeric;
 use crate::automaton::special::normal_quantile;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::capacity_losses;
@@ -203,11 +204,8 @@ pub(super) fn day_range(days: Vec<f64>, earlier: f64) -> DayRange {
     DayRange { low, median, high }
 }
 
-fn percentiles(mut values: Vec<f64>) -> [f64; 3] {
-    [0.05, 0.5, 0.95].map(|share| {
-        let rank = (share * values.len() as f64) as usize;
-        *values.select_nth_unstable_by(rank, f64::total_cmp).1
-    })
+fn percentiles(values: Vec<f64>) -> [f64; 3] {
+    numeric::percentiles(values, [0.05, 0.5, 0.95])
 }
 
 fn score(case: u32, input: usize) -> f64 {

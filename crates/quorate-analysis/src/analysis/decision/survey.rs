@@ -1,6 +1,7 @@
 //! The recommended size at every combination of a sweep's other inputs, and between them.
 
 use super::candidate::{Candidate, Choice, Position, choose};
+use crate::analysis::numeric::bisect;
 use crate::scenario::safety::DataRisk;
 use crate::scenario::study::axis;
 use crate::sort::Sort;
@@ -11,7 +12,7 @@ const MAX_COUNT: u64 = 20;
 /// Shares from this one on are availabilities, which are spaced by their nines.
 const MIN_AVAILABILITY: f64 = 0.9;
 /// Bisections that find a boundary to more digits than any output has.
-const BISECTIONS: u32 = 40;
+const BISECTIONS: usize = 40;
 /// The cases in which a summary looks for winners between the listed prices: about a second of work.
 const MAX_SCANNED: usize = 500;
 
@@ -370,16 +371,8 @@ impl Survey {
         let mut boundaries = Vec::from_iter(current.map(|design| (low, design)));
         for end in coordinates {
             while winner(end) != current {
-                let mut high = end;
-                for _ in 0..BISECTIONS {
-                    let middle = f64::midpoint(low, high);
-                    *(if winner(middle) == current {
-                        &mut low
-                    } else {
-                        &mut high
-                    }) = middle;
-                }
-                (low, current) = (high, winner(high));
+                (_, low) = bisect((low, end), BISECTIONS, |middle| winner(middle) == current);
+                current = winner(low);
                 boundaries.extend(current.map(|design| (low, design)));
             }
             low = end;

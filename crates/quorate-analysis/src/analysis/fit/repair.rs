@@ -3,6 +3,7 @@
 use super::HOUR_S;
 use super::belief::{Sums, USUAL_SPREAD, USUAL_SPREAD_WEIGHT};
 use super::result::{RepairPart, SurvivalPoint};
+use crate::analysis::numeric::bisect;
 use crate::automaton::special::{exp, log, normal_above};
 use crate::history::Outage;
 use crate::sort::Sort;
@@ -240,14 +241,8 @@ impl Repair {
 
     /// The length that this share of the repairs stays below.
     pub fn quantile_s(&self, rank: f64) -> f64 {
-        let (mut low, mut high) = self.log_span();
-        for _ in 0..40 {
-            let middle = 0.5 * (low + high);
-            match self.survival(exp(middle)) > 1.0 - rank {
-                true => low = middle,
-                false => high = middle,
-            }
-        }
+        let is_below = |log_s| self.survival(exp(log_s)) > 1.0 - rank;
+        let (_, high) = bisect(self.log_span(), 40, is_below);
         exp(high)
     }
 

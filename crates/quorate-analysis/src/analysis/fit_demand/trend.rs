@@ -8,6 +8,7 @@ use super::bins::{Bin, Bins};
 use super::result::DemandGrowth;
 use super::{WEEK_S, YEAR_S, mean_of};
 use crate::analysis::fit::{Bounds, Ranged};
+use crate::analysis::numeric::bisect;
 use crate::automaton::special::normal_below;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::range::UPPER_SCORE;
@@ -155,16 +156,11 @@ impl Mixture {
             .0
             .iter()
             .map(|[_, mean, sd]| (mean - 3.0 * sd, mean + 3.0 * sd));
-        let (mut low, mut high) =
-            ends.fold((f64::MAX, f64::MIN), |a, b| (a.0.min(b.0), a.1.max(b.1)));
-        for _ in 0..24 {
-            let middle = low.midpoint(high);
+        let span = ends.fold((f64::MAX, f64::MIN), |a, b| (a.0.min(b.0), a.1.max(b.1)));
+        let (low, high) = bisect(span, 24, |middle| {
             let below = |[weight, mean, sd]: &[f64; 3]| weight * normal_below((middle - mean) / sd);
-            match self.0.iter().map(below).sum::<f64>() < p * total {
-                true => low = middle,
-                false => high = middle,
-            }
-        }
+            self.0.iter().map(below).sum::<f64>() < p * total
+        });
         low.midpoint(high)
     }
 }

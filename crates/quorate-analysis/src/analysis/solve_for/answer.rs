@@ -17,7 +17,7 @@ use crate::runner::evaluator::variants::{Stopping, Variants};
 use crate::runner::evaluator::{Allowance, Evaluator, HALVING};
 use crate::runner::target::TargetStatus;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, disaster};
-use crate::scenario::advice::{Overrides, Variant};
+use crate::scenario::advice::{Overrides, Variant, assignments};
 use crate::scenario::read::settings::Setting;
 use crate::scenario::safety::{self, DataRisk};
 use crate::scenario::{Files, Scenario};
@@ -534,9 +534,5 @@ fn present_values(settings: &[Setting]) -> Overrides {
 }
 
 fn in_words(set: &Overrides) -> String {
-    let values: Vec<String> = set
-        .iter()
-        .map(|(path, to)| format!("{path}={to}"))
-        .collect();
-    values.join(", ")
+    assignments(set).join(", ")
 }

@@ -1,5 +1,6 @@
 //! Forecasts, probabilities and uncertain inputs as short texts, with at most two digits.
 
+use crate::analysis::numeric::percentiles;
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
@@ -7,7 +8,6 @@ use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::numbers::{self, range};
 use crate::runner::forecast::{BreakEven, FORECAST_CONFIDENCE, Forecast, InputShare};
 use crate::runner::outcome::ServiceOutcome;
-use crate::sort::sort_numbers;
 use serde::{Deserialize, Serialize};
 
 /// The share of plausible cases that decides a claim or a ranking: all but one tail of a forecast.
@@ -39,10 +39,8 @@ impl From<[f64; 3]> for Spread {
 
 impl Spread {
     /// The percentiles of one value for each plausible case. There must be a case.
-    pub fn of_cases(mut cases: Vec<f64>) -> Spread {
-        sort_numbers(&mut cases);
-        let [low, median, high] =
-            [0.05, 0.5, 0.95].map(|rank| cases[(rank * cases.len() as f64) as usize]);
+    pub fn of_cases(cases: Vec<f64>) -> Spread {
+        let [low, median, high] = percentiles(cases, [0.05, 0.5, 0.95]);
         Spread { low, median, high }
     }
 

@@ -1,5 +1,6 @@
 //! A finished chart: its caption, its SVG and PNG forms, and how they reach the disk.
 
+use crate::analysis::numeric::bisect;
 use std::fmt;
 use std::panic::RefUnwindSafe;
 use std::path::{Path, PathBuf};
@@ -157,15 +158,8 @@ impl Chart {
             };
         };
         // Bisect for the largest stretch at which the chart still fits.
-        let (mut low, mut high) = (0.0, 16.0);
-        for _ in 0..12 {
-            let middle = (low + high) / 2.0;
-            match stretched(middle).height <= height {
-                true => low = middle,
-                false => high = middle,
-            }
-        }
-        let mut scene = stretched(low);
+        let (largest, _) = bisect((0.0, 16.0), 12, |factor| stretched(factor).height <= height);
+        let mut scene = stretched(largest);
         scene.height = scene.height.max(height);
         scene
     }

@@ -136,10 +136,8 @@ impl Front {
                 scene.path(ends.to_vec(), 2.0, style.colour);
             }
             let y = axis.x(point.marked());
-            match point.unavailability > 0.0 {
-                true => style.filled(&mut scene, (x, y)),
-                false => style.open(&mut scene, (x, y)),
-            }
+            let is_observed = point.unavailability > 0.0;
+            style.marker(&mut scene, (x, y), !is_observed);
             let number = (index + 1).to_string();
             let gap = forecasts[index].map_or(9.0, |_| HALF_BAR + 4.0);
             let left = Label::right_aligned(&number, x - gap, y - 6.0);

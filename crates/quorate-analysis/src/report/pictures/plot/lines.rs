@@ -332,9 +332,7 @@ fn draw_markers(scene: &mut Scene, axis: &NinesAxis, segment: &[Placed], style: 
         let at = (*x, axis.x(point.marked()));
         if point.is_bound() {
             scene.arrow_up(at, ARROW_LENGTH, style.colour);
-            style.open(scene, at);
-        } else {
-            style.filled(scene, at);
         }
+        style.marker(scene, at, point.is_bound());
     }
 }

@@ -225,10 +225,7 @@ impl Panels {
             markers.retain(|at| window.contains(*at));
             markers.dedup_by(|next, kept| next.0 - kept.0 < MARKER_PITCH);
             for at in markers {
-                match run[0].is_bound {
-                    true => style.open(scene, at),
-                    false => style.filled(scene, at),
-                }
+                style.marker(scene, at, run[0].is_bound);
             }
         }
     }
@@ -361,9 +358,7 @@ impl Panels {
             let (x, y) = self.at(window, dot.x, dot.y);
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
             let style = Style::of(series.position(|dots| dots.contains(dot)).unwrap_or(0));
-            if dot.is_bound {
-                style.open(scene, (x, y));
-            } else {
+            if !dot.is_bound {
                 let bar = [dot.low, dot.high].map(|end| self.at(window, dot.x, end));
                 for piece in window.line(bar.into()) {
                     scene.path(piece, 2.5, style.colour);
@@ -371,8 +366,8 @@ impl Panels {
                 for (x, y) in bar.into_iter().filter(|end| window.contains(*end)) {
                     scene.path(vec![(x - CAP, y), (x + CAP, y)], 2.0, style.colour);
                 }
-                style.filled(scene, (x, y));
             }
+            style.marker(scene, (x, y), dot.is_bound);
             let above = Label::right_aligned(letter, x - 7.0, y - 7.0);
             if !scene.text_if_free(above.bold()) {
                 scene.text_if_free(Label::new(letter, x + 8.0, y + 16.0).bold());

@@ -164,10 +164,7 @@ impl Panel {
             if let Some((low, high)) = ends {
                 scene.path(vec![(low, y), (high, y)], 3.0, style.colour);
             }
-            match reading.is_bound {
-                true => style.open(scene, (x, y)),
-                false => style.filled(scene, (x, y)),
-            }
+            style.marker(scene, (x, y), reading.is_bound);
             let half = (0.5 * REGULAR.width(&text)).min(0.5 * room);
             let middle = x.max(across.0 + half).min(across.1 - half);
             scene.text(Label::centred(text, middle, y - 13.0));

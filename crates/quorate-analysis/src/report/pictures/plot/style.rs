@@ -88,6 +88,15 @@ impl Style {
         self.draw(scene, at, 4.0, PAPER);
     }
 
+    /// An open marker for a bound, else a filled one.
+    pub(super) fn marker(self, scene: &mut Scene, at: Point, is_bound: bool) {
+        if is_bound {
+            self.open(scene, at);
+        } else {
+            self.filled(scene, at);
+        }
+    }
+
     fn draw(self, scene: &mut Scene, (x, y): Point, r: f64, colour: Colour) {
         // Radii are scaled so that all shapes look equally large.
         let scaled = |corners: &[Point], r: f64| -> Vec<Point> {

@@ -2,6 +2,7 @@
 
 use super::design;
 use crate::analysis::decision::screening::RuledOut;
+use crate::analysis::latency_target::larger;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::estimate::Estimate;
 use crate::report::files::sweep::{Columns, Row};
@@ -127,15 +128,8 @@ pub fn key(value: &Estimate) -> f64 {
 
 /// The larger of two uncertain values: either may be the larger one in truth.
 fn maximum(a: Estimate, b: Estimate) -> Estimate {
-    match [a, b].into_iter().find(|value| key(value).is_infinite()) {
-        Some(unknown) => unknown,
-        None => Estimate {
-            estimate: a.estimate.max(b.estimate),
-            low: a.low.max(b.low),
-            high: a.high.max(b.high),
-            ..a
-        },
-    }
+    let unknown = [a, b].into_iter().find(|value| key(value).is_infinite());
+    unknown.unwrap_or_else(|| larger(a, b))
 }
 
 fn recovery(row: &Row) -> ([Option<f64>; 2], Option<bool>) {
