@@ -81,7 +81,7 @@ impl Draft {
     /// Sets and reports a value that depends on the edit.
     pub fn adjust(&mut self, path: &str, toml: &str) -> Refusable {
         let change = message("board-adjusted").value("path", path.trim_start_matches("protocol."));
-        self.changes.push(change.value("value", toml));
+        self.report(change.value("value", toml));
         self.set_toml(path, toml)
     }
 
@@ -169,6 +169,11 @@ impl Draft {
             table = table.get_mut(key)?.as_table_like_mut()?;
         }
         Some((table, *last))
+    }
+
+    /// Records what an edit has changed.
+    pub fn report(&mut self, change: Diagnostic) {
+        self.changes.push(change);
     }
 }
 

@@ -3,8 +3,7 @@
 use super::options::check_range;
 use super::{Design, Diagnostic, Error, Exploration, FullExploration, Progress, settings};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
-use quorate_analysis::analysis::explore::harm;
-use quorate_analysis::analysis::explore::search;
+use quorate_analysis::analysis::explore::{harm, search};
 use quorate_core::diagnostic::Diagnosed;
 use quorate_engine::engine::explore::Limits;
 use quorate_runner::experiment::explore::{Query, USUAL_ORDER};

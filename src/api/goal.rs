@@ -2,9 +2,8 @@
 //! the demand for which they are judged.
 
 use super::observer::Silent;
-use super::quantity;
 use super::variants::missing;
-use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress, SimulationOptions};
+use super::{Design, Diagnostic, Error, LatencyGoal, Nanos, Progress, SimulationOptions, quantity};
 use quorate_analysis::analysis::advise::default_service;
 use quorate_analysis::analysis::latency_target::LatencyTarget;
 use quorate_analysis::analysis::objective::has_demand;

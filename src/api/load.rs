@@ -3,8 +3,7 @@
 use super::{CapacityAnalysis, Design, Diagnostic, Error, Progress, quantity, settings};
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_analysis::analysis::capacity::latency_limits::add_latency_limits;
-use quorate_analysis::analysis::load::OverRange;
-use quorate_analysis::analysis::load::survey_unless;
+use quorate_analysis::analysis::load::{OverRange, survey_unless};
 use quorate_core::scenario::range::{Range, UPPER_SCORE};
 use quorate_core::scenario::read;
 use quorate_core::sort::Sort;
@@ -12,9 +11,8 @@ use quorate_engine::engine::loss::Loss;
 use quorate_runner::experiment::load::{Query, Row};
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::experiment::node_loss;
-use quorate_runner::runner::RunError;
 use quorate_runner::runner::description::Description;
-use quorate_runner::runner::failover;
+use quorate_runner::runner::{RunError, failover};
 use serde::{Deserialize, Serialize};
 
 /// By default, a cluster of up to this many nodes is analysed down to its last node.

@@ -51,12 +51,11 @@ impl SimulationOptions {
     /// Checks all limits and conflicts.
     pub fn validate(&self) -> Result<(), Error> {
         self.validate_limits()?;
-        match self.method.is_some() && self.engine != EngineName::Rare {
-            true => Err(Error::invalid(Diagnostic::error(
-                "method-without-rare-engine",
-            ))),
-            false => Ok(()),
+        if self.method.is_some() && self.engine != EngineName::Rare {
+            let error = Diagnostic::error("method-without-rare-engine");
+            return Err(Error::invalid(error));
         }
+        Ok(())
     }
 
     /// The checks that do not depend on the engine, which a study file may still choose.
@@ -125,14 +124,11 @@ pub(crate) fn check_range<T: PartialOrd + ToString>(
 
 /// Checks that a share lies strictly between 0 and 1.
 pub(crate) fn check_share(option: &str, value: Option<f64>) -> Result<(), Error> {
-    match value.filter(|share| !(*share > 0.0 && *share < 1.0)) {
-        Some(share) => Err(Error::invalid(about_option(
-            "share-out-of-range",
-            option,
-            share.to_string(),
-        ))),
-        None => Ok(()),
-    }
+    let Some(share) = value.filter(|share| !(*share > 0.0 && *share < 1.0)) else {
+        return Ok(());
+    };
+    let error = about_option("share-out-of-range", option, share.to_string());
+    Err(Error::invalid(error))
 }
 
 /// Checks that a duration is longer than zero and at most [`MAX_DURATION_YEARS`].

@@ -1,9 +1,9 @@
 //! `outage`: the timeline of one outage.
 
-use super::SimulationOptions;
 use super::explain::subject;
 use super::options::{check_duration, check_range};
-use super::{Design, Error, Nanos, OutageReport, Progress, quantity, settings};
+use super::{Design, Error, Nanos, OutageReport, Progress, SimulationOptions, quantity, settings};
+use quorate_analysis::analysis;
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_runner::experiment::explain::outage::Query;
 use quorate_runner::experiment::explain::typical;
@@ -93,12 +93,7 @@ pub fn outage(
         scenario.run.replications = example.replication + 1;
         notes.push(note);
     }
-    let mut report = quorate_analysis::analysis::explain::outage::run(
-        &scenario,
-        design.files(),
-        &query,
-        progress,
-    )?;
+    let mut report = analysis::explain::outage::run(&scenario, design.files(), &query, progress)?;
     report.diagnostics.extend(notes);
     report.diagnostics.extend_from_slice(design.diagnostics());
     report.assumed = Assumed::of(design.scenario(), Basis::Central);

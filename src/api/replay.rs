@@ -2,6 +2,7 @@
 
 use super::options::check_range;
 use super::{Design, Error, Progress, Replay, Source, settings};
+use quorate_analysis::analysis;
 use quorate_analysis::analysis::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::faults;
@@ -67,13 +68,7 @@ pub fn replay(
         all_signals: options.all,
         data_loss: true,
     };
-    let mut replay = quorate_analysis::analysis::replay::run(
-        &scenario,
-        design.files(),
-        &faults,
-        &query,
-        progress,
-    )?;
+    let mut replay = analysis::replay::run(&scenario, design.files(), &faults, &query, progress)?;
     let scripted = design.scenario().for_script(&faults)?;
     // The design's warning knows only its random faults.
     let uses_timeout = scripted

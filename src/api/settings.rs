@@ -2,6 +2,7 @@
 
 use super::{Design, DesignOptions, Settings};
 use quorate_analysis::report::files::json::{FILES, record_revision};
+use quorate_core::scenario::advice::assignments;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -37,9 +38,7 @@ pub(crate) fn of_sources<O: Serialize + Default>(
         settings.insert("profile".to_owned(), profile.as_str().into());
     }
     if !design.set.is_empty() {
-        let overrides = design.set.iter();
-        let overrides = overrides.map(|(path, value)| format!("{path}={value}"));
-        settings.insert("set".to_owned(), overrides.collect());
+        settings.insert("set".to_owned(), assignments(&design.set).into());
     }
     let json = |options: &O| serde_json::to_value(options).unwrap_or_default();
     add_changed(&mut settings, &json(options), &json(&O::default()));

@@ -1,15 +1,14 @@
 //! Where an input comes from: a file, a shipped design or a text in memory.
 
 use super::Error;
-use quorate_core::scenario::Files;
 #[cfg(feature = "files")]
 use quorate_core::scenario::disk::{self, DiskFiles};
 use quorate_core::scenario::library::NO_PROFILE;
 #[cfg(not(feature = "files"))]
 use quorate_core::scenario::library::ShippedFiles;
 use quorate_core::scenario::nearest::suggestion;
-use quorate_core::scenario::stack;
 use quorate_core::scenario::template::TEMPLATES;
+use quorate_core::scenario::{Files, stack};
 use std::fmt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;

@@ -11,8 +11,7 @@ use crate::api::audit::is_scenario;
 use crate::api::{self, Audit, AuditOptions, FindingSeverity};
 use crate::cli::say;
 use crate::render::audit as report;
-use crate::render::audit_details;
-use crate::render::audit_summary;
+use crate::render::{audit_details, audit_summary};
 use clap::{Args, ValueEnum};
 
 #[cfg(not(test))]

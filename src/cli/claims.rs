@@ -3,11 +3,10 @@
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{Format, OutputOptions};
-use super::output;
 use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Invocation, Outcome, say};
+use super::{Ending, Invocation, Outcome, output, say};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;

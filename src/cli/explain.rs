@@ -3,11 +3,10 @@
 use super::level::LevelOptions;
 use super::next::Next;
 use super::options::{self, Format, OutputOptions, ScenarioOptions};
-use super::output;
 use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::threads::ThreadOptions;
-use super::{Ending, Invocation, Outcome, say};
+use super::{Ending, Invocation, Outcome, output, say};
 use crate::api::{self, Design, ExplainOptions, Explanation, Nanos, OutageOptions};
 use clap::Args;
 use quorate_analysis::report::files::trace;

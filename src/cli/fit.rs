@@ -3,10 +3,9 @@
 use super::fit_demand::{self, DemandArguments};
 use super::next::Next;
 use super::options::Format;
-use super::output;
 use super::presentation::{self, Presenter};
 use super::record_options::{self, RecordArguments};
-use super::{Ending, Invocation, Outcome, say};
+use super::{Ending, Invocation, Outcome, output, say};
 use crate::api::{self, Fit, FitOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;

@@ -2,10 +2,9 @@
 
 use super::next::Next;
 use super::options::Format;
-use super::output;
 use super::presentation::Presenter;
 use super::record_options::{self, RecordArguments};
-use super::{Ending, Invocation, Outcome, say};
+use super::{Ending, Invocation, Outcome, output, say};
 use crate::api::{self, DemandFit, DemandOptions};
 use clap::Args;
 use quorate_analysis::report::pictures;

@@ -4,8 +4,7 @@ mod listing;
 
 use super::next::Next;
 use super::options::Format;
-use super::output;
-use super::{Ending, Failure, Invocation, Outcome, say};
+use super::{Ending, Failure, Invocation, Outcome, output, say};
 use crate::api::import::profile_in_scenario;
 use crate::api::new::{availability, mean_time as time};
 use crate::api::{self, NewOptions, StackLayout};

@@ -7,7 +7,6 @@ use super::{Ending, Failure, Invocation, Outcome, options, output, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
 use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
-
 use quorate_analysis::report::files::sweep_extras::Extra;
 use quorate_analysis::report::pictures::plot::Size;
 use quorate_analysis::report::text::summary::scores::{Scores, Space};

@@ -3,6 +3,7 @@
 use super::exercise::{Ask, Task};
 use super::{opened, period, reply};
 use crate::api::{self, Design, DesignOptions, Estimate, Progress, RunOptions, Source};
+use quorate_analysis::analysis;
 use quorate_analysis::analysis::replay::Replay;
 use quorate_analysis::report::causes::main_cause;
 use quorate_analysis::report::text::layout::folded;
@@ -215,13 +216,7 @@ impl Solver<'_> {
             all_signals: false,
             data_loss: self.data_loss,
         };
-        let replay = quorate_analysis::analysis::replay::run(
-            scenario,
-            files,
-            script,
-            &question,
-            self.progress,
-        )?;
+        let replay = analysis::replay::run(scenario, files, script, &question, self.progress)?;
         match replay.interrupted {
             true => Err(RunError::Interrupted),
             false => Ok(replay),

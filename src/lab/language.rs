@@ -2,12 +2,11 @@
 
 use quorate_core::data::words;
 use quorate_core::diagnostic;
-use quorate_core::scenario::Scenario;
 use quorate_core::scenario::error::Result;
 use quorate_core::scenario::fault_words::FaultWords;
-use quorate_core::scenario::library;
 use quorate_core::scenario::template::{TEMPLATES, Template};
 use quorate_core::scenario::waits::WaitWords;
+use quorate_core::scenario::{Scenario, library};
 use quorate_runner::runner::conditions;
 use quorate_runner::sandbox::text;
 use serde::Deserialize;

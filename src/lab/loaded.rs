@@ -1,12 +1,10 @@
 //! A cluster that the lab has loaded: its description for drawing, and its simulation under a fault
 //! script.
 
-use super::devices;
-use super::diagnostics;
-use super::exercise;
 use super::failed::Failed;
 use super::language::Language;
 use super::opened::{Opened, Readable, shipped_beside};
+use super::{devices, diagnostics, exercise};
 use crate::api::new::NO_PROFILE;
 use crate::api::{self, Design, DesignOptions, NewOptions, Source};
 use quorate_core::automaton::Nanos;

@@ -2,8 +2,6 @@
 //! the browser, or over HTTP through `quorate lab`.
 
 use super::context::Context;
-use super::course;
-use super::design;
 use super::exercise::{self, Exercise};
 use super::failed::Failed;
 use super::language::Language;
@@ -11,7 +9,7 @@ use super::loaded::{LoadedCluster, Subject};
 use super::opened::Opened;
 use super::progress::Reporter;
 use super::results::variation_of;
-use super::{quiz, study};
+use super::{course, design, quiz, study};
 use crate::api::{NoProgress, Progress};
 use quorate_analysis::report::page::LANGUAGES;
 use quorate_core::scenario::library;

@@ -6,8 +6,7 @@ use super::results::Results;
 use quorate_analysis::report::document::Document;
 use quorate_analysis::report::escape::csv_cell;
 use quorate_analysis::report::files::csv::Rows;
-use quorate_core::diagnostic::Wording;
-use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use std::collections::BTreeSet;
 

@@ -5,11 +5,11 @@
 use super::fingerprints::Fingerprints;
 use super::points::Points;
 use super::record;
-use super::remarks::Remarks;
 use super::store::Plan;
 use super::twins::Twins;
 use quorate_analysis::report::files::sweep::{Columns, Provenance, Row};
 use quorate_analysis::report::files::sweep_extras::{Extra, Extras};
+use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_core::scenario::error::Result as ScenarioResult;
 use quorate_core::scenario::faults::FaultScript;
@@ -18,8 +18,7 @@ use quorate_core::scenario::study::{LOSS_MEASURES, RECOMMENDED, axis};
 use quorate_core::scenario::{Files, Scenario, meaning, read};
 use quorate_engine::engine::streams;
 use quorate_model::protocol::CATALOGUE;
-use quorate_runner::experiment::inspect;
-use quorate_runner::experiment::scripted;
+use quorate_runner::experiment::{inspect, scripted};
 use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 use quorate_runner::runner::outcome::is_static_model;
 use quorate_runner::runner::request::{EngineName, RareMethod, Request};
@@ -94,7 +93,7 @@ impl Batch<'_> {
         let count = self.points.count();
         let mut plans = Vec::with_capacity(count);
         let mut lists: HashSet<Arc<[String]>> = HashSet::new();
-        let mut remarks: HashSet<Arc<Remarks>> = HashSet::new();
+        let mut remarks: HashSet<Arc<[Diagnostic]>> = HashSet::new();
         let mut risks: Vec<Arc<_>> = Vec::new();
         let twins = Twins::of(self.points);
         if self.has_sizes()? {
@@ -170,7 +169,7 @@ impl Batch<'_> {
         let making = self.making(index, &scenario, fingerprints);
         let mut plan =
             Plan::new(making, &values, services).with_fingerprints(fingerprints, &values);
-        plan.remarks = Arc::new(Remarks::of(&scenario));
+        plan.remarks = scenario.diagnostics.as_slice().into();
         plan.revision = scenario
             .revision()
             .max(scenario.environment.profile_revision);

@@ -53,8 +53,8 @@ impl Batch<'_> {
             .collect();
         let kept = chosen.len() - missing.len();
         // Only one point of each simulation is computed. Its twins copy the rows.
-        let mut begun: HashSet<usize> = finished.keys().copied().collect();
-        missing.retain(|index| begun.insert(twins.simulation[*index]));
+        let mut started: HashSet<usize> = finished.keys().copied().collect();
+        missing.retain(|index| started.insert(twins.simulation[*index]));
         let mut to_simulate = missing.iter().peekable();
         if kept > 0 {
             let note = Diagnostic::note("sweep-points-kept").value("kept", kept);
@@ -69,7 +69,7 @@ impl Batch<'_> {
         let (mut size, mut pending) = (min_size, &missing[..]);
         let mut chunk = Vec::new().into_iter();
         let mut result = Ok(());
-        let mut figures = Vec::new();
+        let mut hashes = Vec::new();
         for &index in chosen {
             if store.has(index) {
                 if let Some(show) = &mut show {
@@ -103,7 +103,7 @@ impl Batch<'_> {
             match point {
                 Some(Ok(point)) => {
                     store.add(index, &point.rows)?;
-                    figures.extend(remarks::figures(&point.rows, &self.columns));
+                    hashes.extend(remarks::figures_hash(&point.rows, &self.columns));
                     show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
                     finished.insert(simulation, index);
                     let is_needed_later = show.is_some() && last_twin[&simulation] != index;
@@ -116,8 +116,8 @@ impl Batch<'_> {
                 None => {}
             }
         }
-        if figures.len() == self.points.count() && chosen.is_sorted() {
-            remarks::warn_of_flat_paths(self.points, &figures, host);
+        if hashes.len() == self.points.count() && chosen.is_sorted() {
+            remarks::warn_of_flat_paths(self.points, &hashes, host);
         }
         result
     }

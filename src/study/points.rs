@@ -1,6 +1,7 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
+use quorate_core::scenario::advice::assignments;
 use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, RECOMMENDED, SCENARIO, Study};
 
 /// All points, counted from 0.
@@ -63,9 +64,7 @@ pub trait Points: Sync {
     /// The point in words, for progress and errors.
     fn name(&self, index: usize) -> String {
         let pairs = self.paths().into_iter().zip(self.point(index));
-        let pairs: Vec<String> = pairs
-            .map(|(path, value)| format!("{path}={value}"))
-            .collect();
+        let pairs = assignments(&Vec::from_iter(pairs));
         format!(
             "point {} of {} ({})",
             index + 1,

@@ -5,27 +5,16 @@ use super::points::Points;
 use quorate_analysis::report::files::sweep::{Columns, Row};
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::{Diagnostic, Severity};
-use quorate_core::scenario::Scenario;
 use quorate_core::scenario::study::axis;
 use std::collections::{HashMap, HashSet};
 
 /// The limit on distinct remarks of each severity; further ones are counted.
 const MAX_SHOWN: usize = 12;
 
-/// The remarks about the scenario of one point.
-#[derive(Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Remarks(Vec<Diagnostic>);
-
-impl Remarks {
-    pub fn of(scenario: &Scenario) -> Remarks {
-        Remarks(scenario.diagnostics.clone())
-    }
-}
-
 /// Reports each remark about some points once, warnings first.
-pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a Remarks> + Clone, host: &dyn Host) {
+pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a [Diagnostic]> + Clone, host: &dyn Host) {
     for severity in [Severity::Warning, Severity::Note] {
-        let all = remarks.clone().flat_map(|point| &point.0);
+        let all = remarks.clone().flatten();
         let mut seen = HashSet::new();
         for diagnostic in all.filter(|note| note.severity == severity) {
             if seen.insert(diagnostic) && seen.len() <= MAX_SHOWN {
@@ -43,7 +32,7 @@ pub(super) fn show<'a>(remarks: impl Iterator<Item = &'a Remarks> + Clone, host:
 
 /// A hash of the figures in the rows of one point. None where a service was never seen down: equal
 /// upper bounds do not show that the designs are equal.
-pub(super) fn figures(rows: &[Row], columns: &Columns) -> Option<u64> {
+pub(super) fn figures_hash(rows: &[Row], columns: &Columns) -> Option<u64> {
     if rows.iter().any(|row| row.unavailability().estimate == 0.0) {
         return None;
     }

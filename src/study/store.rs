@@ -9,7 +9,6 @@ mod earlier;
 use super::Host;
 use super::fingerprints::{self, Fingerprints, Meanings, OfStudies};
 use super::manifest::Manifest;
-use super::remarks::Remarks;
 use super::spool::Spool;
 use earlier::Origin;
 use quorate_analysis::analysis::decision::candidate::Terms;
@@ -40,7 +39,7 @@ pub struct Plan {
     pub making: Provenance,
     /// The services that get rows, in order.
     pub services: Arc<[String]>,
-    pub(super) remarks: Arc<Remarks>,
+    pub(super) remarks: Arc<[Diagnostic]>,
     pub(super) terms: Terms,
     /// The optional columns that its rows fill.
     pub(super) extras: Extras,

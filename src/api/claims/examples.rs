@@ -2,6 +2,7 @@
 
 use super::book::Inputs;
 use crate::api::{ClaimReport, Error, ExampleReport, NearestReport, NoProgress, VariantReport};
+use quorate_analysis::analysis;
 use quorate_analysis::analysis::claims::{Answer, Example, GrayEvidence, Nearest};
 use quorate_core::scenario::advice::assignments;
 use quorate_core::scenario::claims::ClaimBook;
@@ -69,13 +70,8 @@ impl Reporter<'_> {
             data_loss: false,
         };
         let (scenario, files) = (design.scenario(), design.files());
-        let replay = quorate_analysis::analysis::replay::run(
-            scenario,
-            files,
-            &script,
-            &query,
-            &NoProgress::default(),
-        )?;
+        let replay =
+            analysis::replay::run(scenario, files, &script, &query, &NoProgress::default())?;
         Ok(replay.timelines.first().map(|timeline| ExampleReport {
             profile: design.options().profile.clone(),
             ..ExampleReport::new(

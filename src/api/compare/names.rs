@@ -3,6 +3,7 @@
 use super::is_one_scenario;
 use crate::api::Design;
 use quorate_analysis::report::text::numbers::counted;
+use quorate_core::scenario::advice::assignments;
 use quorate_core::scenario::document::{Item, Value};
 use quorate_core::scenario::{Scenario, name_apart};
 use quorate_runner::runner::inventory::Inventory;
@@ -24,8 +25,7 @@ pub(in crate::api) fn named_scenarios(designs: &[Design]) -> Vec<Scenario> {
         if design.varied().is_empty() {
             continue;
         }
-        let values = design.varied().iter();
-        let values = values.map(|(path, value)| format!("{path}={value}"));
+        let values = assignments(design.varied());
         let name = (!is_one_scenario(designs)).then(|| scenario.name.clone());
         scenario.name = Vec::from_iter(name.into_iter().chain(values)).join(" ");
     }

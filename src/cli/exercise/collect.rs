@@ -3,8 +3,7 @@
 use super::scores::{self, Score};
 use crate::cli::interrupted::marked_json;
 use crate::cli::progress::{self, Progress};
-use crate::cli::say;
-use crate::cli::{Ending, Failure, Outcome, output};
+use crate::cli::{Ending, Failure, Outcome, output, say};
 use crate::lab::exercise::{self, Exercise};
 use crate::lab::key::Key;
 use crate::lab::results::{Given, Results, SCHEMA, variation_of};

@@ -1,10 +1,9 @@
 //! What the lab starts with: the page, the link into it, and the user's files.
 
 use crate::api::{Design, DesignOptions, Source};
-use crate::cli::Failure;
 use crate::cli::exercise::file::ExerciseFile;
 use crate::cli::exercise::pack::{PAGE, Page};
-use crate::cli::say;
+use crate::cli::{Failure, say};
 use crate::lab::opened::{self, Opened};
 use serde_json::{Value, json};
 use std::path::Path;

@@ -120,7 +120,7 @@ impl Edit {
         self.write(&layout, &mut draft).map_err(refuse)?;
         let mut edited = read(&draft)?;
         if witness::is_misfit(&Layout::of(&edited)?) && !witness::is_misfit(&layout) {
-            draft.changes.push(message("board-witness-dropped"));
+            draft.report(message("board-witness-dropped"));
             Edit::RemoveWitness
                 .write(&Layout::of(&edited)?, &mut draft)
                 .map_err(refuse)?;

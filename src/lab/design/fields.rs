@@ -5,12 +5,11 @@ use super::{Refusable, merge, tiers};
 use crate::api::draft::Draft;
 use crate::api::new::{NO_PROFILE, availability};
 use quorate_core::diagnostic::message;
-use quorate_core::scenario::amount;
 use quorate_core::scenario::document::{Item, Value};
-use quorate_core::scenario::library;
 use quorate_core::scenario::mean_times::expanded_path;
 use quorate_core::scenario::stack::Stack;
 use quorate_core::scenario::template::{FAILS_EVERY, REPAIR};
+use quorate_core::scenario::{amount, library};
 use serde::Serialize;
 
 /// The server of a first demand outside a stack.
@@ -93,7 +92,7 @@ pub(super) fn write(layout: &Layout, id: &str, value: &str, draft: &mut Draft) -
     let Some(demand) = demand.filter(|_| field.value.is_empty()) else {
         return draft.set(id, value.into());
     };
-    draft.changes.push(message("board-example-capacity"));
+    draft.report(message("board-example-capacity"));
     if let Some(old) = tiers::recognise(layout) {
         let new = Stack {
             peak: Some(value),
@@ -175,7 +174,7 @@ pub(super) fn set_profile(layout: &Layout, name: &str, draft: &mut Draft) -> Ref
     }
     if old.is_some() && new.is_none() {
         super::sites::without_profile(layout, draft)?;
-        draft.changes.push(
+        draft.report(
             message("board-assumed-rates")
                 .value("mtbf", FAILS_EVERY)
                 .value("mttr", REPAIR),

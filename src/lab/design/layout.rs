@@ -163,9 +163,7 @@ impl<'a> Layout<'a> {
             let path = format!("{table}.nodes");
             if domain.machines.is_empty() {
                 draft.remove(&table);
-                draft
-                    .changes
-                    .push(message("board-emptied").value("name", &domain.name));
+                draft.report(message("board-emptied").value("name", &domain.name));
             } else if names(self.document.at(&path)) != domain.machines {
                 draft.set_names(&path, &domain.machines)?;
             }

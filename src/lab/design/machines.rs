@@ -54,7 +54,7 @@ pub(super) fn add(
             .filter(|domain| !domain.is_site && domain.holds(peer))
         {
             domain.machines.push(machine.clone());
-            draft.changes.push(sites::placed(&machine, &domain.name));
+            draft.report(sites::placed(&machine, &domain.name));
         }
     }
     layout.write(&domains, draft)
@@ -80,9 +80,7 @@ pub(super) fn remove(layout: &Layout, machine: &str, draft: &mut Draft) -> Refus
         if has_lists || is_named || layout.has_zones() && layout.sites.len() > 1 {
             return Err(message("board-only-last").value("name", last).into());
         }
-        draft
-            .changes
-            .push(message("board-renumbered").value("name", machine));
+        draft.report(message("board-renumbered").value("name", machine));
     }
     let mut domains = layout.domains.clone();
     for domain in &mut domains {
@@ -149,9 +147,7 @@ fn resize(layout: &Layout, group: &Group, count: usize, draft: &mut Draft) -> Re
     }
     for service in &layout.scenario.services {
         if service.up_origin.written().contains("count(") {
-            draft
-                .changes
-                .push(message("board-check-condition").value("name", &service.name));
+            draft.report(message("board-check-condition").value("name", &service.name));
         }
     }
     Ok(has_lists)

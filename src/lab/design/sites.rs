@@ -4,7 +4,6 @@ use super::Refusable;
 use super::layout::{Domain, LINKS, Layout};
 use crate::api::draft::Draft;
 use quorate_core::diagnostic::{Diagnostic, message};
-
 use quorate_core::scenario::mean_times;
 
 /// The failure times of the link between two sites, and of a site, as `new` writes them.
@@ -36,7 +35,7 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
         for machine in &machines {
             check_movable(layout, machine)?;
             move_to_site(&mut domains, machine, &name);
-            draft.changes.push(placed(machine, &name));
+            draft.report(placed(machine, &name));
         }
         if layout.sites.len() == 1 && layout.document.at(LINKS).is_none() {
             assume(LINKS, &LINK, draft)?;
@@ -53,7 +52,7 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     if let Some(first) = layout.sites.first() {
         return copy_times(layout, &format!("component.{}", first.name), &path, draft);
     }
-    draft.changes.push(message("board-first-site"));
+    draft.report(message("board-first-site"));
     // Such a profile gives each site its own power and switch, which are its outages.
     if layout.scenario.environment.applied.contains(&"power") {
         draft.set(&format!("{path}.failure"), "never".into())?;
@@ -137,11 +136,11 @@ pub(super) fn remove(layout: &Layout, name: &str, draft: &mut Draft) -> Refusabl
         if let Some(other) = emptiest(&domains, &layout.group_of(machine)?.machines) {
             check_movable(layout, machine)?;
             move_to_site(&mut domains, machine, &other);
-            draft.changes.push(placed(machine, &other));
+            draft.report(placed(machine, &other));
         }
     }
     if layout.sites.len() == 1 {
-        draft.changes.push(message("board-last-site"));
+        draft.report(message("board-last-site"));
     }
     draft.remove(&format!("component.{name}"));
     layout.write(&domains, draft)

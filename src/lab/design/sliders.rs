@@ -6,8 +6,7 @@ use crate::api::draft::Draft;
 use quorate_core::automaton::Nanos;
 use quorate_core::data::design;
 use quorate_core::diagnostic::{Diagnostic, message};
-use quorate_core::scenario::mean_times::expanded_path;
-use quorate_core::scenario::mean_times::exponential_mean;
+use quorate_core::scenario::mean_times::{expanded_path, exponential_mean};
 use quorate_core::scenario::{Component, reader, units};
 
 const MINUTE: f64 = 60.0;
@@ -175,9 +174,7 @@ pub(super) fn set(layout: &Layout, id: &str, value: f64, draft: &mut Draft) -> R
                 draft.unset(&format!("{table}.availability"));
             }
             if written_mean(layout, path).is_none() {
-                draft
-                    .changes
-                    .push(message("board-now-exponential").value("path", path));
+                draft.report(message("board-now-exponential").value("path", path));
             }
         }
         draft.set(path, text.as_str().into())?;

@@ -148,9 +148,7 @@ pub(super) fn set_shared(layout: &Layout, shared: bool, draft: &mut Draft) -> Re
     for (group, _) in &groups {
         draft.copy_group(&mut earlier, first, group);
     }
-    draft
-        .changes
-        .push(message("board-settings-copied").value("name", first));
+    draft.report(message("board-settings-copied").value("name", first));
     Ok(())
 }
 
@@ -234,7 +232,7 @@ fn keep_capacities(layout: &Layout, old: &Stack, new: &Stack, draft: &mut Draft)
     let (before, after) = (tables(old), tables(new));
     for (part, to) in &after {
         let Some(from) = before.get(part) else {
-            draft.changes.push(message("board-example-capacity"));
+            draft.report(message("board-example-capacity"));
             continue;
         };
         for key in WORK.iter().filter(|_| from != to) {
@@ -287,9 +285,7 @@ fn remove_orphans(layout: &Layout, old: &Stack, new: &Stack, draft: &mut Draft) 
         let bypasses = before != after && path.first().is_some_and(|step| step == before);
         if bypasses || expression::words(text).any(|word| owners.contains(&owner(&text[word]))) {
             draft.remove(&format!("service.{}", service.name));
-            draft
-                .changes
-                .push(message("board-service-removed").value("name", &service.name));
+            draft.report(message("board-service-removed").value("name", &service.name));
         }
     }
 }

@@ -55,8 +55,7 @@ pub struct CapacityAnalysis {
     /// All notes and warnings.
     pub diagnostics: Vec<Diagnostic>,
     /// Why the latency may be far off.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
     #[doc(hidden)]
     pub latency_cautions: Vec<Diagnostic>,
     /// The utilisation at the ends of each range that affects it, the largest effect first.
@@ -73,8 +72,7 @@ pub struct CapacityAnalysis {
     #[doc(hidden)]
     pub design: Option<Description>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Map::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Map::is_empty", default)]
     pub settings: Map<String, Value>,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]

@@ -7,8 +7,7 @@
 //! Reference: W. M. McKeeman, "Differential Testing for Software", 1998.
 
 use crate::analysis::assumptions::Assumed;
-use crate::diagnostic::message;
-use crate::diagnostic::{Diagnostic, Severity, diagnosed};
+use crate::diagnostic::{Diagnostic, Severity, diagnosed, message};
 use crate::engine::solve::Limits;
 use crate::estimate::Estimate;
 use crate::experiment::inspect;

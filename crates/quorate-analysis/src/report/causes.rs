@@ -1,11 +1,9 @@
 //! Root causes, failed conditions and mechanisms in words, in English and Korean.
 
 use crate::data::words::{Text, phrase};
-use crate::diagnostic::Language;
 use crate::diagnostic::numbers::percent;
-use crate::diagnostic::{Diagnostic, message};
-use crate::runner::causes::MechanismShare;
-use crate::runner::causes::{Causes, RootCause, UNKNOWN};
+use crate::diagnostic::{Diagnostic, Language, message};
+use crate::runner::causes::{Causes, MechanismShare, RootCause, UNKNOWN};
 use crate::runner::conditions;
 use crate::runner::outcome::CauseShare;
 

@@ -13,13 +13,12 @@ use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, message};
 use crate::runner::part::Read;
 use crate::runner::{ProgressObserver, RunError};
-use crate::scenario::Scenario;
 use crate::scenario::claims::language::{
     Compared, CourseTime, LossOrder, Quantity, Relation, Statement, When,
 };
 use crate::scenario::claims::{Binding, Circumstance, ClaimSpec};
 use crate::scenario::range::{Scores, Uncertainty};
-use crate::scenario::{Files, read};
+use crate::scenario::{Files, Scenario, read};
 use crate::sort::Sort;
 use std::sync::Arc;
 

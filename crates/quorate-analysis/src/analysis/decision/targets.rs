@@ -4,10 +4,9 @@ use super::TargetStatus;
 use crate::analysis::latency_target::Missed;
 use crate::analysis::load::year::YearLoad;
 use crate::analysis::planning_year;
-use crate::runner::RunOutcome;
 use crate::runner::description::Description;
-use crate::runner::disaster;
 use crate::runner::outcome::ServiceOutcome;
+use crate::runner::{RunOutcome, disaster};
 use crate::scenario::Scenario;
 
 /// What any of the designs asks of one service. It also binds those that state nothing.

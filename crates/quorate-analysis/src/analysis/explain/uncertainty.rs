@@ -10,9 +10,7 @@ use crate::experiment::explain::sensitivity::Sensitivity;
 use crate::runner::evaluator::Evaluator;
 use crate::runner::forecast::{BreakEven, Forecast, InputShare};
 use crate::runner::forecaster::Design;
-
-use crate::runner::saved;
-use crate::runner::{ProgressObserver, RunError, RunOutcome};
+use crate::runner::{ProgressObserver, RunError, RunOutcome, saved};
 use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
 use serde::{Deserialize, Serialize};

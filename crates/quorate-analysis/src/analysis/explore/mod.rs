@@ -11,8 +11,7 @@ use crate::experiment::explore::{
 };
 use crate::model::measure::Condition;
 use crate::runner::outcome::{SCHEMA, in_order};
-use crate::runner::saved;
-use crate::runner::{ProgressObserver, RunError};
+use crate::runner::{ProgressObserver, RunError, saved};
 use crate::scenario::{Files, Scenario};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
@@ -39,16 +38,14 @@ pub struct Exploration {
     /// The maximum number of lost nodes that was explored.
     pub lost: usize,
     /// The services before anything is lost.
-    #[serde(serialize_with = "in_order")]
-    #[serde(deserialize_with = "saved::in_order")]
+    #[serde(serialize_with = "in_order", deserialize_with = "saved::in_order")]
     pub start: Vec<(String, Condition)>,
     /// The state of the services after each loss.
     pub survivability: Vec<Survival>,
     /// Pairs of nodes that stop a service at once and not one after the other.
     pub windows: Vec<Window>,
     /// The fewest faults that stop each service; `null` where none were found.
-    #[serde(serialize_with = "in_order")]
-    #[serde(deserialize_with = "saved::in_order")]
+    #[serde(serialize_with = "in_order", deserialize_with = "saved::in_order")]
     pub distance: Vec<(String, Option<usize>)>,
     /// The shortest sequences of faults that stop a service, none of which is part of
     /// another one: service by service, the shortest first.
@@ -56,20 +53,17 @@ pub struct Exploration {
     pub minimal_cut_sequences: Vec<CutSequence>,
     /// Absorbing failure states: neither repairs nor the scenario's operators bring the service
     /// back.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(skip_deserializing)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", skip_deserializing)]
     pub dead_ends: Vec<DeadEnd>,
     /// States after the loss and return of one node that differ from the initial state.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(skip_deserializing)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", skip_deserializing)]
     pub returned_states: Vec<ReturnedState>,
     /// Losses that are worse in such a state than in the initial state.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub after_return: Vec<AfterReturn>,
     /// Sequences that stop a service from such a state only, or that begin with the death of a
     /// process that has no failure rate.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(skip_deserializing)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty", skip_deserializing)]
     pub further_cut_sequences: Vec<FurtherCut>,
     /// Whether the search was interrupted. The results above are then partial.
     pub interrupted: bool,

@@ -12,8 +12,7 @@ use crate::estimate::{Estimate, encloses_p99, sample_quantile};
 use crate::runner::disaster::{self, Objective};
 use crate::runner::target::TargetStatus;
 use crate::runner::{RunOutcome, failover};
-use crate::scenario::safety;
-use crate::scenario::{Files, Scenario};
+use crate::scenario::{Files, Scenario, safety};
 use std::sync::atomic::AtomicBool;
 
 /// Enough for every way to lose 3 of 64 nodes.

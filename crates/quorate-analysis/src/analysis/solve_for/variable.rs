@@ -4,12 +4,11 @@
 use crate::analysis::{modification, objective};
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
-use crate::scenario::Scenario;
 use crate::scenario::advice::Variant;
-use crate::scenario::dependency;
 use crate::scenario::mean_times::{self, MTBF, MTTR};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::read::settings::{self, LOAD_SCALE, Setting};
+use crate::scenario::{Scenario, dependency};
 
 /// The override path of the number of nodes.
 pub(super) const NODES: &str = "nodes";

@@ -1,7 +1,5 @@
 //! The optional columns at the end of a sweep's rows. A file has those that apply to any of its points.
 
-use crate::scenario::study::RECOMMENDED;
-
 use super::csv::{FORECAST_COLUMNS, forecast_values};
 use crate::automaton::Nanos;
 use crate::estimate::{Estimate, proportion, sample_quantile};
@@ -9,6 +7,7 @@ use crate::runner::RunOutcome;
 use crate::runner::disaster::{DisasterRecovery, Objective};
 use crate::runner::outcome::ServiceOutcome;
 use crate::runner::target::TargetStatus;
+use crate::scenario::study::RECOMMENDED;
 
 const UNKNOWN: [f64; 3] = [f64::NAN; 3];
 

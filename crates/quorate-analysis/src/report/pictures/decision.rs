@@ -5,8 +5,7 @@ use crate::analysis::decision::{Decision, DesignFigures};
 use crate::diagnostic::{Language, Wording};
 use crate::estimate::Estimate;
 use crate::report::text::decision::{DecisionText, sentences, table};
-use crate::report::text::forecast;
-use crate::report::text::numbers;
+use crate::report::text::{forecast, numbers};
 
 /// The name of its files.
 pub const NAME: &str = "decision";

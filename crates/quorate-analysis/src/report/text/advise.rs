@@ -90,8 +90,7 @@ pub struct AdviceReport {
     #[doc(hidden)]
     pub design: Option<Description>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Settings::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Settings::is_empty", default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]

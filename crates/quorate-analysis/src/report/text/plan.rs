@@ -72,8 +72,7 @@ pub struct PlanReport {
     pub binding: Option<TargetKind>,
     /// For N+0, N+1 and N+2, the index in `designs` of the cheapest that meets the targets and has
     /// that many spare nodes. Empty unless the busiest hour was examined.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub best_with_spares: Vec<Option<usize>>,
     /// The zone or region without which the utilisation limit and that objective have to hold.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -117,8 +116,7 @@ pub struct PlanReport {
     #[doc(hidden)]
     pub design: Option<Description>,
     /// The inputs and options that produced it.
-    #[serde(skip_serializing_if = "Settings::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Settings::is_empty", default)]
     pub settings: Settings,
     /// What the result assumes and leaves out. In JSON its two lists are at the top level.
     #[serde(flatten)]
@@ -180,8 +178,7 @@ pub struct DesignReport {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub latency_p99_s: Option<f64>,
     /// Likewise, the busiest hour with 0, 1 and 2 nodes lost.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub busiest_hour: Vec<BusiestHour>,
     /// The k of N+k: the most lost nodes that it tolerates. None if it fails with all nodes up.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -216,8 +213,7 @@ pub struct DesignReport {
     #[serde(skip)]
     pub(super) brief_misses: Vec<String>,
     /// The targets that it is known to miss.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    #[serde(default)]
+    #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub(crate) missed: Vec<TargetKind>,
 }
 

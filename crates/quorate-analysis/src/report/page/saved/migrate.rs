@@ -5,11 +5,10 @@ use crate::data::revision::LAST_UNRECORDED;
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Diagnostic;
 use crate::report::files::json::{MODEL_REVISION, SETTINGS};
-use crate::runner::RunOutcome;
 use crate::runner::causes::{Causes, UNKNOWN};
-use crate::runner::conditions;
 use crate::runner::main_cause::{Evidence, whole_percent};
 use crate::runner::outcome::CauseShare;
+use crate::runner::{RunOutcome, conditions};
 use serde_json::{Value, json};
 
 /// The result with the keys that its release did not write.

@@ -1,11 +1,5 @@
 //! A finished chart: its caption, its SVG and PNG forms, and how they reach the disk.
 
-use crate::analysis::numeric::bisect;
-use std::fmt;
-use std::panic::RefUnwindSafe;
-use std::path::{Path, PathBuf};
-use std::sync::Arc;
-
 use super::caption::Caption;
 use super::error::PlotError;
 use super::frame::{BELOW_KEY, Page};
@@ -13,8 +7,13 @@ use super::key::{Key, Picture};
 use super::scene::{Mark, Scene};
 use super::size::{MAX_PIXELS, Size};
 use super::{raster, svg, text};
+use crate::analysis::numeric::bisect;
 use crate::diagnostic::{Diagnostic, Language};
 use crate::report::files::replace::replace;
+use std::fmt;
+use std::panic::RefUnwindSafe;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// Where a chart was written.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -2,17 +2,16 @@
 
 use super::caption::Caption;
 use super::chart::Chart;
-use super::duration;
 use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::{Key, Picture};
 use super::lines::LinePoint;
-use super::names;
 use super::nines::nines;
 use super::palette::{AXIS, Colour, FAINT_GRID, FAINT_INK, GRID, ink_on, sequential};
 use super::scale::{self, Unit};
 use super::scene::{Label, MARGIN, Scene, TEXT_PX};
 use super::swept::{Swept, spread};
+use super::{duration, names};
 use crate::diagnostic::Language;
 use crate::report::text::numbers;
 

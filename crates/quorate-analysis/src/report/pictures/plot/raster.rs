@@ -1,14 +1,13 @@
 //! Rasterises a scene and encodes it as PNG, with tiny-skia.
 
-use tiny_skia::{
-    Color, FillRule, LineCap, Paint, Path, PathBuilder, Pixmap, Rect, Stroke, Transform,
-};
-
 use super::error::PlotError;
 use super::palette::{Colour, PAPER};
 use super::scene::{BAND_OPACITY, Mark, Point, Scene};
 use super::size::Size;
 use super::text;
+use tiny_skia::{
+    Color, FillRule, LineCap, Paint, Path, PathBuilder, Pixmap, Rect, Stroke, Transform,
+};
 
 /// The scene as the bytes of a PNG file that states its resolution.
 pub(super) fn png(scene: &Scene, size: Size) -> Result<Vec<u8>, PlotError> {

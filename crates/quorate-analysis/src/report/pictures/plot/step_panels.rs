@@ -2,16 +2,15 @@
 //! as its legend: beside the data, or on a narrow page below them.
 
 use super::caption::Caption;
-use super::duration;
 use super::font::{BOLD, REGULAR};
 use super::frame::Page;
 use super::key::Key;
-use super::names;
 use super::palette::{AXIS, FAINT_INK, GRID};
 use super::scene::{Label, MARGIN, Point, Scene};
 use super::style::Style;
 use super::swept::axis_title;
 use super::time_axis::TimeAxis;
+use super::{duration, names};
 
 /// Left end of the data area in pixels.
 const LEFT: f64 = MARGIN + 52.0;

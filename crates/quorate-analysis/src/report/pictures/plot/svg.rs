@@ -1,17 +1,16 @@
 //! Writes a scene as SVG, through the back end of plotters.
 
+use super::error::PlotError;
+use super::font::{self, Weight};
+use super::palette::{Colour, PAPER};
+use super::scene::{Anchor, BAND_OPACITY, Label, Mark, Point, Scene};
+use super::size::Size;
 use plotters::backend::SVGBackend;
 use plotters::coord::Shift;
 use plotters::drawing::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea};
 use plotters::element::{Circle, PathElement, Polygon, Rectangle, Text};
 use plotters::style::text_anchor::{HPos, Pos, VPos};
 use plotters::style::{Color, FontDesc, FontFamily, FontStyle, RGBColor, ShapeStyle, TextStyle};
-
-use super::error::PlotError;
-use super::font::{self, Weight};
-use super::palette::{Colour, PAPER};
-use super::scene::{Anchor, BAND_OPACITY, Label, Mark, Point, Scene};
-use super::size::Size;
 
 /// SVG user units per scene pixel: plotters draws at integer coordinates only.
 const UNITS_PER_PX: f64 = 4.0;

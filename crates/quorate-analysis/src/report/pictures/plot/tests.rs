@@ -5,14 +5,13 @@
 mod decisions;
 mod long_names;
 
-use std::path::PathBuf;
-use std::sync::LazyLock;
-
 use super::scene::{Mark, Scene};
 use super::size::{Length, Size};
 use super::style::Style;
 use super::*;
 use crate::diagnostic::Language::English;
+use std::path::PathBuf;
+use std::sync::LazyLock;
 
 const DESIGNS: [&str; 6] = [
     "one node",

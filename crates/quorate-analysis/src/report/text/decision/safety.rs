@@ -6,9 +6,8 @@ use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::report::changes;
-use crate::report::text::forecast;
 use crate::report::text::layout::listed;
-use crate::report::text::numbers;
+use crate::report::text::{forecast, numbers};
 use crate::sort::Sort;
 
 /// The risks that get a sentence.

@@ -7,9 +7,8 @@ use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::diagnostic::{Diagnostic, Language, message};
 use crate::experiment::load::state::exceeds;
 use crate::report::changes;
-use crate::report::text::forecast;
 use crate::report::text::layout::listed;
-use crate::report::text::numbers;
+use crate::report::text::{forecast, numbers};
 use crate::sort::Sort;
 
 /// Downtimes that differ by less than this fraction count as equal.

@@ -4,9 +4,8 @@ use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestRun};
 use crate::diagnostic::message;
 use crate::report::document::{Details, Document, cells, headings};
 use crate::report::text::backtest::{causes, members, method, verdict};
-use crate::report::text::forecast;
 use crate::report::text::forecast::Spread;
-use crate::report::text::numbers;
+use crate::report::text::{forecast, numbers};
 use crate::sort::Sort;
 
 /// The outages of one service that fit on a page.

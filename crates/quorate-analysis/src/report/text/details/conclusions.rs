@@ -13,8 +13,7 @@ use crate::report::text::forecast::Spread;
 use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
 use crate::runner::causes::{RootCause, UNKNOWN};
-use crate::runner::outcome::CauseShare;
-use crate::runner::outcome::ServiceOutcome;
+use crate::runner::outcome::{CauseShare, ServiceOutcome};
 use crate::sort::Sort;
 
 pub(super) fn add(document: &mut Document, designs: &[RunOutcome]) {

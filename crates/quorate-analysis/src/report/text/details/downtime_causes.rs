@@ -2,8 +2,7 @@
 
 use crate::report::causes;
 use crate::report::document::{Cell, Document, cells, headings};
-use crate::report::text::numbers;
-use crate::report::text::risks;
+use crate::report::text::{numbers, risks};
 use crate::runner::causes::Causes;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::outcome::CauseShare;

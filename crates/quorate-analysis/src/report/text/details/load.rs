@@ -7,9 +7,7 @@ use crate::engine::load::latency::Percentiles;
 use crate::experiment::load::{Busy, Row, ServiceRow};
 use crate::report::document::{Cell, Details, Document, cells, headings};
 use crate::report::text::load::latency;
-use crate::report::text::numbers;
-use crate::report::text::recovery;
-use crate::report::text::summary;
+use crate::report::text::{numbers, recovery, summary};
 
 /// If the busiest node has this many times the mean load, the mean is misleading.
 const UNEVEN: f64 = 1.5;

@@ -14,8 +14,7 @@ use crate::report::text::disaster;
 use crate::report::text::layout::all_services;
 use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
-use crate::runner::outcome::ServiceOutcome;
-use crate::runner::outcome::{EngineKind, marks_static_model};
+use crate::runner::outcome::{EngineKind, ServiceOutcome, marks_static_model};
 use std::slice;
 
 /// A statistic with more levels than fit on a page shows only those up to the highest that was seen.
