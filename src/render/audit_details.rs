@@ -128,15 +128,13 @@ pub fn markdown(report: &AuditReport) -> String {
     if rows.is_empty() {
         document.sentence(message("details-audit-no-findings"));
     }
-    document.table(
-        headings([
-            "heading-code",
-            "heading-severity",
-            "heading-location",
-            "heading-finding",
-            "heading-downtime-minutes-per-year",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-code",
+        "heading-severity",
+        "heading-location",
+        "heading-finding",
+        "heading-downtime-minutes-per-year",
+    ]);
+    document.table(header, rows);
     document.markdown()
 }

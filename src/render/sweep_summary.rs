@@ -65,12 +65,10 @@ pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) 
         .filter(|setting| setting.recovery.1 == Some(false))
         .count();
     if missed > 0 {
-        summary.verdict(
-            Tone::Bad,
-            &message("sweep-recovery-missed")
-                .value("count", missed)
-                .value("points", scores.settings.len()),
-        );
+        let verdict = message("sweep-recovery-missed")
+            .value("count", missed)
+            .value("points", scores.settings.len());
+        summary.verdict(Tone::Bad, &verdict);
     }
     let (chosen, how) = select(scores, &unbeaten);
     let shown = Shown {

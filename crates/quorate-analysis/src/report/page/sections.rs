@@ -93,17 +93,15 @@ fn methods(results: &Results, wording: Wording) -> Document {
         ])
     });
     let mut document = Document::new(wording);
-    document.table(
-        headings([
-            "heading-design",
-            "heading-engine",
-            "heading-seed",
-            "heading-runs",
-            "heading-simulated-years",
-            "heading-fingerprint",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-design",
+        "heading-engine",
+        "heading-seed",
+        "heading-runs",
+        "heading-simulated-years",
+        "heading-fingerprint",
+    ]);
+    document.table(header, rows);
     document
 }
 

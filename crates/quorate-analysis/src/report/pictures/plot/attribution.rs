@@ -123,10 +123,8 @@ impl<'a> Ranking<'a> {
             key.add(Picture::Lettered(letter(i), palette::fill(i)), *name);
         }
         if self.others > 0 {
-            key.add(
-                Picture::Lettered(letter(self.named.len()), OTHER),
-                text!("figure-other-causes", language, count = self.others),
-            );
+            let label = text!("figure-other-causes", language, count = self.others);
+            key.add(Picture::Lettered(letter(self.named.len()), OTHER), label);
         }
         key
     }

@@ -182,10 +182,8 @@ impl Front {
             key.add(Picture::Forecast, text!("figure-forecast", language));
         }
         if forecasts.iter().any(Option::is_none) {
-            key.add(
-                Picture::Estimate,
-                text!("figure-estimate-with", language, interval = self.interval),
-            );
+            let label = text!("figure-estimate-with", language, interval = self.interval);
+            key.add(Picture::Estimate, label);
         }
         if self.points.iter().any(|point| point.unavailability == 0.0) {
             key.add(Picture::Open, text!("figure-bound", language));

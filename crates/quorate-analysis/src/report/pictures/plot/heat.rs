@@ -212,10 +212,8 @@ impl Heat {
             );
         }
         if measure.is_none() && self.cells.iter().any(LinePoint::is_bound) {
-            key.add(
-                Picture::Hatched(UNRESOLVED),
-                text!("figure-bound", language),
-            );
+            let label = text!("figure-bound", language);
+            key.add(Picture::Hatched(UNRESOLVED), label);
         }
         let note = match measure {
             Some(measure) => text!("figure-cells-of", language, name = measure.name),

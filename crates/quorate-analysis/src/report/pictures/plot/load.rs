@@ -202,10 +202,8 @@ impl Load {
             Picture::Swatch(fill(MEAN)),
             text!("figure-mean-node", language),
         );
-        key.add(
-            Picture::Hatched(fill(WORST)),
-            text!("figure-busiest-node", language),
-        );
+        let label = text!("figure-busiest-node", language);
+        key.add(Picture::Hatched(fill(WORST)), label);
         if has_peak {
             key.add(Picture::Swatch(OTHER), text!("figure-peak-hour", language));
         }

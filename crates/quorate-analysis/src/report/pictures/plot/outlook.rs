@@ -134,10 +134,8 @@ impl Outlook {
             key.add(Picture::Dashes, text!("figure-no-purchases", language));
         }
         for (name, colour) in bands {
-            key.add(
-                Picture::Swatch(tint(colour)),
-                text!("figure-range-of", language, name),
-            );
+            let label = text!("figure-range-of", language, name);
+            key.add(Picture::Swatch(tint(colour)), label);
         }
         for (rates, _, colour) in lines {
             let points = Vec::from_iter(rates.iter().map(|rate| area.at(rate.day, rate.value)));
@@ -161,10 +159,8 @@ impl Outlook {
         let spikes = Vec::from_iter(spikes.map(|three| area.at(three[1].day, three[1].value)));
         (spikes.iter()).for_each(|top| Style::of(1).filled(scene, *top));
         if !spikes.is_empty() {
-            key.add(
-                Picture::Marker(Style::of(1)),
-                text!("figure-one-off-peak", language),
-            );
+            let label = text!("figure-one-off-peak", language);
+            key.add(Picture::Marker(Style::of(1)), label);
         }
         let orders = Vec::from_iter(self.deliveries.iter().filter_map(|item| item.ordered));
         for day in &orders {

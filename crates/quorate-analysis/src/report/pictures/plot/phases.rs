@@ -114,10 +114,8 @@ impl Phases {
         let mut key = Key::default();
         for (phase, (letter, code)) in PHASES.into_iter().enumerate() {
             if self.rows.iter().any(|row| row.seconds[phase] > 0.0) {
-                key.add(
-                    Picture::Lettered(letter, colour(phase)),
-                    text!(code, language),
-                );
+                let label = text!(code, language);
+                key.add(Picture::Lettered(letter, colour(phase)), label);
             }
         }
         let note = text!("figure-success-note", language);

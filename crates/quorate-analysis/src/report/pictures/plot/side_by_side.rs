@@ -115,10 +115,8 @@ impl SideBySide {
             key.add(Picture::Dashed(INK), &self.limits);
         }
         if self.chosen.is_some() {
-            key.add(
-                Picture::Swatch(FAINT_GRID),
-                text!("figure-recommended", language),
-            );
+            let label = text!("figure-recommended", language);
+            key.add(Picture::Swatch(FAINT_GRID), label);
         }
         key
     }

@@ -50,10 +50,8 @@ impl Tornado {
             Picture::Hatched(worse),
             text!("figure-worst-value", language),
         );
-        key.add(
-            Picture::Swatch(better),
-            text!("figure-best-value", language),
-        );
+        let label = text!("figure-best-value", language);
+        key.add(Picture::Swatch(better), label);
         key.add(Picture::Dashed(INK), text!("figure-overall-mean", language));
         // On a narrow page a name stands above its bar.
         let (above, beside, name_room) = match page.is_narrow() {

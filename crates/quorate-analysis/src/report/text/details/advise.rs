@@ -95,14 +95,12 @@ fn add_forecasts(document: &mut Document, report: &AdviceReport) {
     };
     let rows: Vec<_> = report.changes.iter().filter_map(row).collect();
     if !rows.is_empty() {
-        document.table(
-            headings([
-                "heading-change",
-                "heading-saving-90-range",
-                "heading-over-the-ranges",
-            ]),
-            rows,
-        );
+        let header = headings([
+            "heading-change",
+            "heading-saving-90-range",
+            "heading-over-the-ranges",
+        ]);
+        document.table(header, rows);
         document.line(at_central_values());
     }
 }
@@ -146,16 +144,14 @@ fn add_savings(document: &mut Document, report: &AdviceReport) {
     } else {
         message("heading-request-availability")
     };
-    document.table(
-        cells![
-            message("heading-change"),
-            remaining,
-            message("heading-saving-per-year"),
-            message("details-advise-cost").value("currency", &report.currency),
-            message("details-advise-cost-per-minute").value("currency", &report.currency)
-        ],
-        significant.into_iter().map(row),
-    );
+    let header = cells![
+        message("heading-change"),
+        remaining,
+        message("heading-saving-per-year"),
+        message("details-advise-cost").value("currency", &report.currency),
+        message("details-advise-cost-per-minute").value("currency", &report.currency)
+    ];
+    document.table(header, significant.into_iter().map(row));
     if !others.is_empty() {
         document.line(
             message("details-advise-no-effect")

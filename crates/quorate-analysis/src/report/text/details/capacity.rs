@@ -36,16 +36,14 @@ impl Details for CapacityPlan {
                 at_high
             ]
         });
-        document.table(
-            headings([
-                "heading-uncertain-input",
-                "heading-low",
-                "heading-shortfall-on-day",
-                "heading-high",
-                "heading-shortfall-on-day",
-            ]),
-            inputs,
-        );
+        let header = headings([
+            "heading-uncertain-input",
+            "heading-low",
+            "heading-shortfall-on-day",
+            "heading-high",
+            "heading-shortfall-on-day",
+        ]);
+        document.table(header, inputs);
         document.diagnostics(
             self.diagnostics
                 .iter()

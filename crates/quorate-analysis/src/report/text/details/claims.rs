@@ -43,13 +43,14 @@ fn add(
                 .value("counts", Vec::from_iter(counts)),
         );
         for part in claims.split_inclusive(|claim| timeline(claim).is_some()) {
+            let header = headings([
+                "heading-id",
+                "heading-verdict",
+                "heading-claim",
+                "heading-reason",
+            ]);
             document.records(
-                headings([
-                    "heading-id",
-                    "heading-verdict",
-                    "heading-claim",
-                    "heading-reason",
-                ]),
+                header,
                 part.iter().map(|claim| row(claim, language)).collect(),
             );
             if let Some(lines) = part.last().and_then(timeline) {

@@ -25,16 +25,14 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
             }
         }
     }
-    document.table(
-        headings([
-            "heading-acknowledged-writes-lost",
-            "heading-events-per-year",
-            "heading-total-lost-per-year",
-            "heading-rpo-p50-p99",
-            "heading-rto-p50-p99",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-acknowledged-writes-lost",
+        "heading-events-per-year",
+        "heading-total-lost-per-year",
+        "heading-rpo-p50-p99",
+        "heading-rto-p50-p99",
+    ]);
+    document.table(header, rows);
     if !lossless.is_empty() {
         document.sentence(
             message("details-data-loss-none")

@@ -61,8 +61,6 @@ fn add_shares(
         let time = numbers::length(share * downtime_s);
         (cells![label.into(), numbers::percent(share), time], share)
     });
-    document.ranking(
-        headings([heading, "heading-share", "heading-per-year"]),
-        rows,
-    );
+    let header = headings([heading, "heading-share", "heading-per-year"]);
+    document.ranking(header, rows);
 }

@@ -90,18 +90,17 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
             ]),
             inputs,
         );
-        document.table(
-            headings([
-                "heading-setting",
-                "heading-elasticity-of-the-expected-downtime",
-            ]),
-            uncertainty.sensitivity.iter().map(|setting| {
-                cells![
-                    named_setting(&setting.parameter, language),
-                    elasticity(&setting.elasticity)
-                ]
-            }),
-        );
+        let header = headings([
+            "heading-setting",
+            "heading-elasticity-of-the-expected-downtime",
+        ]);
+        let rows = uncertainty.sensitivity.iter().map(|setting| {
+            cells![
+                named_setting(&setting.parameter, language),
+                elasticity(&setting.elasticity)
+            ]
+        });
+        document.table(header, rows);
     }
     add_risks(document, &explanation.expected().1.risks, usize::MAX);
     document.line(at_central_values());
@@ -130,14 +129,12 @@ fn add_causes(document: &mut Document, explanation: &Explanation) {
             wait.share.estimate,
         )
     });
-    document.ranking(
-        headings([
-            "heading-recovery-waits-for",
-            "heading-share",
-            "heading-per-year",
-        ]),
-        waits,
-    );
+    let header = headings([
+        "heading-recovery-waits-for",
+        "heading-share",
+        "heading-per-year",
+    ]);
+    document.ranking(header, waits);
 }
 
 fn add_importance(document: &mut Document, explanation: &Explanation) {
@@ -166,13 +163,11 @@ fn add_importance(document: &mut Document, explanation: &Explanation) {
             let stages: Vec<_> = cut.stages.iter().map(|stage| stage.join(" + ")).collect();
             cells![stages.join(&then), intervals::share(&cut.share)]
         });
-    document.table(
-        headings([
-            "heading-minimal-cut-sequence",
-            "heading-share-of-the-downtime",
-        ]),
-        cuts,
-    );
+    let header = headings([
+        "heading-minimal-cut-sequence",
+        "heading-share-of-the-downtime",
+    ]);
+    document.table(header, cuts);
 }
 
 fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
@@ -199,14 +194,12 @@ fn add_sensitivity(document: &mut Document, explanation: &Explanation) {
             intervals::signed_duration(&flip.minutes_per_year.scaled(60.0))
         ]
     });
-    document.table(
-        headings([
-            "heading-option-or-count",
-            "heading-change",
-            "heading-downtime-per-year",
-        ]),
-        options,
-    );
+    let header = headings([
+        "heading-option-or-count",
+        "heading-change",
+        "heading-downtime-per-year",
+    ]);
+    document.table(header, options);
 }
 
 fn named_setting(path: &str, language: Language) -> Cell {

@@ -122,15 +122,13 @@ impl Tables<'_> {
                 wait
             ]
         });
-        document.table(
-            headings([
-                "heading-service",
-                "heading-lost",
-                "heading-up-in-cases",
-                "heading-mean-wait",
-            ]),
-            rows,
-        );
+        let header = headings([
+            "heading-service",
+            "heading-lost",
+            "heading-up-in-cases",
+            "heading-mean-wait",
+        ]);
+        document.table(header, rows);
     }
 
     fn add_latency(&self, document: &mut Document) {

@@ -18,16 +18,14 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
             intervals::plain(&parts.unplanned_outages_per_year)
         ])
     });
-    document.table(
-        headings([
-            "heading-per-year",
-            "heading-planned-downtime",
-            "heading-unplanned-downtime",
-            "heading-planned-outages",
-            "heading-unplanned-outages",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-per-year",
+        "heading-planned-downtime",
+        "heading-unplanned-downtime",
+        "heading-planned-outages",
+        "heading-unplanned-outages",
+    ]);
+    document.table(header, rows);
     if labelled_services(designs).any(|(_, service)| service.planned.is_some()) {
         document.sentence(message("details-maintenance-unplanned"));
     }

@@ -25,10 +25,8 @@ pub fn list(protocols: &[Protocol]) -> String {
         }
     }
     let mut document = Document::new(Wording::NEUTRAL);
-    document.table(
-        headings(["protocols-kind", "protocols-evidence", "protocols-modelled"]),
-        rows,
-    );
+    let header = headings(["protocols-kind", "protocols-evidence", "protocols-modelled"]);
+    document.table(header, rows);
     if let Some(model) = protocols.first() {
         document.line(message("protocols-next").value("kind", model.kind));
     }
@@ -128,19 +126,18 @@ pub fn markdown(protocols: &[Protocol]) -> String {
             ]
         }),
     );
-    document.table(
-        headings(["protocols-kind", "protocols-evidence", "protocols-releases"]),
-        protocols
-            .iter()
-            .flat_map(|model| &model.basis)
-            .map(|basis| {
-                cells![
-                    code(&basis.kind),
-                    evidence(basis),
-                    basis.releases.join(", ")
-                ]
-            }),
-    );
+    let header = headings(["protocols-kind", "protocols-evidence", "protocols-releases"]);
+    let rows = protocols
+        .iter()
+        .flat_map(|model| &model.basis)
+        .map(|basis| {
+            cells![
+                code(&basis.kind),
+                evidence(basis),
+                basis.releases.join(", ")
+            ]
+        });
+    document.table(header, rows);
     let row = |entry: &Entry| cells![code(&entry.name), &entry.says];
     for model in protocols {
         document.heading(model.kind);
@@ -171,24 +168,23 @@ fn add_release_changes(document: &mut Document, model: &Protocol) {
         changes.extend(parameter.later.iter().map(|later| (later, parameter)));
     }
     changes.order_by_key(|(later, _)| later.since.order());
-    document.table(
-        headings([
-            "protocols-since-release",
-            "heading-setting",
-            "protocols-old-default",
-            "protocols-new-default",
-            "heading-source",
-        ]),
-        changes.iter().map(|(later, parameter)| {
-            cells![
-                later.since.to_string(),
-                code(&parameter.name),
-                &parameter.default,
-                &later.default,
-                &later.source
-            ]
-        }),
-    );
+    let header = headings([
+        "protocols-since-release",
+        "heading-setting",
+        "protocols-old-default",
+        "protocols-new-default",
+        "heading-source",
+    ]);
+    let rows = changes.iter().map(|(later, parameter)| {
+        cells![
+            later.since.to_string(),
+            code(&parameter.name),
+            &parameter.default,
+            &later.default,
+            &later.source
+        ]
+    });
+    document.table(header, rows);
 }
 
 fn evidence_level(basis: &Basis) -> Diagnostic {

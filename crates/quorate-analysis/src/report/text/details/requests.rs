@@ -31,19 +31,17 @@ pub fn add(document: &mut Document, designs: &[RunOutcome]) {
                 .map(|queued| count(queued.max))
         ])
     });
-    document.table(
-        headings([
-            "heading-requests",
-            "heading-per-second",
-            "heading-request-availability",
-            "heading-failed",
-            "heading-delayed",
-            "heading-mean-wait",
-            "heading-failed-per-outage-p50-p99",
-            "heading-most-queued",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-requests",
+        "heading-per-second",
+        "heading-request-availability",
+        "heading-failed",
+        "heading-delayed",
+        "heading-mean-wait",
+        "heading-failed-per-outage-p50-p99",
+        "heading-most-queued",
+    ]);
+    document.table(header, rows);
     add_latency(document, designs);
     for design in designs {
         let Some(load) = &design.load else {
@@ -119,10 +117,8 @@ fn add_latency(document: &mut Document, designs: &[RunOutcome]) {
             group_entry(&mut cautions, caution).push(label.clone());
         }
     }
-    document.table(
-        cells![message("heading-latency"), "p50", "p95", "p99"],
-        rows,
-    );
+    let header = cells![message("heading-latency"), "p50", "p95", "p99"];
+    document.table(header, rows);
     document.sentences(verdicts);
     document.notes(
         cautions

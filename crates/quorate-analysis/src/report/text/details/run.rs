@@ -132,17 +132,15 @@ fn add_services(document: &mut Document, designs: &[RunOutcome]) {
             ]);
         }
     }
-    document.table(
-        headings([
-            "heading-service",
-            "heading-availability",
-            "heading-nines",
-            "heading-downtime-year",
-            "heading-outages-year",
-            "heading-failover-p50-p99",
-        ]),
-        rows,
-    );
+    let header = headings([
+        "heading-service",
+        "heading-availability",
+        "heading-nines",
+        "heading-downtime-year",
+        "heading-outages-year",
+        "heading-failover-p50-p99",
+    ]);
+    document.table(header, rows);
 }
 
 /// The median and the 99th percentile of the failover time, and the success rate.
@@ -224,13 +222,11 @@ fn add_statistics(document: &mut Document, run: &RunOutcome) {
                     .map(|time| row(message("heading-mean-time").into(), &time, numbers::length)),
             );
         }
-        document.table(
-            cells![
-                name,
-                message("heading-share-of-time"),
-                message("heading-confidence-interval")
-            ],
-            rows,
-        );
+        let header = cells![
+            name,
+            message("heading-share-of-time"),
+            message("heading-confidence-interval")
+        ];
+        document.table(header, rows);
     }
 }

@@ -36,19 +36,17 @@ impl Details for SloReport {
             document.line(message("details-slo-forecast-legend"));
             document.line(at_central_values());
         }
-        document.table(
-            headings([
-                "heading-service",
-                "heading-slo",
-                "heading-period",
-                "heading-budget",
-                "heading-breach",
-                "heading-consumed",
-                "heading-p95",
-                "heading-p99",
-            ]),
-            lines.iter().flat_map(period_rows),
-        );
+        let header = headings([
+            "heading-service",
+            "heading-slo",
+            "heading-period",
+            "heading-budget",
+            "heading-breach",
+            "heading-consumed",
+            "heading-p95",
+            "heading-p99",
+        ]);
+        document.table(header, lines.iter().flat_map(period_rows));
         document.line(message("details-slo-legend"));
         add_measures(document, self);
         for (name, objective) in &self.services {

@@ -27,10 +27,8 @@ pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
             compare(&mut summary, result);
         }
         let label = scenario.label(name, wording.language());
-        summary.verdict(
-            Tone::Neutral,
-            &headline(result, worst).value("service", label),
-        );
+        let verdict = headline(result, worst).value("service", label);
+        summary.verdict(Tone::Neutral, &verdict);
         describe_example(&mut summary, result, label, worst);
     }
     let table = table(&summary, result, scenario);
@@ -84,12 +82,10 @@ fn compare(summary: &mut Summary, result: &Backtest) {
         _ => Tone::Bad,
     };
     let sentence = message("backtest-contained").value("split", result.dates().0);
-    summary.verdict(
-        tone,
-        &sentence
-            .value("count", within)
-            .value("total", services.len()),
-    );
+    let verdict = sentence
+        .value("count", within)
+        .value("total", services.len());
+    summary.verdict(tone, &verdict);
 }
 
 /// The longest outages of named nodes, or the worst group of a fleet.

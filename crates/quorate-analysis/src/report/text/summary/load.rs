@@ -108,10 +108,8 @@ pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
             (_, 0) => (Tone::Bad, "load-lacks-capacity"),
             _ => (Tone::Bad, "load-lacks-spare"),
         };
-        summary.verdict(
-            tone,
-            &dated(about(code, row).value("problem", why(row, state))),
-        );
+        let verdict = dated(about(code, row).value("problem", why(row, state)));
+        summary.verdict(tone, &verdict);
     }
     add_recovery(&mut summary, analysis);
     summary.table(table(analysis, &summary));

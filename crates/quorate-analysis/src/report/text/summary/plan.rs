@@ -399,10 +399,8 @@ impl<'a> Plan<'a> {
         {
             let amount = |amount: f64| numbers::money_in(amount, &report.currency);
             let sentence = message("plan-total").value("price", amount(price));
-            summary.verdict(
-                tone,
-                &sentence.value("total", amount(numbers::rounded(total, 3))),
-            );
+            let verdict = sentence.value("total", amount(numbers::rounded(total, 3)));
+            summary.verdict(tone, &verdict);
         }
         if report.has_ranges && self.has_target() {
             summary.verdict(tone, &design.odds());

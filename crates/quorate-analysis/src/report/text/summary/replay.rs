@@ -47,10 +47,8 @@ fn add_hanging_shutdowns(summary: &mut Summary, timeline: &Timeline) {
         _ => None,
     });
     for node in BTreeSet::from_iter(held_up.flatten()) {
-        summary.verdict(
-            Tone::Bad,
-            &message("replay-shutdown-hangs").value("nodes", node),
-        );
+        let verdict = message("replay-shutdown-hangs").value("nodes", node);
+        summary.verdict(Tone::Bad, &verdict);
     }
 }
 
@@ -190,10 +188,8 @@ impl View<'_> {
             summary.verdict(tone, &others.value("list", self.list(&recovered)));
         }
         if !degraded.is_empty() {
-            summary.verdict(
-                tone,
-                &message("replay-degraded").value("list", self.list(&degraded)),
-            );
+            let verdict = message("replay-degraded").value("list", self.list(&degraded));
+            summary.verdict(tone, &verdict);
         }
     }
 
@@ -240,10 +236,8 @@ impl View<'_> {
         if !items.is_empty() {
             let sentence =
                 message("replay-failed-requests").value("runs", self.replay.timelines.len());
-            summary.verdict(
-                Tone::Bad,
-                &sentence.value("list", at_most(items, self.language)),
-            );
+            let verdict = sentence.value("list", at_most(items, self.language));
+            summary.verdict(Tone::Bad, &verdict);
         }
     }
 
@@ -293,10 +287,8 @@ impl View<'_> {
         for warning in all.filter(|note| {
             note.is("replay-interrupted") || note.code.starts_with("overload-assumes-")
         }) {
-            summary.verdict(
-                Tone::Undecided,
-                &message("summary-caution").value("text", warning),
-            );
+            let verdict = message("summary-caution").value("text", warning);
+            summary.verdict(Tone::Undecided, &verdict);
         }
     }
 

@@ -233,10 +233,8 @@ fn without_services(summary: &mut Summary, outcome: &RunOutcome) {
         summary.finding(&Diagnostic::note("check-no-service"));
         return;
     }
-    summary.verdict(
-        Tone::Neutral,
-        &message("run-only-statistics").value("design", design),
-    );
+    let verdict = message("run-only-statistics").value("design", design);
+    summary.verdict(Tone::Neutral, &verdict);
     let header = [
         message("column-statistic"),
         message("column-mean"),

@@ -207,10 +207,8 @@ fn add_forecast_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Desc
     summary.verdict(tone, &headline.value("service", label));
     if let [Some(month), ..] = objective.risks() {
         let single = message("slo-single-month");
-        summary.verdict(
-            tone,
-            &single.value("probability", numbers::percentage(&month)),
-        );
+        let verdict = single.value("probability", numbers::percentage(&month));
+        summary.verdict(tone, &verdict);
         let central = numbers::percentage(&objective.month.breach_probability);
         let central = message("slo-central").value("probability", central);
         summary.finding(&central.value("service", label));

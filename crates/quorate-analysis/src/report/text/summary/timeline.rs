@@ -141,10 +141,8 @@ pub(super) fn add_damage(summary: &mut Summary, incidents: &[Incident]) {
     }
     let parts = split_brains(incidents);
     if !parts.is_empty() {
-        summary.verdict(
-            Tone::Bad,
-            &message("replay-split-brain").value("parts", parts),
-        );
+        let verdict = message("replay-split-brain").value("parts", parts);
+        summary.verdict(Tone::Bad, &verdict);
     }
 }
 
