@@ -81,7 +81,7 @@ pub struct Compared {
     /// For each design, the overrides whose values are compared.
     varied: Vec<Vec<(String, String)>>,
     /// The services that count; empty for all.
-    asked: Vec<String>,
+    services: Vec<String>,
     /// Whether all designs are built in, so that the summary is an overview for a small screen.
     is_brief: bool,
 }
@@ -114,7 +114,7 @@ impl Compared {
 
     fn summarised(&self, summarise: impl Fn(&summary::Compared<'_>) -> Summary) -> Summary {
         let compared = summary::Compared {
-            designs: &summary::shown(&self.comparison.designs, &self.asked),
+            designs: &summary::shown(&self.comparison.designs, &self.services),
             decision: self.decision.as_ref(),
         };
         summarise(&compared)
@@ -238,7 +238,7 @@ pub fn compare(
         decision,
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,
-        asked: options.service.clone(),
+        services: options.service.clone(),
         is_brief: designs.iter().all(|design| design.source().is_template()),
         varied: designs
             .iter()

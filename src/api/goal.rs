@@ -38,7 +38,7 @@ impl Goal {
 }
 
 /// The options that state a [`Goal`].
-pub(super) struct Stated<'a> {
+pub(super) struct GoalOptions<'a> {
     pub service: Option<&'a str>,
     pub target: Option<f64>,
     pub latency: Option<&'a str>,
@@ -52,7 +52,7 @@ pub(super) struct Stated<'a> {
     pub defaults_to_last: bool,
 }
 
-impl Stated<'_> {
+impl GoalOptions<'_> {
     pub fn goal(&self, design: &Design, progress: &dyn Progress) -> Result<Goal, Error> {
         let (service, why_service) = self.service(design, progress)?;
         let design = with_latency(design, self.latency, &[service], progress)?;

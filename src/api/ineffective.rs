@@ -17,8 +17,8 @@ use serde_json::Value;
 const PILOT_RUNS: u64 = 2;
 /// The event budget of the second comparison. A design that exceeds it in one run is not checked.
 const MAX_EVENTS: u64 = 2_000_000;
-/// The score at which ranges are compared. At its centre or an end, a range may equal the number
-/// that it replaces.
+/// The standard normal score at which ranges are compared. At its centre or an end, a range may equal
+/// the number that it replaces.
 const OFF_CENTRE: f64 = 0.37;
 
 impl Design {
@@ -31,7 +31,7 @@ impl Design {
     ) -> Vec<Diagnostic> {
         let mut diagnostics = self.diagnostics().to_vec();
         // An error here also occurs in the computation that follows, which reports it.
-        let overrides = warnings(self, simulation.request(), progress).unwrap_or_default();
+        let overrides = override_warnings(self, simulation.request(), progress).unwrap_or_default();
         // Not a diagnostic of the design, because a fault script may need the setting.
         let timeout = self.scenario().gray.unused_client_timeout();
         let timeout = timeout.filter(|_| !self.scenario().has_paths());
@@ -54,17 +54,18 @@ pub(super) fn of_all(
     let check = |design: &Design| design.diagnostics_checked(simulation, &Silent(progress));
     let by_design = Vec::from_iter(designs.iter().map(check));
     // An override changes a design that has it and got no warning about it.
-    let changes = |design: usize, warning: &Diagnostic| {
+    let has_effect_on = |design: usize, warning: &Diagnostic| {
         let written = warning.values.get("override");
         let mut set = designs[design].options().set.iter();
         set.any(|(path, value)| written.is_some_and(|text| *text == format!("{path}={value}")))
             && (by_design[design].iter()).all(|other| other.values.get("override") != written)
     };
-    let holds = |note: &&Diagnostic| {
-        !note.is("design-override-ineffective") || !(0..designs.len()).any(|at| changes(at, note))
+    let is_kept = |note: &&Diagnostic| {
+        !note.is("design-override-ineffective")
+            || !(0..designs.len()).any(|at| has_effect_on(at, note))
     };
     let of_design = |(design, all): (&Design, &Vec<Diagnostic>)| {
-        let all = Vec::from_iter(all.iter().filter(holds).cloned());
+        let all = Vec::from_iter(all.iter().filter(is_kept).cloned());
         (all[design.diagnostics().len()..].iter()).for_each(|note| progress.diagnostic(note));
         all
     };
@@ -82,7 +83,7 @@ fn unused_options(simulation: &SimulationOptions) -> impl Iterator<Item = Diagno
 }
 
 /// A warning for each override without effect, and for each of `[run]` that an option outranks.
-fn warnings(
+fn override_warnings(
     design: &Design,
     request: Request,
     progress: &dyn Progress,

@@ -132,12 +132,12 @@ pub fn new(options: &NewOptions) -> Result<NewScenario, Error> {
     };
     Ok(NewScenario {
         template: options.template_name().to_owned(),
-        text: completed(text, options)?,
+        text: with_extras(text, options)?,
     })
 }
 
 /// Adds the witness, the price, and what a single server needs.
-fn completed(text: String, options: &NewOptions) -> Result<String, Error> {
+fn with_extras(text: String, options: &NewOptions) -> Result<String, Error> {
     if !options.witness && options.price.is_none() && options.nodes != Some(1) {
         return Ok(text);
     }
@@ -286,7 +286,7 @@ impl NewOptions {
         #[cfg(feature = "files")]
         super::import::sources::check_profile(self.profile())?;
         // An empty time is left to the profile.
-        let usual = |time: &str| self.profile().map_or(time, |_| "").to_owned();
+        let default_time = |time: &str| self.profile().map_or(time, |_| "").to_owned();
         Ok(Answers {
             name: self
                 .name
@@ -294,9 +294,10 @@ impl NewOptions {
                 .unwrap_or_else(|| self.template_name().to_owned()),
             nodes,
             fails_every: read("fails_every", &self.fails_every, mean_time)?
-                .unwrap_or_else(|| usual(FAILS_EVERY)),
+                .unwrap_or_else(|| default_time(FAILS_EVERY)),
             availability: read("availability", &self.availability, availability)?,
-            repair: read("repair", &self.repair, mean_time)?.unwrap_or_else(|| usual(REPAIR)),
+            repair: read("repair", &self.repair, mean_time)?
+                .unwrap_or_else(|| default_time(REPAIR)),
             sites,
         })
     }

@@ -18,8 +18,8 @@ impl Progress for Silent<'_> {
     }
 }
 
-/// Forwards everything, and keeps the row of each replication whatever the caller wants: paired
-/// differences are computed from them.
+/// Forwards progress and diagnostics, and keeps the row of each replication whatever the caller
+/// wants: paired differences are computed from them.
 pub(crate) struct WithRows<'a>(pub &'a dyn Progress);
 
 impl Progress for WithRows<'_> {

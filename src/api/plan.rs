@@ -1,6 +1,6 @@
 //! `plan`: the cheapest design that meets targets.
 
-use super::goal::{self, Goal, Stated};
+use super::goal::{self, Goal, GoalOptions};
 use super::observer::WithRows;
 use super::options::{check_duration, check_share};
 use super::variants::{
@@ -241,13 +241,13 @@ pub fn plan(
         .then(|| evaluator.availability((scenario, base.files()), progress))
         .transpose()?;
     let allowance = current.as_ref().map(Allowance::quick);
-    let records = forecaster(evaluator);
+    let full_forecaster = forecaster(evaluator);
     let mut accepted_risks = safety::data_risks(scenario);
     accepted_risks.retain(|risk| !risk.has_change());
     let criteria = SearchCriteria {
         accepted_risks: Some(&accepted_risks),
         required: required.as_ref(),
-        records: Some(&records),
+        records: Some(&full_forecaster),
         allowance: allowance.as_ref(),
         is_latency_only: goal.is_latency_only,
         peak,
@@ -338,7 +338,7 @@ fn resolve_goal(
     if let Some(area) = options.lost_area {
         check_area(design.scenario(), area).map_err(Error::invalid)?;
     }
-    let stated = Stated {
+    let stated = GoalOptions {
         service: options.service.as_deref(),
         target: options.target,
         latency: options.latency.as_deref(),

@@ -288,7 +288,7 @@ pub(super) fn compute(
     };
     let computed = batch.compute(chosen, store, host, wants_points.then_some(show));
     // Save the rows even if choosing a size fails.
-    let chosen_size = choice::make(batch, store, host);
+    let chosen_size = choice::recommend_sizes(batch, store, host);
     store.save()?;
     chosen_size?;
     publish::renew(batch.points, store, with_parquet)?;

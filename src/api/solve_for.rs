@@ -1,6 +1,6 @@
 //! `solve_for`: the value of a setting that just reaches a target.
 
-use super::goal::Stated;
+use super::goal::GoalOptions;
 use super::observer::WithRows;
 use super::options::check_share;
 use super::variants::{SEARCH_REPLICATIONS, missing, validate_paired};
@@ -66,7 +66,7 @@ pub fn solve_for(
 ) -> Result<SolveForReport, Error> {
     options.validate()?;
     let progress = &WithRows(progress);
-    let stated = Stated {
+    let stated = GoalOptions {
         service: options.service.as_deref(),
         target: options.target,
         latency: options.latency.as_deref(),

@@ -28,7 +28,7 @@ const LOST: &str = ".lost_seconds";
 /// The time that a cluster gets to stabilise after one more loss.
 pub(super) const STABILISATION: Nanos = Nanos(600 * Nanos::SECOND.0);
 /// Replications of a question about nines.
-const REPLICATIONS: u64 = 300;
+const NINES_REPLICATIONS: u64 = 300;
 /// The tolerance of an answer in seconds, as a fraction of the right one.
 pub(super) const TOLERANCE: f64 = 0.25;
 /// The tolerance of an answer in nines.
@@ -254,7 +254,7 @@ impl Solver<'_> {
 
     fn nines(&self, service: &str, language: Language) -> Result<Findings, TaskError> {
         // An override, because the option `replications` would rule out the exact engine.
-        let design = self.design.with("run.replications", REPLICATIONS)?;
+        let design = self.design.with("run.replications", NINES_REPLICATIONS)?;
         let run = api::run(&design, &RunOptions::default(), self.progress)?;
         let result = run.outcome.service(service);
         let result = result.ok_or_else(|| unknown("service", service))?;

@@ -313,7 +313,7 @@ impl Key {
         let mut notes: Vec<String> = notes.iter().map(sentence).collect();
         if let Some((down, cause)) = &self.findings.unavailability {
             notes.extend(
-                [arithmetic(down), Some(interval(down))]
+                [nines_calculation(down), Some(interval(down))]
                     .iter()
                     .flatten()
                     .map(sentence),
@@ -335,8 +335,9 @@ fn bounds(down: &Estimate) -> (f64, f64) {
     (nines(down.high.min(1.0)), nines(down.low.max(0.0)))
 }
 
-fn arithmetic(down: &Estimate) -> Option<Diagnostic> {
+fn nines_calculation(down: &Estimate) -> Option<Diagnostic> {
     let share = Some(down.estimate).filter(|share| *share > 0.0)?;
+    // An exact power of ten must not round up to a further decimal.
     let decimals = (nines(share) - 1e-6).ceil() as usize + 1;
     let note = message("exercise-arithmetic").value("down", share);
     let note = note.value("share", format!("{share:.decimals$}"));

@@ -16,7 +16,7 @@ use quorate_runner::runner::Failure;
 use std::collections::BTreeSet;
 
 /// Fills in `recommended` and `close_call`, and leaves the survey in the store.
-pub(crate) fn make(
+pub(crate) fn recommend_sizes(
     batch: &Batch<'_>,
     store: &mut Store<'_>,
     host: &dyn Host,

@@ -38,7 +38,9 @@ pub(crate) fn open_store_for<'a>(
     host: &dyn Host,
 ) -> Result<Store<'a>, Failure> {
     Store::open_with(purpose, folder, columns, plans, host, |folder| {
-        let manifests = previous(folder).into_iter().chain([folder.join(NAME)]);
+        let manifests = earlier_manifests(folder)
+            .into_iter()
+            .chain([folder.join(NAME)]);
         manifests
             .filter_map(|path| of_manifest(&path))
             .flatten()
@@ -160,7 +162,7 @@ fn base_fingerprint(source: &Source) -> Option<u64> {
 }
 
 /// The manifests of the studies that were computed in a folder before the last one.
-fn previous(folder: &Path) -> Vec<PathBuf> {
+fn earlier_manifests(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten().flatten();
     let names = entries.filter_map(|entry| entry.file_name().into_string().ok());
     let names = names.filter(|name| name.starts_with("study.previous") && name.ends_with(".json"));
@@ -173,7 +175,7 @@ fn previous(folder: &Path) -> Vec<PathBuf> {
 fn put_aside(path: &Path, folder: &Path) -> std::io::Result<()> {
     let bytes = fs::read(path)?;
     let is_copy = |other: &PathBuf| fs::read(other).is_ok_and(|other| other == bytes);
-    if previous(folder).iter().any(is_copy) {
+    if earlier_manifests(folder).iter().any(is_copy) {
         return Ok(());
     }
     let numbered = (2..).map(|number| format!("study.previous-{number}.json"));

@@ -92,12 +92,12 @@ impl Opened {
     fn new(name: &str, text: &str, given: Request) -> Result<Opened, Failure> {
         let mut study = Study::read(name, text)?;
         let stated = &study.effort;
-        let counted = stated.replications.filter(|_| given.years.is_none());
+        let stated_runs = stated.replications.filter(|_| given.years.is_none());
         let request = Request {
             seed: given.seed.or(stated.seed),
             replications: given
                 .replications
-                .or(counted.map(|usual| given.level.of(usual))),
+                .or(stated_runs.map(|count| given.level.of(count))),
             rel_err: given.rel_err.or(stated.rel_err),
             horizon_ns: given.horizon_ns.or(stated.horizon.map(|time| time.0)),
             engine: match (given.engine, stated.engine) {

@@ -266,7 +266,7 @@ impl<'a> Store<'a> {
         // Set-aside files that hold only rows of this sweep are absorbed into `sweep.csv`.
         let mut absorbed = Vec::new();
         let of_previous = Origin::listing(self.earlier_fingerprints());
-        for path in previous(folder) {
+        for path in set_aside_files(folder) {
             // Sweeps over other paths have other columns, and are left alone.
             absorbed.extend(self.read(&path, &of_previous).ok());
         }
@@ -293,7 +293,7 @@ impl<'a> Store<'a> {
         }
         // For crash safety, a file is removed only after its rows have been saved in another.
         let mut aside = match &foreign_file {
-            Some(file) => Some(rename(&file.path, folder)?),
+            Some(file) => Some(set_aside(&file.path, folder)?),
             None => None,
         };
         if aside.is_some() || !absorbed.is_empty() || is_relabelled {
@@ -306,7 +306,7 @@ impl<'a> Store<'a> {
         }
         if let Some(name) = aside.as_mut().filter(|_| !absorbed.is_empty()) {
             // Two sweeps that take turns need no third name.
-            *name = rename(name, folder)?;
+            *name = set_aside(name, folder)?;
         }
         if let (Some(file), Some(name)) = (&foreign_file, &aside) {
             file.report_renamed(name, self.superseded_note(), host);
@@ -321,7 +321,10 @@ impl<'a> Store<'a> {
     /// Takes the rows of this sweep from a folder that also holds others, wherever they were put aside.
     pub(crate) fn add_earlier_from(&mut self, folder: &Path) {
         self.meanings.look_in(folder);
-        for path in previous(folder).into_iter().chain([folder.join(NAME)]) {
+        for path in set_aside_files(folder)
+            .into_iter()
+            .chain([folder.join(NAME)])
+        {
             // Sweeps over other paths have other columns.
             let _ = self.read(&path, &Origin::default());
         }
@@ -586,7 +589,7 @@ fn name_of(number: usize) -> String {
 }
 
 /// The files of earlier sweeps, by number. A resumed sweep leaves a gap in the numbers.
-fn previous(folder: &Path) -> Vec<PathBuf> {
+fn set_aside_files(folder: &Path) -> Vec<PathBuf> {
     let entries = fs::read_dir(folder).into_iter().flatten();
     let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
     let mut numbers: Vec<usize> = names
@@ -611,7 +614,7 @@ fn free_name(path: &Path, folder: &Path) -> PathBuf {
 }
 
 /// Gives the file of another sweep the first name that is free, and returns it.
-fn rename(path: &Path, folder: &Path) -> Result<PathBuf, Failure> {
+fn set_aside(path: &Path, folder: &Path) -> Result<PathBuf, Failure> {
     let name = free_name(path, folder);
     fs::rename(path, &name).map_err(|error| {
         let (from, to) = (path.display(), name.display());

@@ -75,8 +75,8 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
         ),
         None => vec![Vec::new()],
     };
-    let each = variants.len() * request.sizes.as_ref().map_or(1, |_| Size::usual().len());
-    if !(2..=MAX_DESIGNS).contains(&(request.designs.len() * each)) {
+    let per_design = variants.len() * request.sizes.as_ref().map_or(1, |_| Size::usual().len());
+    if !(2..=MAX_DESIGNS).contains(&(request.designs.len() * per_design)) {
         return Err(Failed::says(format!(
             "a comparison takes 2 to {MAX_DESIGNS} designs"
         )));

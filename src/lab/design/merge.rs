@@ -2,7 +2,9 @@
 //! settings and comments wherever the two agree.
 
 use super::Refusable;
-use super::tables::{attach_remarks, comment, detach_remarks, each_table, take_remarks};
+use super::tables::{
+    attach_trailing_comments, comment, detach_trailing_comments, each_table, take_trailing_comments,
+};
 use crate::api::draft::{Draft, is_named};
 use quorate_core::diagnostic::message;
 use quorate_core::sort::Sort;
@@ -20,10 +22,10 @@ pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
     };
     let (mut old, mut new) = (parse(old)?, parse(new)?);
     for (_, section) in old.iter_mut().chain(new.iter_mut()) {
-        each_table(section, &mut |table| drop(take_remarks(table)));
+        each_table(section, &mut |table| drop(take_trailing_comments(table)));
     }
     position_tables(draft.document.as_table_mut(), new.as_table_mut());
-    let remarks = detach_remarks(draft.document.as_table_mut());
+    let remarks = detach_trailing_comments(draft.document.as_table_mut());
     merge_groups(draft, old.remove("node"), new.remove("node"));
     let sections = old.iter().chain(new.iter());
     let mut sections = Vec::from_iter(sections.map(|(key, _)| key));
@@ -46,7 +48,7 @@ pub(super) fn apply(draft: &mut Draft, old: &str, new: &str) -> Refusable {
             _ => merge_key(user, key, Some(old.as_table()), new.as_table(), is_wiring),
         }
     }
-    attach_remarks(draft.document.as_table_mut(), &remarks);
+    attach_trailing_comments(draft.document.as_table_mut(), &remarks);
     Ok(())
 }
 

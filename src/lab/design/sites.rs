@@ -38,7 +38,7 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
             draft.report(placed(machine, &name));
         }
         if layout.sites.len() == 1 && layout.document.at(LINKS).is_none() {
-            assume(LINKS, &LINK, draft)?;
+            set_assumed_times(LINKS, &LINK, draft)?;
         }
     }
     let path = format!("component.{name}");
@@ -56,9 +56,9 @@ pub(super) fn add(layout: &Layout, witnesses: &[String], draft: &mut Draft) -> R
     // Such a profile gives each site its own power and switch, which are its outages.
     if layout.scenario.environment.applied.contains(&"power") {
         draft.set(&format!("{path}.failure"), "never".into())?;
-        return assume(&path, &[SITE_MTTR], draft);
+        return set_assumed_times(&path, &[SITE_MTTR], draft);
     }
-    assume(&path, &[SITE_MTBF, SITE_MTTR], draft)
+    set_assumed_times(&path, &[SITE_MTBF, SITE_MTTR], draft)
 }
 
 /// What a further site takes: a witness, or else its share of each group, or else one machine of the
@@ -96,13 +96,13 @@ pub(super) fn without_profile(layout: &Layout, draft: &mut Draft) -> Refusable {
             .is_some_and(|item| item.toml().trim_matches('"') == "never")
         {
             draft.unset(&failure);
-            assume(&path, &[SITE_MTBF], draft)?;
+            set_assumed_times(&path, &[SITE_MTBF], draft)?;
         }
     }
     Ok(())
 }
 
-fn assume(path: &str, times: &[(&str, &str)], draft: &mut Draft) -> Refusable {
+fn set_assumed_times(path: &str, times: &[(&str, &str)], draft: &mut Draft) -> Refusable {
     times.iter().try_for_each(|&(key, time)| {
         let value = toml_edit::Value::from(time).decorated(" ", "                # assumed");
         draft.set(&format!("{path}.{key}"), value)

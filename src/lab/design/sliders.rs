@@ -87,7 +87,7 @@ pub(super) fn all(layout: &Layout) -> Vec<Slider> {
     all
 }
 
-/// One pair of sliders if all sites are alike, otherwise one for each.
+/// One pair of sliders if all sites have the same MTBF and MTTR, otherwise one for each.
 fn of_sites(layout: &Layout) -> Vec<Slider> {
     let components = layout.scenario.components.iter();
     let sites: Vec<&Component> = components

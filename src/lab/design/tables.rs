@@ -1,5 +1,5 @@
 //! The tables of a TOML document and their comments. toml_edit attaches every comment to what follows
-//! it, so the remarks at the end of a table would move or vanish with the next one.
+//! it, so the comments at the end of a table would move or vanish with the next one.
 
 use quorate_core::sort::Sort;
 use std::collections::BTreeMap;
@@ -28,7 +28,7 @@ pub(super) fn comment(table: &Table) -> &str {
 }
 
 /// Removes the comments up to the first blank line, which belong to the table before.
-pub(super) fn take_remarks(table: &mut Table) -> Option<String> {
+pub(super) fn take_trailing_comments(table: &mut Table) -> Option<String> {
     let text = comment(table).to_owned();
     let end = text.find("\n\n").filter(|_| text.starts_with('#'))? + 1;
     table.decor_mut().set_prefix(&text[end..]);
@@ -61,20 +61,23 @@ fn with_previous(root: &mut Table, visit: &mut dyn FnMut(&mut Table, Option<isiz
     }
 }
 
-/// Takes out all remarks, by the position of the table that they belong to.
-pub(super) fn detach_remarks(root: &mut Table) -> BTreeMap<Option<isize>, String> {
+/// Takes out all trailing comments, by the position of the table that they belong to.
+pub(super) fn detach_trailing_comments(root: &mut Table) -> BTreeMap<Option<isize>, String> {
     let mut all = BTreeMap::new();
     with_previous(root, &mut |table, previous| {
-        all.extend(take_remarks(table).map(|text| (previous, text)))
+        all.extend(take_trailing_comments(table).map(|text| (previous, text)))
     });
     all
 }
 
-/// Puts detached remarks back at the ends of the tables that remain.
-pub(super) fn attach_remarks(root: &mut Table, remarks: &BTreeMap<Option<isize>, String>) {
+/// Puts detached comments back at the ends of the tables that remain.
+pub(super) fn attach_trailing_comments(
+    root: &mut Table,
+    comments: &BTreeMap<Option<isize>, String>,
+) {
     with_previous(root, &mut |table, previous| {
-        if let Some(remark) = remarks.get(&previous) {
-            let text = format!("{remark}{}", comment(table));
+        if let Some(trailing) = comments.get(&previous) {
+            let text = format!("{trailing}{}", comment(table));
             table.decor_mut().set_prefix(text);
         }
     });

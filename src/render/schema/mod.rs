@@ -80,7 +80,8 @@ const TOP: Fields = &[
     ("regions", Any),
 ];
 
-/// The fields of parts that fail as a whole. The first is only a dependency's, and the last a zone's.
+/// The fields of parts that fail as a whole. `price` must stay first and `replaces` last: a
+/// dependency has no `replaces`, a zone no `price`, and a region neither.
 const FAILING: Fields = &[
     ("price", Text),
     ("availability", Share),

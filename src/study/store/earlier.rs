@@ -172,18 +172,18 @@ impl Store<'_> {
     /// A warning that names the points of earlier models, if there are any.
     pub(crate) fn earlier_model_warning(&self) -> Option<Diagnostic> {
         let warning = Diagnostic::warning("study-rows-of-earlier-models");
-        naming(warning, self.earlier.keys())
+        with_points(warning, self.earlier.keys())
     }
 
     /// The note that names the points which were found with the rows of several models.
     pub(crate) fn superseded_note(&self) -> Option<Diagnostic> {
         let note = Diagnostic::note("study-rows-superseded");
-        naming(note, self.superseded.iter())
+        with_points(note, self.superseded.iter())
     }
 }
 
 /// Adds points to a diagnostic: all as `points`, and the first for its text as `ranges`.
-fn naming<'a>(
+fn with_points<'a>(
     diagnostic: Diagnostic,
     indices: impl Iterator<Item = &'a usize>,
 ) -> Option<Diagnostic> {

@@ -200,8 +200,8 @@ impl Simulated {
         base.is_none_or(|base| self.gain(base).is_some())
     }
 
-    /// The unavailability that the changes of `base` save, if they have an effect; infinite where
-    /// they meet a target that it does not.
+    /// The unavailability that this design saves over `base`, if significant and not negligible.
+    /// Infinite if it misses fewer targets.
     fn gain(&self, base: &Simulated) -> Option<f64> {
         if self.misses < base.misses {
             return Some(f64::INFINITY);

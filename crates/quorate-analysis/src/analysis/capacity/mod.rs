@@ -24,7 +24,7 @@ use crate::scenario::advice::{Costs, Variant};
 use crate::sort::sort_numbers;
 use cluster::{Ceiling, Cluster, Limit, limited, peak_per_s};
 use designs::{Designs, Layout, ScalingOption};
-use ranges::{Spread, day_range, if_finite};
+use ranges::{PlausibleCases, day_range, if_finite};
 use result::{
     CapacityPlan, Headroom, LatencyHeadroom, LimitedResource, Purchase, RatePoint, ShortfallReason,
     TierHeadroom,
@@ -118,7 +118,7 @@ pub fn check_area(scenario: &Scenario, lost: Lost) -> Result<(), Diagnostic> {
 }
 
 /// No operator acts, and only the ranges that change the load count.
-fn assumed(scenario: &Scenario, spread: Option<&Spread>) -> Assumed {
+fn assumed(scenario: &Scenario, spread: Option<&PlausibleCases>) -> Assumed {
     let mut assumed = Assumed::of_capacity(scenario);
     let inputs = || spread.iter().flat_map(|spread| &spread.inputs);
     let is_used = |name: &serde_json::Value| inputs().any(|range| *name == *range.input);
@@ -174,7 +174,7 @@ impl Planning<'_> {
         )?);
         let mut layouts = vec![&today];
         layouts.extend(schedule.steps.iter().map(|step| &step.after));
-        let spread = Spread::of(designs, &layouts, lost, &mut diagnostics)?;
+        let spread = PlausibleCases::of(designs, &layouts, lost, &mut diagnostics)?;
         let spread = spread.as_ref();
         let shortfalls = spread.map(|spread| spread.shortfalls(0, |_| true));
         let within = |days: &Vec<f64>| {
@@ -352,7 +352,7 @@ impl Planning<'_> {
         &self,
         steps: &[Step],
         horizon_days: f64,
-        spread: Option<&Spread>,
+        spread: Option<&PlausibleCases>,
     ) -> Result<Vec<Purchase>, RunError> {
         let (mut purchases, mut cumulative_cost) = (Vec::new(), 0.0);
         for (index, step) in steps.iter().enumerate() {
@@ -409,7 +409,7 @@ impl Planning<'_> {
         Some((bought * price.once, added * price.per_year))
     }
 
-    fn demand(&self, horizon_days: f64, spread: Option<&Spread>) -> Vec<RatePoint> {
+    fn demand(&self, horizon_days: f64, spread: Option<&PlausibleCases>) -> Vec<RatePoint> {
         let changes = self.trend.changes().take(2 * MAX_DRAWN_PEAKS);
         let changes = changes.take_while(|day| *day + MOMENT < horizon_days);
         let corners = changes.flat_map(|day| [(day - MOMENT).max(0.0), day + MOMENT]);
@@ -429,7 +429,7 @@ impl Planning<'_> {
         &self,
         layouts: &[&Layout],
         purchases: &[Purchase],
-        spread: Option<&Spread>,
+        spread: Option<&PlausibleCases>,
     ) -> Result<Vec<RatePoint>, RunError> {
         let deliveries =
             (purchases.iter()).map(|order| order.needed_days.max(order.lead_time_days));
@@ -438,7 +438,7 @@ impl Planning<'_> {
             days = days.max(delivery);
             let cluster = self.designs.cluster(layouts[index], self.query.lost)?;
             let capacities = (cluster.limits().into_iter()).map(|limit| cluster.capacity(limit));
-            let band = |all: &Spread| {
+            let band = |all: &PlausibleCases| {
                 all.band(|case| case.peak_per_s * all.capacity(case, index, |_| true))
             };
             if index > 1 {

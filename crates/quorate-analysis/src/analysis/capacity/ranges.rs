@@ -44,20 +44,20 @@ pub(super) struct PlausibleCase {
 }
 
 /// The plausible cases for the layouts of a schedule.
-pub(super) struct Spread {
+pub(super) struct PlausibleCases {
     pub cases: Vec<PlausibleCase>,
     pub inputs: Vec<ShortfallInput>,
     limits: Vec<Limit>,
 }
 
-impl Spread {
+impl PlausibleCases {
     /// `None` if no range changes the load. The first layout is today's.
     pub fn of(
         designs: &Designs<'_>,
         layouts: &[&Layout],
         lost: Lost,
         warnings: &mut Vec<Diagnostic>,
-    ) -> Result<Option<Spread>, RunError> {
+    ) -> Result<Option<PlausibleCases>, RunError> {
         let drawn = relevant(designs, warnings);
         if drawn.is_empty() {
             return Ok(None);
@@ -80,7 +80,7 @@ impl Spread {
             }
             PlausibleCase::of(&sum, peaks)
         };
-        let mut spread = Spread {
+        let mut spread = PlausibleCases {
             cases: (0..CASES)
                 .map(|case| at(&|input| score(case, input)))
                 .collect(),

@@ -66,13 +66,10 @@ pub enum Truth {
 impl Truth {
     /// Conjunction.
     pub fn and(self, other: Truth) -> Truth {
-        let either = |truth| self == truth || other == truth;
-        match () {
-            () if either(Truth::No) => Truth::No,
-            () if either(Truth::Unknown) => Truth::Unknown,
-            () if either(Truth::Depends) => Truth::Depends,
-            () => Truth::Yes,
-        }
+        let mut by_precedence = [Truth::No, Truth::Unknown, Truth::Depends].into_iter();
+        by_precedence
+            .find(|truth| [self, other].contains(truth))
+            .unwrap_or(Truth::Yes)
     }
 
     /// Negation.

@@ -61,8 +61,8 @@ pub struct Search<'a> {
     pub evaluator: &'a Evaluator,
 }
 
-/// What a remedy has to beat.
-struct Step {
+/// The cost and the saved downtime that a remedy must improve on.
+struct Baseline {
     cost: f64,
     saved_s: f64,
     /// The price of an hour of downtime, if the remedy has to pay for itself.
@@ -103,7 +103,7 @@ impl Search<'_> {
             None => (design.targets > design.rpo_status()
                 && !design.meets_targets()
                 && !design.is_overloaded())
-            .then_some(Step {
+            .then_some(Baseline {
                 cost: f64::INFINITY,
                 saved_s: 0.0,
                 price: None,
@@ -119,7 +119,7 @@ impl Search<'_> {
     }
 
     /// The step to the next larger design. For the largest, the step that led to it is an upper bound.
-    fn next_node(&self, decision: &Decision, chosen: usize) -> Option<Step> {
+    fn next_node(&self, decision: &Decision, chosen: usize) -> Option<Baseline> {
         let size = |design: usize| self.outcomes[design].nodes;
         let mut larger = Vec::from_iter(
             (0..decision.designs.len()).filter(|design| size(*design) > size(chosen)),
@@ -132,7 +132,7 @@ impl Search<'_> {
                 .iter()
                 .position(|design| design.name == step.from)
                 .filter(|from| size(*from) < size(to))?;
-            Some(Step {
+            Some(Baseline {
                 cost: decision.designs[to].cost_per_year? - decision.designs[from].cost_per_year?,
                 saved_s: step.saved_s_per_year.estimate.max(0.0),
                 price: decision.downtime_cost_per_hour,
@@ -144,7 +144,7 @@ impl Search<'_> {
         &self,
         (index, design): (usize, &DesignFigures),
         service: &str,
-        step: &Step,
+        step: &Baseline,
         progress: &dyn ProgressObserver,
     ) -> Result<Option<Remedy>, RunError> {
         let ((scenario, files), before) = (self.designs[index], &self.outcomes[index]);

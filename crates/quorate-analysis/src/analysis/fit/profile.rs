@@ -31,9 +31,9 @@ const MIN_SHARED_S_PER_YEAR: f64 = 600.0;
 const COMMENT_WIDTH: usize = 98;
 
 #[derive(Default)]
-struct Text(String);
+struct ProfileWriter(String);
 
-impl Text {
+impl ProfileWriter {
     fn line(&mut self, line: &str) {
         self.0.push_str(line);
         self.0.push('\n');
@@ -65,7 +65,7 @@ impl Text {
 }
 
 pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> String {
-    let mut text = Text::default();
+    let mut text = ProfileWriter::default();
     introduction(&mut text, fit);
     if !fit.is_service {
         base(&mut text, fit, model, planned);
@@ -78,7 +78,7 @@ pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> St
         fleet_wide(&mut text, outages, model);
     }
     if let Some(planned) = planned {
-        let mut work = Text::default();
+        let mut work = ProfileWriter::default();
         planned_work(&mut work, planned);
         // A status page announces maintenance windows, in which the service mostly stays up.
         for line in work.0.lines() {
@@ -90,7 +90,7 @@ pub(super) fn profile(fit: &Fit, model: &Model, planned: Option<&Planned>) -> St
     text.0
 }
 
-fn introduction(text: &mut Text, fit: &Fit) {
+fn introduction(text: &mut ProfileWriter, fit: &Fit) {
     let subject = match (fit.is_service, fit.nodes) {
         (true, _) => "a whole service".to_owned(),
         (false, 1) => "1 node".to_owned(),
@@ -152,7 +152,7 @@ pub(super) fn base_note(fit: &Fit, model: &Model, planned: Option<&Planned>) -> 
     (!fit.is_service).then(|| note.value("sections", covered(fit, model, planned)))
 }
 
-fn base(text: &mut Text, fit: &Fit, model: &Model, planned: Option<&Planned>) {
+fn base(text: &mut ProfileWriter, fit: &Fit, model: &Model, planned: Option<&Planned>) {
     text.comment(
         "A record of node outages does not show process crashes, bad releases or failed failovers. \
          A design with software gets these and the other causes of the base profile, except those \
@@ -168,7 +168,7 @@ fn base(text: &mut Text, fit: &Fit, model: &Model, planned: Option<&Planned>) {
     }
 }
 
-fn node(text: &mut Text, fit: &Fit, model: &Model) {
+fn node(text: &mut ProfileWriter, fit: &Fit, model: &Model) {
     let (mtbf, mttr) = (fit.mtbf_hours, fit.mttr_hours);
     let comment = format!(
         "Failures: {} in {} node-years of uptime. For the recorded period, with {} as a weak prior, \
@@ -222,7 +222,7 @@ fn node(text: &mut Text, fit: &Fit, model: &Model) {
     text.line("]");
 }
 
-fn shock(text: &mut Text, Shock { burst, sigma }: &Shock, model: &Model) {
+fn shock(text: &mut ProfileWriter, Shock { burst, sigma }: &Shock, model: &Model) {
     let node_rate = model.rate;
     let share = percent(burst.share);
     let comment = match burst.name {
@@ -272,7 +272,7 @@ fn shock(text: &mut Text, Shock { burst, sigma }: &Shock, model: &Model) {
 }
 
 /// Events whose rate has an uncertainty of its own, and also follows that of the nodes.
-fn recurrence(text: &mut Text, key: &str, rate: Belief, node_rate: Belief) {
+fn recurrence(text: &mut ProfileWriter, key: &str, rate: Belief, node_rate: Belief) {
     let Bounds { low, high } = rate.times(YEAR_S).bounds();
     let [low, high] = [low, high].map(|end| format!("{}/y", number(end.max(1e-8))));
     let rate = between(low, high, CORRELATION);
@@ -282,7 +282,7 @@ fn recurrence(text: &mut Text, key: &str, rate: Belief, node_rate: Belief) {
     text.value(&format!("{key}.of"), &of);
 }
 
-fn fleet_wide(text: &mut Text, outages: &Recurring, model: &Model) {
+fn fleet_wide(text: &mut ProfileWriter, outages: &Recurring, model: &Model) {
     let comment = format!(
         "Outages of the whole fleet, such as those of power or of a shared system. Recorded: {}. \
          They take all nodes of a design, or separately those of each of its `zones`.",
@@ -327,7 +327,7 @@ fn share_range(centre: f64, low: f64) -> (String, f64) {
     (between(percent(low), text, CORRELATION), high)
 }
 
-fn planned_work(text: &mut Text, planned: &Planned) {
+fn planned_work(text: &mut ProfileWriter, planned: &Planned) {
     let Planned { work, together } = planned;
     let modes = [
         ("rolling", 1.0 - together, "one node at a time"),
@@ -349,7 +349,7 @@ fn planned_work(text: &mut Text, planned: &Planned) {
     }
 }
 
-fn causes(text: &mut Text, fit: &Fit) {
+fn causes(text: &mut ProfileWriter, fit: &Fit) {
     if fit.causes.is_empty() {
         return;
     }

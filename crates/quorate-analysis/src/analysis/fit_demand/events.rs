@@ -7,6 +7,8 @@ use crate::history::time::DAY_S;
 use crate::sort::Sort;
 use std::ops::Range;
 
+/// Just under four weeks: a shorter series has too few samples of each weekday.
+const SHORT_SERIES_S: f64 = 3.9 * WEEK_S;
 /// The usual level is the median of this many days on either side.
 const DAYS_AROUND: usize = 10;
 /// A peak exceeds the usual demand by this many standard deviations, and by this share.
@@ -65,7 +67,7 @@ pub(super) fn mark(bins: &mut Bins, diagnostics: &mut Vec<Diagnostic>) -> Vec<Ev
 fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
     // With few weeks, weekdays stand in for each other, and so do the days of the weekend.
     let of_day = (24 / bins.slot_hours).max(1);
-    let is_pooled = bins.span_s() < 3.9 * WEEK_S && bins.slots > of_day;
+    let is_pooled = bins.span_s() < SHORT_SERIES_S && bins.slots > of_day;
     let class = |bin: &Bin| match is_pooled {
         true => bin.slot % of_day + of_day * usize::from(bin.slot >= 5 * of_day),
         false => bin.slot,
@@ -123,7 +125,7 @@ fn runs(count: usize, has: impl Fn(usize) -> bool) -> Vec<Range<usize>> {
 
 fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
     let is_low = |at: usize| bins.all[at].value < OUTAGE_SHARE * usual[at];
-    let is_short = bins.span_s() < 3.9 * WEEK_S;
+    let is_short = bins.span_s() < SHORT_SERIES_S;
     let is_out = |at| is_low(at) && !(is_short && is_weekly(bins, at, is_low));
     let mut outages = runs(usual.len(), is_out);
     // In a noisy series, or at night, a few intervals may have no requests by chance.

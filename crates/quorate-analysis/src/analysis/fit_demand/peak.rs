@@ -9,6 +9,8 @@ use crate::analysis::fit::Ranged;
 use crate::diagnostic::Diagnostic;
 use crate::sort::Sort;
 
+/// An earlier peak is reported if it exceeds the estimate by this factor.
+const EARLIER_PEAK_FACTOR: f64 = 1.15;
 /// The weeks whose peaks show how much peaks vary.
 /// A year, so that every season counts once.
 const COMPARED_WEEKS: usize = 52;
@@ -42,9 +44,11 @@ pub(super) fn fit(
         sigma(&weeks[weeks.len().saturating_sub(COMPARED_WEEKS)..]),
     );
     let earlier = bins.regular().filter(|bin| bin.time_s < from_s);
-    // Only what was really measured counts: growth must not inflate a small start.
-    let earlier =
-        earlier.filter(|bin| today(bin).min(bin.value) > peak.high.max(1.15 * peak.estimate));
+    // Both the measured and the growth-adjusted value must exceed the peak, so that the trend
+    // cannot inflate a small early value.
+    let earlier = earlier.filter(|bin| {
+        today(bin).min(bin.value) > peak.high.max(EARLIER_PEAK_FACTOR * peak.estimate)
+    });
     if let Some(bin) = earlier.max_by(|a, b| a.value.total_cmp(&b.value)) {
         let warning = Diagnostic::warning("series-higher-earlier").value("rate", bin.value);
         diagnostics.push(warning.value("time", bins.zone.date(bin.time_s)));

@@ -84,7 +84,7 @@ impl<'a> Designs<'a> {
             contents: RefCell::default(),
         };
         inspect::check(&slice, &files).ok()?;
-        // These describe a design or say how it is run, and the gate runs both alike.
+        // Normalise the fields that do not affect the result: both sides run with the same settings.
         let first = self.all[0].0;
         (slice.run, slice.rate_sources) = (first.run.clone(), first.rate_sources);
         (slice.profile, slice.arithmetic) = (None, None);

@@ -29,7 +29,7 @@ use designs::Designs;
 use incidents::IncidentSample;
 use records::Records;
 use result::{GateCheck, GateCheckKind, GateMethod, GateReport, GateTolerance, GateVerdict};
-use rule::{Rule, Series, Unseen};
+use rule::{Rule, Series, UnobservedOutage};
 use sample::{EVENTS_PER_CASE, RUNS_PER_CASE, Sample};
 
 /// The maximum number of runs of each design.
@@ -417,8 +417,8 @@ impl<'a> Search<'a> {
             rule::by_probability(&mut check, share, required);
         }
         self.checks[open.index] = check.clone();
-        let is_settled = check.verdict != GateVerdict::Undecided || required.is_some();
-        if is_settled || self.query.states.is_none() {
+        let is_decided = check.verdict != GateVerdict::Undecided || required.is_some();
+        if is_decided || self.query.states.is_none() {
             return Ok(());
         }
         for (side, series) in sides.iter().enumerate() {
@@ -545,8 +545,8 @@ impl<'a> Search<'a> {
 fn is_rare(series: &Series) -> bool {
     let total: f64 = series.values.iter().sum();
     match series.unseen {
-        Unseen::Share(outage) => total < RARE * outage,
-        Unseen::Unknown => total == 0.0,
-        Unseen::Nothing => false,
+        UnobservedOutage::Share(outage) => total < RARE * outage,
+        UnobservedOutage::Unknown => total == 0.0,
+        UnobservedOutage::Nothing => false,
     }
 }

@@ -2,7 +2,7 @@
 
 use super::designs::Designs;
 use super::result::{GateCheck, GateMeasure, GateMethod};
-use super::rule::{Series, Unseen};
+use super::rule::{Series, UnobservedOutage};
 use super::sample::unseen_bound;
 use crate::diagnostic::Severity;
 use crate::estimate::Estimate;
@@ -147,7 +147,7 @@ impl Records<'_> {
                 Ok(values) => series.values.extend(values),
                 Err(error) => return error.map_or(Ok(false), Err),
             }
-            series.unseen = Unseen::Nothing;
+            series.unseen = UnobservedOutage::Nothing;
         }
         Ok(true)
     }

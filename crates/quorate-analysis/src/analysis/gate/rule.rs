@@ -18,12 +18,12 @@ const NO_REQUESTS: f64 = 1e-12;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Series {
     pub values: Vec<f64>,
-    pub unseen: Unseen,
+    pub unseen: UnobservedOutage,
 }
 
 /// What one outage that the sample lacks would add to a value.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub(super) enum Unseen {
+pub(super) enum UnobservedOutage {
     /// About this much.
     Share(f64),
     /// The design has no repair times from which to tell.
@@ -33,31 +33,33 @@ pub(super) enum Unseen {
     Nothing,
 }
 
-impl Unseen {
+impl UnobservedOutage {
     /// The size to allow for beside these values; none if they are exactly zero.
     fn beside(self, values: impl Iterator<Item = f64>) -> Option<f64> {
         let sizes: Moments = values.map(f64::abs).collect();
         match self {
-            Unseen::Share(share) => Some(share),
-            Unseen::Unknown if sizes.max() > 0.0 => Some(sizes.max()),
+            UnobservedOutage::Share(share) => Some(share),
+            UnobservedOutage::Unknown if sizes.max() > 0.0 => Some(sizes.max()),
             // On average an outage that is never repaired lasts half of the horizon.
-            Unseen::Unknown => Some(0.5),
+            UnobservedOutage::Unknown => Some(0.5),
             // Cases still differ from each other.
-            Unseen::Nothing => Some(sizes.mean()).filter(|mean| *mean > 0.0),
+            UnobservedOutage::Nothing => Some(sizes.mean()).filter(|mean| *mean > 0.0),
         }
     }
 
-    fn or_larger(self, other: Unseen) -> Unseen {
+    fn or_larger(self, other: UnobservedOutage) -> UnobservedOutage {
         match (self, other) {
-            (Unseen::Share(a), Unseen::Share(b)) => Unseen::Share(a.max(b)),
-            (Unseen::Share(_), _) | (_, Unseen::Nothing) => self,
+            (UnobservedOutage::Share(a), UnobservedOutage::Share(b)) => {
+                UnobservedOutage::Share(a.max(b))
+            }
+            (UnobservedOutage::Share(_), _) | (_, UnobservedOutage::Nothing) => self,
             _ => other,
         }
     }
 
-    fn per(self, runs: usize) -> Unseen {
+    fn per(self, runs: usize) -> UnobservedOutage {
         match self {
-            Unseen::Share(share) => Unseen::Share(share / runs as f64),
+            UnobservedOutage::Share(share) => UnobservedOutage::Share(share / runs as f64),
             other => other,
         }
     }
@@ -111,7 +113,7 @@ impl Series {
     }
 }
 
-fn mean(values: &[f64], unseen: Unseen, confidence: f64) -> Estimate {
+fn mean(values: &[f64], unseen: UnobservedOutage, confidence: f64) -> Estimate {
     let values = || values.iter().copied();
     match unseen.beside(values()) {
         Some(unseen) => open_total(&values().collect(), unseen, confidence).clamped(0.0, 1.0),

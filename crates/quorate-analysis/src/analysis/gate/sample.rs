@@ -3,7 +3,7 @@
 
 use super::designs::Designs;
 use super::result::{GateCheck, GateMeasure};
-use super::rule::{Series, Unseen};
+use super::rule::{Series, UnobservedOutage};
 use crate::automaton::Distribution;
 use crate::experiment::bad_shares::{Batch, Counter, Measure, ShareSampler, lasting_bound};
 use crate::runner::evaluator::Design;
@@ -141,9 +141,9 @@ impl<'a> Sample<'a> {
             let is_certain =
                 side.never_fails && (is_constant || self.designs.evaluator.has_ranges());
             let unseen = match lasting.max(side.repairs / runs) {
-                _ if is_certain => Unseen::Nothing,
-                share if share > 0.0 => Unseen::Share(share),
-                _ => Unseen::Unknown,
+                _ if is_certain => UnobservedOutage::Nothing,
+                share if share > 0.0 => UnobservedOutage::Share(share),
+                _ => UnobservedOutage::Unknown,
             };
             Series { values, unseen }
         };

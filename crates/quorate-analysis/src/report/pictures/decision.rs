@@ -111,7 +111,7 @@ fn plain(value: Option<f64>, format: impl Fn(f64) -> String, absent: String) -> 
     }
 }
 
-fn missing(text: &str) -> Reading {
+fn text_only(text: &str) -> Reading {
     Reading {
         text: text.to_owned(),
         ..Reading::default()
@@ -120,13 +120,13 @@ fn missing(text: &str) -> Reading {
 
 fn downtime(design: &DesignFigures, language: Language) -> Reading {
     let Some(time) = design.downtime_s_per_year else {
-        return missing(&text!("decision-unknown", language));
+        return text_only(&text!("decision-unknown", language));
     };
     match design.downtime_range_s {
         Some([low, high]) if !numbers::is_bound(&time) => Reading {
             bar: Some((low, high)),
             value: Some(time.estimate),
-            ..missing(&language.times(&forecast::duration(time.estimate)))
+            ..text_only(&language.times(&forecast::duration(time.estimate)))
         },
         _ => estimate(&time, language.times(&numbers::duration(&time))),
     }
@@ -134,7 +134,7 @@ fn downtime(design: &DesignFigures, language: Language) -> Reading {
 
 fn failed_requests(design: &DesignFigures, language: Language) -> Reading {
     let Some(share) = design.failed_share else {
-        return missing(&text!("decision-unknown", language));
+        return text_only(&text!("decision-unknown", language));
     };
     let text = match design.downtime_range_s {
         Some(_) if !numbers::is_bound(&share) => forecast::percent(share.estimate),
@@ -157,7 +157,7 @@ fn failover(design: &DesignFigures, language: Language) -> Reading {
     Reading {
         value: design.failover_s.p50,
         bar: design.failover_s.p50.zip(design.failover_s.p99),
-        ..missing(&language.times(&table::failover(design, Wording::neutral(language))))
+        ..text_only(&language.times(&table::failover(design, Wording::neutral(language))))
     }
 }
 

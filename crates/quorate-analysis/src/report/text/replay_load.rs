@@ -5,6 +5,9 @@ use crate::experiment::replay::{Event, Sample, Timeline, is_selected};
 use crate::report::text::numbers::{self, length, significant};
 use crate::sort::Sort;
 
+/// The peak gets its own row if it exceeds the utilisations shown by this factor.
+const PEAK_FACTOR: f64 = 1.1;
+
 /// The load of a service at a notable instant.
 pub(crate) struct Moment<'a> {
     pub service: &'a str,
@@ -34,7 +37,7 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
             .map(|sample| sample.utilisation)
             .fold(0.0, f64::max);
         let peak = (samples.iter()).max_by(|a, b| a.utilisation.total_cmp(&b.utilisation));
-        let peak = peak.filter(|peak| peak.utilisation > 1.1 * shown);
+        let peak = peak.filter(|peak| peak.utilisation > PEAK_FACTOR * shown);
         let kinds = notable
             .into_iter()
             .map(|sample| match sample.t_s < timeline.until_s() {

@@ -85,7 +85,7 @@ fn frequency(per_year: f64) -> String {
     format!("{per_year:.decimals$}")
 }
 
-/// With enough digits to check the arithmetic.
+/// A duration with enough digits to check the arithmetic, which a narrow interval selects.
 fn time(seconds: f64) -> String {
     numbers::duration(&Estimate {
         low: 0.997 * seconds,

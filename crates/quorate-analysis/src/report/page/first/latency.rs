@@ -63,6 +63,7 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
         legend: vec![words.capitalised(words.sentence(legend))],
         ..Table::default()
     };
+    // A latency objective earns one more table on the first page.
     match all.len() <= MAX_ROWS && sheet.tables.len() < 2 + usize::from(has_objective) {
         true => sheet.tables.push(table),
         false => sheet.appendix.push(table),

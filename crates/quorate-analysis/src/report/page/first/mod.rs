@@ -253,13 +253,14 @@ impl<'a> Composer<'a> {
                 results.flat_map(|(_, header, _)| header.diagnostics.iter().flatten());
             kinds.extend(diagnostics.map(|note| (kind, note)));
         }
-        let is_left_out = |note: &Diagnostic| match kinds.iter().find(|(_, other)| *other == note) {
-            // `claims` also warns about variants that it invented, which are not on this page.
-            Some(("claims", _)) => !note.is_about_input(),
-            Some(_) => true,
-            None => note.is_about_input(),
-        };
-        for warning in self.remarks(Remarks::Warnings, &is_left_out) {
+        let is_in_no_summary =
+            |note: &Diagnostic| match kinds.iter().find(|(_, other)| *other == note) {
+                // `claims` also warns about variants that it invented, which are not on this page.
+                Some(("claims", _)) => !note.is_about_input(),
+                Some(_) => true,
+                None => note.is_about_input(),
+            };
+        for warning in self.remarks(Remarks::Warnings, &is_in_no_summary) {
             find_or_push(&mut all, warning);
         }
         if all.len() > MAX_CAUTIONS {

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 
 /// The result with the keys that its release did not write.
 pub(super) fn filled(kind: &str, saved: &Value) -> Value {
-    // An estimate without figures is unknown, and `*` stands for every entry of a list or table.
+    // `{}` stands for an unknown estimate, and the key `*` for every entry of a list or table.
     let defaults = match kind {
         "run" => json!({
             "nodes": 0, "fingerprint": "", "seed": 0, "replications": 0, "horizon_years": 0,

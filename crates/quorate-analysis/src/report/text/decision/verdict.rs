@@ -11,6 +11,8 @@ use crate::report::text::layout::listed;
 use crate::report::text::{forecast, numbers};
 use crate::sort::Sort;
 
+/// A design adds capacity if it lowers the utilisation below this share of the other's.
+const ADDS_CAPACITY: f64 = 0.99;
 /// Downtimes that differ by less than this fraction count as equal.
 const EQUAL_WITHIN: f64 = 1e-6;
 /// From this factor on the downtime, a step is called worse and not just useless.
@@ -182,7 +184,7 @@ fn steps(
         let step = to.step.as_ref().filter(|_| !to.is_overloaded())?;
         let from = decision.design(&step.from)?;
         let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
-        let adds_capacity = loads.is_some_and(|(to, from)| to < 0.99 * from);
+        let adds_capacity = loads.is_some_and(|(to, from)| to < ADDS_CAPACITY * from);
         let factor = to.judged_s() / from.judged_s();
         let sentence = match break_even(step, language) {
             Some(price) => (message("decision-step-pays").value("price", price))

@@ -20,6 +20,7 @@ pub(crate) fn time(seconds: f64, [low, high]: [f64; 2]) -> Diagnostic {
         true => ("latency-time", high),
         false => ("latency-time-or-more", seconds),
     };
+    // Cap the interval at ±20%, so that the time keeps a significant digit.
     let estimate = Estimate {
         low: low.max(0.8 * seconds).min(seconds * (1.0 - MODEL_ERROR)),
         high: high.min(1.2 * seconds).max(seconds * (1.0 + MODEL_ERROR)),

@@ -140,7 +140,7 @@ fn stops(state: Condition) -> bool {
 }
 
 /// The fewest nodes whose loss in one of these ways stops a service, also after an earlier loss.
-fn fewest_lost(report: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
+fn min_lost(report: &Exploration, service: &str, ways: &[LossOrder]) -> Option<usize> {
     let is_selected = |how: &str| ways.iter().any(|way| way.words() == how);
     let fresh = report.survivability.iter();
     let fresh = fresh.filter(|row| is_selected(row.how) && row.worst(service).is_some_and(stops));
@@ -158,7 +158,7 @@ fn tolerance(report: &Exploration, service: &str) -> Tolerance {
     let cuts = cuts_of(report, service)
         .map(|(_, cut)| cut)
         .filter(of_nodes);
-    let losses = fewest_lost(report, service, &FAILURES);
+    let losses = min_lost(report, service, &FAILURES);
     let slow = late_losses(report, service).map(Vec::len);
     let fatal = cuts.map(|cut| cut.order).chain(losses).chain(slow).min();
     let is_complete = |lost: &usize| {
@@ -471,7 +471,7 @@ impl View<'_> {
             (LossOrder::CutOff, message("explore-partition-is-worse")),
         ] {
             let worse = self.services.iter().filter_map(|(service, tolerance)| {
-                let lost = fewest_lost(self.report, service, &[way])?;
+                let lost = min_lost(self.report, service, &[way])?;
                 (lost <= tolerance.count).then_some((lost, *service))
             });
             let Some((min_lost, _)) = worse.clone().min() else {
