@@ -1,7 +1,9 @@
 //! The released paths below `quorate::configuration`.
 
-pub use crate::compat::renamed::configuration::*;
 pub use quorate_import::configuration::{Imported, import};
+pub mod standby_names {
+    pub use quorate_core::scenario::standby_names::StandbyNames;
+}
 pub mod amount {
     pub use quorate_import::configuration::amount::{
         Unit, is_on, number_and_unit, seconds, written,

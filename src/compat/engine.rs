@@ -1,12 +1,17 @@
 //! The released paths below `quorate::engine`.
 
-pub use crate::compat::renamed::engine::*;
-pub use quorate_engine::engine::{EventLoop, SimulationError};
+pub use self::{
+    event_loop as play, event_queue as agenda, memo as memory, outage_timeline as story,
+    replication_lag as ledger,
+};
+pub use quorate_engine::engine::{
+    EventLoop, EventLoop as Player, SimulationError, SimulationError as PlayError,
+};
 pub mod branch {
-    pub use crate::compat::renamed::engine_branch::*;
     pub use quorate_engine::engine::branch::{
         CutLimits, Cuts, Distance, Event, Fit, Overflow, Pending, Phases, Successor,
-        SuccessorGenerator, Symmetry, TimedState, Treatment, Wait, Waiting, cuts::cuts, searcher,
+        SuccessorGenerator, SuccessorGenerator as Brancher, Symmetry, Symmetry as Exchange,
+        TimedState, TimedState as Situation, Treatment, Wait, Waiting, cuts::cuts, searcher,
     };
     pub mod cuts {
         pub use quorate_engine::engine::branch::cuts::{CutLimits, Cuts, cuts, searcher};
@@ -27,28 +32,28 @@ pub mod causes {
     pub use quorate_engine::engine::causes::CauseTimes;
 }
 pub mod changes {
-    pub use crate::compat::renamed::engine_changes::*;
-    pub use quorate_engine::engine::changes::{Change, Happening, Rule, Writer};
+    pub use quorate_engine::engine::changes::{Change, Happening, Happening as What, Rule, Writer};
 }
 pub mod components {
     pub use quorate_engine::engine::components::{Components, Kind, Watch};
 }
 pub mod critical_path {
-    pub use crate::compat::renamed::engine_critical_path::*;
-    pub use quorate_engine::engine::critical_path::{CausalTrace, Wait};
+    pub use quorate_engine::engine::critical_path::{CausalTrace, CausalTrace as Trail, Wait};
 }
 pub mod event_loop {
-    pub use crate::compat::renamed::engine_event_loop::*;
-    pub use quorate_engine::engine::event_loop::{EventLoop, SimulationError, Touched};
+    pub use quorate_engine::engine::event_loop::{
+        EventLoop, EventLoop as Player, SimulationError, SimulationError as PlayError, Touched,
+    };
 }
 pub mod event_queue {
-    pub use crate::compat::renamed::engine_event_queue::*;
-    pub use quorate_engine::engine::event_queue::{EventQueue, MAX_ARMINGS};
+    pub use quorate_engine::engine::event_queue::{EventQueue, EventQueue as Agenda, MAX_ARMINGS};
 }
 pub mod explore {
-    pub use crate::compat::renamed::engine_explore::*;
+    pub use self::quiescent as rest;
     pub use quorate_engine::engine::explore::{
-        Act, ExploreError, Explorer, Limits, QuiescentConditions, QuiescentState, QuiescentStates,
+        Act, ExploreError, Explorer, Limits, QuiescentConditions,
+        QuiescentConditions as RestConditions, QuiescentConditions as Seen, QuiescentState,
+        QuiescentState as Rest, QuiescentStates, QuiescentStates as Rests,
     };
     pub mod cuts {
         pub use quorate_engine::engine::explore::cuts::{
@@ -56,10 +61,10 @@ pub mod explore {
         };
     }
     pub mod quiescent {
-        pub use crate::compat::renamed::engine_explore_quiescent::*;
         pub use quorate_engine::engine::explore::quiescent::{
-            Act, ExploreError, Explorer, Limits, QuiescentConditions, QuiescentState,
-            QuiescentStates, waiting_for,
+            Act, ExploreError, Explorer, Limits, QuiescentConditions,
+            QuiescentConditions as RestConditions, QuiescentConditions as Seen, QuiescentState,
+            QuiescentState as Rest, QuiescentStates, QuiescentStates as Rests, waiting_for,
         };
     }
     pub mod rescue {
@@ -68,10 +73,9 @@ pub mod explore {
         };
     }
     pub mod survive {
-        pub use crate::compat::renamed::engine_explore_survive::*;
         pub use quorate_engine::engine::explore::survive::{
-            Left, Loss, LossOrder, Outcomes, in_order, in_order_and_return, lose_and_return,
-            together, without,
+            Left, Loss, LossOrder, LossOrder as How, Outcomes, in_order, in_order_and_return,
+            lose_and_return, together, without,
         };
     }
     pub mod window {
@@ -79,8 +83,7 @@ pub mod explore {
     }
 }
 pub mod importance {
-    pub use crate::compat::renamed::engine_importance::*;
-    pub use quorate_engine::engine::importance::{ComponentTimes, times};
+    pub use quorate_engine::engine::importance::{ComponentTimes, ComponentTimes as Times, times};
 }
 pub mod load {
     pub mod chart {
@@ -92,9 +95,9 @@ pub mod load {
         pub use quorate_engine::engine::load::flow::{Flow, flow, mean_service_s};
     }
     pub mod record {
-        pub use crate::compat::renamed::engine_load_record::*;
+        pub use crate::engine::load::recorder::LoadRecorder;
         pub use quorate_engine::engine::load::record::{
-            DemandRecord, Disruption, LoadRecord, NodeRecord, Served,
+            DemandRecord, Disruption, Disruption as Trouble, LoadRecord, NodeRecord, Served,
         };
     }
     pub mod recorder {
@@ -105,8 +108,9 @@ pub mod loss {
     pub use quorate_engine::engine::loss::{Loss, after, after_return, after_unless};
 }
 pub mod memo {
-    pub use crate::compat::renamed::engine_memo::*;
-    pub use quorate_engine::engine::memo::{Outcome, StepCache, StepRecorder};
+    pub use quorate_engine::engine::memo::{
+        Outcome, StepCache, StepCache as Memory, StepRecorder, StepRecorder as Learner,
+    };
 }
 pub mod outage_timeline {
     pub use quorate_engine::engine::outage_timeline::{
@@ -116,9 +120,8 @@ pub mod outage_timeline {
 pub mod rare {
     pub use quorate_engine::engine::rare::{Levels, ServiceTotals, Splitter, Totals, TreeError};
     pub mod biasing {
-        pub use crate::compat::renamed::engine_rare_biasing::*;
         pub use quorate_engine::engine::rare::biasing::{
-            Cycles, ImportanceSampler, Lengths, NotBiased,
+            Cycles, ImportanceSampler, ImportanceSampler as Biaser, Lengths, NotBiased,
         };
     }
 }
@@ -128,14 +131,15 @@ pub mod record {
     };
 }
 pub mod replay {
-    pub use crate::compat::renamed::engine_replay::*;
     pub use quorate_engine::engine::replay::{
-        CLIENTS, Change, Happening, Losses, Plan, Rule, Witness, play, replay, replay_with_losses,
+        CLIENTS, Change, Happening, Happening as What, Losses, Plan, Rule, Witness, play, replay,
+        replay_with_losses,
     };
 }
 pub mod replication_lag {
-    pub use crate::compat::renamed::engine_replication_lag::*;
-    pub use quorate_engine::engine::replication_lag::{DataLoss, Flapping, LagRecord, LagTracker};
+    pub use quorate_engine::engine::replication_lag::{
+        DataLoss, Flapping, LagRecord, LagRecord as LedgerRecord, LagTracker, LagTracker as Ledger,
+    };
 }
 pub mod simulate {
     pub use quorate_engine::engine::simulate::Simulator;
@@ -146,8 +150,7 @@ pub mod solve {
         Chain, GenerateError, Limits, ServiceAnswer, TallyAnswer, generate::generate,
     };
     pub mod chain {
-        pub use crate::compat::renamed::engine_solve_chain::*;
-        pub use quorate_engine::engine::solve::chain::{Chain, ServiceState};
+        pub use quorate_engine::engine::solve::chain::{Chain, ServiceState, ServiceState as Look};
     }
     pub mod eliminate {
         pub use quorate_engine::engine::solve::eliminate::{Reduction, dense_visits};
@@ -168,20 +171,20 @@ pub mod solve {
         };
     }
     pub mod mixing {
-        pub use crate::compat::renamed::engine_solve_mixing::*;
-        pub use quorate_engine::engine::solve::mixing::{Followed, Mixing};
+        pub use quorate_engine::engine::solve::mixing::{Followed, Mixing, Mixing as Forgetting};
     }
     pub mod stationary {
-        pub use crate::compat::renamed::engine_solve_stationary::*;
         pub use quorate_engine::engine::solve::stationary::{
-            Components, SteadyState, TransientOccupancy, Visits, long_run,
+            Components, SteadyState, SteadyState as LongRun, TransientOccupancy,
+            TransientOccupancy as OnTheWay, Visits, long_run,
             long_run_cancellable as long_run_heeding, on_the_way, states_on_cycles, visits,
             visits_around,
         };
     }
     pub mod stop {
-        pub use crate::compat::renamed::engine_solve_stop::*;
-        pub use quorate_engine::engine::solve::stop::{NEVER_CANCELLED, Stopped, heed};
+        pub use quorate_engine::engine::solve::stop::{
+            NEVER_CANCELLED, NEVER_CANCELLED as NOBODY, Stopped, heed,
+        };
     }
     pub mod transient {
         pub use quorate_engine::engine::solve::transient::{

@@ -4,8 +4,7 @@ pub use quorate_model::model::{
     Cause, MAX_AUTOMATA, MAX_MEASURES, MAX_REACTIONS, MAX_TALLY, MAX_TIMERS, Model, Runaway,
 };
 pub mod build {
-    pub use crate::compat::renamed::model_build::*;
-    pub use quorate_model::model::build::{model, set_width};
+    pub use quorate_model::model::build::{model, set_width, set_width as words};
 }
 pub mod demand {
     pub use quorate_model::model::demand::load;

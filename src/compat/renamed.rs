@@ -1,82 +1,5 @@
-//! Items that were renamed or replaced. Each module is merged into the path that it is named after.
-
-pub mod configuration {
-    pub mod standby_names {
-        pub use quorate_core::scenario::standby_names::StandbyNames;
-    }
-}
-
-pub mod engine {
-    pub use crate::engine::{
-        EventLoop as Player, SimulationError as PlayError, event_loop as play,
-        event_queue as agenda, memo as memory, outage_timeline as story, replication_lag as ledger,
-    };
-}
-
-pub mod engine_branch {
-    pub use crate::engine::branch::{
-        SuccessorGenerator as Brancher, Symmetry as Exchange, TimedState as Situation,
-    };
-}
-
-pub mod engine_changes {
-    pub use crate::engine::changes::Happening as What;
-}
-
-pub mod engine_critical_path {
-    pub use crate::engine::critical_path::CausalTrace as Trail;
-}
-
-pub mod engine_event_loop {
-    pub use crate::engine::event_loop::{EventLoop as Player, SimulationError as PlayError};
-}
-
-pub mod engine_event_queue {
-    pub use crate::engine::event_queue::EventQueue as Agenda;
-}
-
-pub mod engine_explore {
-    pub use crate::engine::explore::{
-        QuiescentConditions as RestConditions, QuiescentConditions as Seen, QuiescentState as Rest,
-        QuiescentStates as Rests, quiescent as rest,
-    };
-}
-
-pub mod engine_explore_quiescent {
-    pub use crate::engine::explore::quiescent::{
-        QuiescentConditions as RestConditions, QuiescentConditions as Seen, QuiescentState as Rest,
-        QuiescentStates as Rests,
-    };
-}
-
-pub mod engine_explore_survive {
-    pub use crate::engine::explore::survive::LossOrder as How;
-}
-
-pub mod engine_importance {
-    pub use crate::engine::importance::ComponentTimes as Times;
-}
-
-pub mod engine_load_record {
-    pub use crate::engine::load::record::Disruption as Trouble;
-    pub use crate::engine::load::recorder::LoadRecorder;
-}
-
-pub mod engine_memo {
-    pub use crate::engine::memo::{StepCache as Memory, StepRecorder as Learner};
-}
-
-pub mod engine_rare_biasing {
-    pub use crate::engine::rare::biasing::ImportanceSampler as Biaser;
-}
-
-pub mod engine_replay {
-    pub use crate::engine::replay::Happening as What;
-}
-
-pub mod engine_replication_lag {
-    pub use crate::engine::replication_lag::{LagRecord as LedgerRecord, LagTracker as Ledger};
-}
+//! Items that were replaced, as functions or constants of their own. Each module is merged into the
+//! path that it is named after.
 
 pub mod engine_solve {
     pub use crate::engine::solve::{lumping as merge, mixing as forget};
@@ -101,60 +24,8 @@ pub mod engine_solve {
     }
 }
 
-pub mod engine_solve_chain {
-    pub use crate::engine::solve::chain::ServiceState as Look;
-}
-
 pub mod engine_solve_generate {
     pub const RACE: &str = "uniform timer offsets that race each other or a timeout are approximated by a few values each";
-}
-
-pub mod engine_solve_mixing {
-    pub use crate::engine::solve::mixing::Mixing as Forgetting;
-}
-
-pub mod engine_solve_stationary {
-    pub use crate::engine::solve::stationary::{
-        SteadyState as LongRun, TransientOccupancy as OnTheWay,
-    };
-}
-
-pub mod engine_solve_stop {
-    pub use crate::engine::solve::stop::NEVER_CANCELLED as NOBODY;
-}
-
-pub mod model_build {
-    pub use crate::model::build::set_width as words;
-}
-
-pub mod report {
-    #[cfg(feature = "files")]
-    pub use crate::report::files::replace;
-    pub use crate::report::files::{csv, json, markdown, sweep, trace};
-    #[cfg(feature = "pictures")]
-    pub use crate::report::pictures::{
-        designs as figures, load as load_figure, plan as front, plot, sweep as sweep_figures,
-    };
-    pub use crate::report::text::explain::story;
-    pub use crate::report::text::{
-        advise, audit, claims, comparison, explain, explain as reasons, explore,
-        explore as survivability, load, load as load_table, numbers, plan, planned, protocols,
-        replay, replay as timeline, sentence, slo, solve_for, sweep as sweep_table, table,
-        verify as verification, verify,
-    };
-}
-
-pub mod report_page {
-    pub use crate::report::page::Results as Found;
-}
-
-#[cfg(feature = "pictures")]
-pub mod report_pictures_plot {
-    pub use crate::report::pictures::plot::LinePoint as Found;
-}
-
-pub mod report_text_audit {
-    pub use crate::render::sarif::sarif;
 }
 
 pub mod report_text_explain {
@@ -221,18 +92,6 @@ pub mod runner {
     }
 }
 
-pub mod runner_accumulator {
-    pub use crate::runner::accumulator::Accumulator as Gatherer;
-}
-
-pub mod runner_analysis_explain_importance {
-    pub use crate::runner::analysis::explain::importance::ServiceImportance as Found;
-}
-
-pub mod runner_analysis_explain_sensitivity {
-    pub use crate::runner::analysis::explain::sensitivity::ServiceSensitivity as Found;
-}
-
 pub mod runner_analysis_explore {
     use crate::runner::{ProgressObserver, RunError};
     use crate::scenario::{Files, Scenario};
@@ -251,10 +110,6 @@ pub mod runner_analysis_explore {
     }
 }
 
-pub mod runner_analysis_load {
-    pub use crate::runner::analysis::load::CapacityAnalysis as Survey;
-}
-
 pub mod runner_outcome {
     pub const ARITHMETIC: &str =
         "this is a static k-of-n model: only nodes fail, and failover takes no time";
@@ -266,10 +121,6 @@ pub mod runner_outcome {
     }
 }
 
-pub mod runner_request {
-    pub use crate::runner::request::Preset as Level;
-}
-
 pub mod runner_solve {
     pub fn leaves_out(scenario: &crate::scenario::Scenario) -> Option<&'static str> {
         let omission = quorate_runner::runner::solve::omission(scenario)?;
@@ -278,20 +129,4 @@ pub mod runner_solve {
             false => "planned and unplanned downtime apart",
         })
     }
-}
-
-pub mod scenario_claims_language {
-    pub use crate::scenario::claims::language::LossOrder as How;
-}
-
-pub mod scenario_pace {
-    pub use crate::scenario::pace::FactorSpec as Times;
-}
-
-pub mod world_pace {
-    pub use crate::world::pace::Factor as Times;
-}
-
-pub mod world_planned {
-    pub use crate::world::planned::FaultSigns as Trouble;
 }

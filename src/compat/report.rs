@@ -1,6 +1,19 @@
 //! The released paths below `quorate::report`.
 
-pub use crate::compat::renamed::report::*;
+#[cfg(feature = "files")]
+pub use self::files::replace;
+pub use self::files::{csv, json, markdown, sweep, trace};
+#[cfg(feature = "pictures")]
+pub use self::pictures::{
+    designs as figures, load as load_figure, plan as front, plot, sweep as sweep_figures,
+};
+pub use self::text::explain::story;
+pub use self::text::{
+    advise, audit, claims, comparison, explain, explain as reasons, explore,
+    explore as survivability, load, load as load_table, numbers, plan, planned, protocols, replay,
+    replay as timeline, sentence, slo, solve_for, sweep as sweep_table, table,
+    verify as verification, verify,
+};
 pub mod escape {
     pub use quorate_analysis::report::escape::{csv_cell, markdown_cell, shell_word, terminal};
 }
@@ -44,8 +57,9 @@ pub mod files {
     }
 }
 pub mod page {
-    pub use crate::compat::renamed::report_page::*;
-    pub use quorate_analysis::report::page::{KINDS, LANGUAGES, Results, Settings, data, render};
+    pub use quorate_analysis::report::page::{
+        KINDS, LANGUAGES, Results, Results as Found, Settings, data, render,
+    };
     #[cfg(feature = "studies")]
     pub mod study {
         pub use quorate_analysis::report::page::study::page;
@@ -63,13 +77,12 @@ pub mod pictures {
         pub use quorate_analysis::report::pictures::plan::chart;
     }
     pub mod plot {
-        pub use crate::compat::renamed::report_pictures_plot::*;
         pub use quorate_analysis::report::pictures::plot::{
             Attribution, AttributionRow, Availability, AvailabilityRow, Caption, Cause, Chart,
             Claim, Designs, Distribution, Dot, Downtime, DurationsOf, Failover, FailoverLatency,
-            Front, FrontPoint, Heat, LinePoint, Lines, Load, LoadPanel, LoadPoint, Panels, Planned,
-            PlannedRow, PlotError, SECONDS_PER_YEAR, Scale, ServiceLine, Swept, Swing, Tornado,
-            Unit, Written, YearlyDowntime, YearlyDowntimes,
+            Front, FrontPoint, Heat, LinePoint, LinePoint as Found, Lines, Load, LoadPanel,
+            LoadPoint, Panels, Planned, PlannedRow, PlotError, SECONDS_PER_YEAR, Scale,
+            ServiceLine, Swept, Swing, Tornado, Unit, Written, YearlyDowntime, YearlyDowntimes,
         };
     }
     pub mod study {
@@ -87,10 +100,10 @@ pub mod text {
         };
     }
     pub mod audit {
-        pub use crate::compat::renamed::report_text_audit::*;
         pub use crate::compat::renderers::audit::*;
         pub use crate::render::audit::{AuditReport, Cost, FindingReport, ImportReport, csv};
         pub use crate::render::audit_details::markdown;
+        pub use crate::render::sarif::sarif;
     }
     pub mod claims {
         pub use crate::compat::renderers::claims::*;

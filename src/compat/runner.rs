@@ -5,8 +5,7 @@ pub use quorate_runner::runner::{
     Failure, NoProgress, ProgressObserver, RunConfig, RunError, RunOutcome, run,
 };
 pub mod accumulator {
-    pub use crate::compat::renamed::runner_accumulator::*;
-    pub use quorate_runner::runner::accumulator::Accumulator;
+    pub use quorate_runner::runner::accumulator::{Accumulator, Accumulator as Gatherer};
 }
 pub mod analysis {
     pub mod advise {
@@ -24,15 +23,13 @@ pub mod analysis {
     pub mod explain {
         pub use quorate_analysis::analysis::explain::Explanation;
         pub mod importance {
-            pub use crate::compat::renamed::runner_analysis_explain_importance::*;
             pub use quorate_runner::experiment::explain::importance::{
-                Cut, Importance, ServiceImportance, Waited, run,
+                Cut, Importance, ServiceImportance, ServiceImportance as Found, Waited, run,
             };
         }
         pub mod sensitivity {
-            pub use crate::compat::renamed::runner_analysis_explain_sensitivity::*;
             pub use quorate_runner::experiment::explain::sensitivity::{
-                Flip, Sensitivity, ServiceSensitivity, Source, run,
+                Flip, Sensitivity, ServiceSensitivity, ServiceSensitivity as Found, Source, run,
             };
         }
         pub mod waits {
@@ -55,8 +52,9 @@ pub mod analysis {
         }
     }
     pub mod load {
-        pub use crate::compat::renamed::runner_analysis_load::*;
-        pub use quorate_analysis::analysis::load::{CapacityAnalysis, survey, survey_unless};
+        pub use quorate_analysis::analysis::load::{
+            CapacityAnalysis, CapacityAnalysis as Survey, survey, survey_unless,
+        };
         pub use quorate_runner::experiment::load::{
             Busy, Capacity, MAX_CHOICES, Query as Question, RecoveryLimit, Row, ServiceRow,
         };
@@ -117,8 +115,9 @@ pub mod rare {
     pub use quorate_runner::runner::rare::{Method, run};
 }
 pub mod request {
-    pub use crate::compat::renamed::runner_request::*;
-    pub use quorate_runner::runner::request::{EngineName, Preset, RareMethod, Request};
+    pub use quorate_runner::runner::request::{
+        EngineName, Preset, Preset as Level, RareMethod, Request,
+    };
 }
 pub mod select {
     pub use quorate_runner::runner::select::{

@@ -19,11 +19,10 @@ pub mod claims {
         pub use quorate_core::scenario::claims::circumstances::{Catalogue, Circumstance};
     }
     pub mod language {
-        pub use crate::compat::renamed::scenario_claims_language::*;
         pub use quorate_core::scenario::claims::language::{
             Asked, Compared, CourseTest, CourseTime, Dimension, Lengths, LoadQuantity, LossOrder,
-            LossTest, Measure, Number, OfService, Part, Quantity, Relation, Statement, Value, When,
-            Who, Word,
+            LossOrder as How, LossTest, Measure, Number, OfService, Part, Quantity, Relation,
+            Statement, Value, When, Who, Word,
         };
     }
     pub mod written {
@@ -104,8 +103,7 @@ pub mod overrides {
     pub use quorate_core::scenario::overrides::apply;
 }
 pub mod pace {
-    pub use crate::compat::renamed::scenario_pace::*;
-    pub use quorate_core::scenario::pace::{Applies, FactorSpec, PaceRule};
+    pub use quorate_core::scenario::pace::{Applies, FactorSpec, FactorSpec as Times, PaceRule};
 }
 pub mod parameters {
     pub use quorate_core::scenario::parameters::{

@@ -34,12 +34,12 @@ pub mod overload {
     pub use quorate_model::world::overload::Overload;
 }
 pub mod pace {
-    pub use crate::compat::renamed::world_pace::*;
-    pub use quorate_model::world::pace::{Applies, Factor, Pace};
+    pub use quorate_model::world::pace::{Applies, Factor, Factor as Times, Pace};
 }
 pub mod planned {
-    pub use crate::compat::renamed::world_planned::*;
-    pub use quorate_model::world::planned::{FaultSigns, MaintenanceSignals, Watch};
+    pub use quorate_model::world::planned::{
+        FaultSigns, FaultSigns as Trouble, MaintenanceSignals, Watch,
+    };
 }
 pub mod process {
     pub use quorate_model::world::process::{ProcessSignals, Processes};
