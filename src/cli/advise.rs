@@ -84,20 +84,20 @@ fn next(arguments: &AdviseArguments, report: &AdviceReport, invocation: &Invocat
     if let Some(best) = best.filter(|best| changes::is_remedy(&best.id)) {
         let run = Next::new("run", invocation).path(&arguments.scenario);
         let run = run.options("profile", &arguments.change.profile);
-        return run.options("set", &best.set).keeping(&["lang"]);
+        return run.options("set", &best.set);
     }
     let about = |command| {
         let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
         next.option("service", &report.service)
     };
     if report.downtime_cost_per_hour.is_some() {
-        return about("plan").keeping(&["downtime-cost", "cost", "lang"]);
+        return about("plan").keeping(&["downtime-cost", "cost"]);
     }
     let helps = report.changes.iter().any(|change| change.helps());
     match report.next_nine().filter(|_| helps) {
         Some(target) => about("plan")
             .option("target", format!("{}%", trimmed_percent(target)))
-            .keeping(&["cost", "lang"]),
-        None => about("explain").keeping(&["lang"]),
+            .keeping(&["cost"]),
+        None => about("explain"),
     }
 }

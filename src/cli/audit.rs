@@ -126,7 +126,8 @@ pub(super) fn execute(arguments: &AuditArguments, invocation: &Invocation) -> Ou
 fn next(audit: &Audit, arguments: &AuditArguments, invocation: &Invocation) -> Option<Next> {
     let source = &arguments.source;
     if let Some(first) = audit_summary::first_finding(&audit.report) {
-        return Some(Next::new("audit", invocation).option("explain", &first.code));
+        let explain = Next::new("audit", invocation).option("explain", &first.code);
+        return Some(explain.without_language());
     }
     let has = |code: &str| audit.diagnostics.iter().any(|note| note.is(code));
     let command = match &source.paths[..] {

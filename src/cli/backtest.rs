@@ -100,9 +100,8 @@ pub(super) fn execute(arguments: &BacktestArguments, invocation: &Invocation) ->
 /// Suggests splitting the record in the middle; after that, `explain` for the causes that it lacks.
 fn next(arguments: &BacktestArguments, result: &Backtest, invocation: &Invocation) -> Next {
     if arguments.split.is_some() || result.years < YEARS_TO_SPLIT {
-        let explain =
-            Next::new("explain", invocation).scenario(&arguments.scenario, &arguments.change);
-        return explain.keeping(&["lang"]);
+        let explain = Next::new("explain", invocation);
+        return explain.scenario(&arguments.scenario, &arguments.change);
     }
     let (from_s, to_s) = result.period_s;
     let middle = result.zone.date(from_s.midpoint(to_s));
@@ -110,6 +109,6 @@ fn next(arguments: &BacktestArguments, result: &Backtest, invocation: &Invocatio
     let words = invocation.words_after("backtest");
     let options_end = words.iter().position(|word| word == "--");
     let (before, after) = words.split_at(options_end.unwrap_or(words.len()));
-    let next = Next::new("backtest", invocation).words(before);
-    next.option("split", middle).words(after)
+    let next = Next::new("backtest", invocation).typed_words(before);
+    next.option("split", middle).typed_words(after)
 }

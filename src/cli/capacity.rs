@@ -95,7 +95,7 @@ fn next(arguments: &CapacityArguments, plan: &CapacityPlan, invocation: &Invocat
     let about =
         |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     let is_down = plan.planned_loss().is_some_and(|row| !row.down.is_empty());
-    let next = match plan.purchases.first() {
+    match plan.purchases.first() {
         None if is_down => about("explore"),
         None => about("run"),
         Some(first) => (plan.purchases.iter())
@@ -103,6 +103,5 @@ fn next(arguments: &CapacityArguments, plan: &CapacityPlan, invocation: &Invocat
             .fold(about("run"), |next, purchase| {
                 next.option("set", &purchase.expansion.set)
             }),
-    };
-    next.keeping(&["lang"])
+    }
 }

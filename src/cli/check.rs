@@ -113,10 +113,6 @@ impl CheckArguments {
         } else {
             "run"
         };
-        Some(
-            Next::new(command, invocation)
-                .scenario(path, &self.change)
-                .keeping(&["lang"]),
-        )
+        Some(Next::new(command, invocation).scenario(path, &self.change))
     }
 }

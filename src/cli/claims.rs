@@ -120,7 +120,7 @@ fn next(
         (_, []) => next.word("--details"),
         (_, only) => next.option("claim", only.join(",")).word("--details"),
     };
-    Some(next.keeping(&["seed", "replications", "plays", "effort", "lang"]))
+    Some(next.keeping(&["seed", "replications", "plays", "effort"]))
 }
 
 fn script_name(kind: &str, id: &str) -> String {

@@ -176,5 +176,5 @@ fn next(
             ]),
         }
     };
-    Some(next.keeping(&["lang"]))
+    Some(next)
 }

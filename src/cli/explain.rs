@@ -111,7 +111,6 @@ fn next(arguments: &ExplainArguments, explanation: &Explanation, invocation: &In
     Next::new(if is_down { "advise" } else { "explore" }, invocation)
         .scenario(&arguments.scenario, &arguments.change)
         .option("service", &explanation.service)
-        .keeping(&["lang"])
 }
 
 fn one_outage(
@@ -139,7 +138,7 @@ fn one_outage(
         output::print(&invocation.in_full(Format::Human, &[&report]))?;
     } else {
         let summary = |wording| summary::outage::of(&report, &labels, wording);
-        let next = || Some(next.option("service", &report.service).keeping(&["lang"]));
+        let next = || Some(next.option("service", &report.service));
         presenter.text(&[&report], &report.assumed, summary, next)?;
     }
     presenter.json("explain.json", &report)?;

@@ -92,12 +92,11 @@ fn next(result: &FullExploration, arguments: &ExploreArguments, invocation: &Inv
         true => "load",
         false => "run",
     };
-    let next = replay_of_harm(result, arguments, invocation)
+    replay_of_harm(result, arguments, invocation)
         .or_else(|| replay_of_smallest_cut(exploration, arguments, invocation))
         .unwrap_or_else(|| {
             Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change)
-        });
-    next.keeping(&["lang"])
+        })
 }
 
 /// The command that replays a script; `None` unless scripts are written.
@@ -154,6 +153,7 @@ fn scripts(
     if let Some(replay) =
         replay_of_smallest_cut(exploration, arguments, invocation).filter(|_| !has_summary)
     {
+        let replay = replay.without_language();
         say::note(&format!("each cut sequence is a fault script: {replay}"));
     }
     Ok(())

@@ -99,7 +99,7 @@ fn next(fit: &Fit, file: Option<&Path>, invocation: &Invocation) -> Option<Next>
             .word(EXAMPLE)
             .word("--profile")
             .path(file);
-        return (!fit.is_service).then(|| run.keeping(&["lang"]));
+        return (!fit.is_service).then_some(run);
     }
     Next::writing("fit", "site", invocation)
 }

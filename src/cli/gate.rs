@@ -285,7 +285,7 @@ impl GateArguments {
             _ => (Next::new("advise", invocation).scenario(path, change))
                 .option("service", &worst.service),
         };
-        Some(next.keeping(&["lang"]))
+        Some(next)
     }
 }
 

@@ -82,7 +82,7 @@ impl SourceOptions {
         for (option, values) in facts.facts().arguments() {
             next = next.options(option, values);
         }
-        next.keeping(&["containers", "profile", "lang"])
+        next.keeping(&["containers", "profile"])
     }
 
     /// The profile, unless it was left at its default.
@@ -135,7 +135,7 @@ impl ImportArguments {
         match &self.output {
             Some(file) => {
                 let command = if can_run { "run" } else { "check" };
-                Next::new(command, invocation).path(file).keeping(&["lang"])
+                Next::new(command, invocation).path(file)
             }
             None => self.source.command("audit", &self.facts, invocation),
         }

@@ -105,7 +105,7 @@ fn side_by_side(
     let next = || {
         let (last, others) = arguments.scenarios.split_last()?;
         let next = Next::new("compare", invocation).paths(others);
-        Some(next.scenario(last, &arguments.change).keeping(&["lang"]))
+        Some(next.scenario(last, &arguments.change))
     };
     presenter.text(&[&analyses], &assumed, summary, next)?;
     let result = json!({ "schema": SCHEMA, "designs": analyses });
@@ -133,7 +133,7 @@ fn next(
         .as_ref()
         .map_or(&analysis.rows, |year| &year.rows);
     let problem = first_problem(rows, analysis.limit).filter(|(row, _)| row.lost <= 1);
-    let next = match problem {
+    match problem {
         Some((_, State::ServiceDown)) => about("explore"),
         Some((row, State::AboveLimit | State::Overloaded | State::TooSlow)) => {
             let service = row.services.first().map(|load| &load.service);
@@ -154,8 +154,7 @@ fn next(
                 .option("utilisation", format!("{limit}%"))
         }
         _ => about("run"),
-    };
-    next.keeping(&["lang"])
+    }
 }
 
 pub(super) fn limit(text: &str) -> Result<f64, String> {

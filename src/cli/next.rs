@@ -9,9 +9,10 @@ use quorate_core::scenario::Scenario;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
-/// A command line of the program.
+/// A command line of the program. It ends with the `--lang` of the current one.
 pub(super) struct Next {
     words: Vec<String>,
+    repeats_language: bool,
     /// The current command line, whose options can be repeated.
     current: Invocation,
 }
@@ -20,6 +21,7 @@ impl Next {
     pub fn new(command: &str, current: &Invocation) -> Next {
         Next {
             words: vec!["quorate".to_owned(), command.to_owned()],
+            repeats_language: true,
             current: current.clone(),
         }
     }
@@ -32,7 +34,7 @@ impl Next {
         });
         let free = names.take(100).find(|name| !Path::new(name).exists())?;
         let next = Next::new(command, current).word("-o").word(free);
-        Some(next.words(current.words_after(command)))
+        Some(next.typed_words(current.words_after(command)))
     }
 
     /// Adds a positional argument or a flag without a value.
@@ -41,9 +43,14 @@ impl Next {
         self
     }
 
-    /// Adds words as they are.
-    pub fn words(mut self, words: &[String]) -> Next {
+    /// Adds words of the current command line, which has any `--lang` among them.
+    pub fn typed_words(mut self, words: &[String]) -> Next {
         self.words.extend_from_slice(words);
+        self.without_language()
+    }
+
+    pub fn without_language(mut self) -> Next {
+        self.repeats_language = false;
         self
     }
 
@@ -107,7 +114,7 @@ impl Next {
         self
     }
 
-    /// Repeats each named single-valued option that the user typed, such as `lang` or `effort`.
+    /// Repeats each named single-valued option that the user typed, such as `effort`.
     pub fn keeping(mut self, names: &[&str]) -> Next {
         for name in names {
             let typed = self.current.typed_text(name).map(str::to_owned);
@@ -120,7 +127,11 @@ impl Next {
 impl fmt::Display for Next {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let words: Vec<_> = self.words.iter().map(|word| shell_word(word)).collect();
-        f.write_str(&words.join(" "))
+        f.write_str(&words.join(" "))?;
+        match self.current.typed_text("lang") {
+            Some(code) if self.repeats_language => write!(f, " --lang {code}"),
+            _ => Ok(()),
+        }
     }
 }
 

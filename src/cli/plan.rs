@@ -142,5 +142,5 @@ fn next(arguments: &PlanArguments, report: &PlanReport, invocation: &Invocation)
         true => next,
         false => next.option("service", &report.target.service),
     };
-    Some(next.keeping(&["lang"]))
+    Some(next)
 }

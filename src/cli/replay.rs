@@ -98,7 +98,7 @@ pub(super) fn execute(arguments: &ReplayArguments, invocation: &Invocation) -> O
         output::print(&invocation.in_full(Format::Human, &[&replay]))?;
     } else {
         let summary = |wording| summary::replay::of(&replay, &labels, has_operators, wording);
-        let next = || Some(next.keeping(&["lang"]));
+        let next = || Some(next);
         presenter.text(&[&replay], &replay.assumed, summary, next)?;
     }
     presenter.json("replay.json", &replay)?;

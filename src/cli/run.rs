@@ -76,9 +76,8 @@ pub(super) fn load(
             value.contains("..") || value.contains(',') && !value.contains(['[', '{', '(', '"'])
         };
         if change.set.iter().any(is_swept) {
-            let sweep = Next::new("sweep", invocation)
-                .scenario(path, change)
-                .to_string();
+            let sweep = Next::new("sweep", invocation).scenario(path, change);
+            let sweep = sweep.without_language().to_string();
             say::diagnostic(&api::Diagnostic::note("set-takes-one-value").value("command", sweep));
         }
     })
@@ -99,7 +98,7 @@ fn next(arguments: &RunArguments, outcome: &RunOutcome, invocation: &Invocation)
         // There is no outage to explain, but a search finds the failures that would cause one.
         about("explore")
     };
-    Some(next.keeping(&["lang"]))
+    Some(next)
 }
 
 /// The ending of a run or a comparison. Warns if the precision was missed.

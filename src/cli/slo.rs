@@ -81,9 +81,9 @@ fn next(arguments: &SloArguments, report: &SloReport, invocation: &Invocation) -
     let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     let next = next.option("service", service);
     if has_latency {
-        return Some(next.keeping(&["target", "latency", "after", "lang"]));
+        return Some(next.keeping(&["target", "latency", "after"]));
     }
     let after = invocation.typed_text("after");
     let set = after.map(|after| format!("load.after={after}"));
-    Some(next.options("set", set).keeping(&["lang"]))
+    Some(next.options("set", set))
 }

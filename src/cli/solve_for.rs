@@ -92,9 +92,7 @@ fn next(
     let about =
         |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     if !report.reached {
-        return about("explain")
-            .option("service", &report.service)
-            .keeping(&["lang"]);
+        return about("explain").option("service", &report.service);
     }
     let set = report.turned.iter().filter_map(|setting| {
         let then = setting.then.as_ref().filter(|then| **then != setting.now)?;
@@ -102,5 +100,5 @@ fn next(
     });
     let objective = |text| format!("service.{}.demand.latency={text}", report.service);
     let set = set.chain(latency.map(objective));
-    about("run").options("set", set).keeping(&["lang"])
+    about("run").options("set", set)
 }

@@ -124,7 +124,7 @@ fn compute(path: &Path, arguments: &StudyArguments, invocation: &Invocation) -> 
 
 /// This command again, which resumes a study.
 fn same_command(invocation: &Invocation) -> Next {
-    Next::new("study", invocation).words(invocation.words_after("study"))
+    Next::new("study", invocation).typed_words(invocation.words_after("study"))
 }
 
 /// Computes the best point again, which also shows all its services.
@@ -132,7 +132,6 @@ fn check(folder: &Path, best: &BestPoint, invocation: &Invocation) -> Next {
     Next::new("reproduce", invocation)
         .path(folder)
         .word(best.point.to_string())
-        .keeping(&["lang"])
 }
 
 /// Merges parts into the same file that a single run would write.
@@ -148,7 +147,7 @@ pub(super) fn execute_merge(arguments: &MergeArguments, invocation: &Invocation)
         Some(folder) => Some(check(folder, best, invocation)),
         None => {
             let again = Next::new("merge", invocation).paths(&arguments.parts);
-            Some(again.option("out", "outputs/merged").keeping(&["lang"]))
+            Some(again.option("out", "outputs/merged"))
         }
     };
     output.show("merge", MAX_SHOWN, &next, invocation, |sink, progress| {

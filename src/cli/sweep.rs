@@ -62,7 +62,7 @@ pub(super) fn execute(arguments: &SweepArguments, invocation: &Invocation) -> Ou
             set: best.set.clone(),
         };
         let run = Next::new("run", invocation).scenario(&arguments.scenario, &change);
-        Some(run.keeping(&["effort", "lang"]))
+        Some(run.keeping(&["effort"]))
     };
     output.show("sweep", usize::MAX, &next, invocation, |sink, progress| {
         let source = Source::from_path(&arguments.scenario)?;
