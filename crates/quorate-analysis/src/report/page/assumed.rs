@@ -46,7 +46,7 @@ fn distribution(name: &str) -> Option<Diagnostic> {
     })
 }
 
-fn row(term: Diagnostic, text: Diagnostic, words: Words) -> (String, String) {
+pub fn row(term: Diagnostic, text: Diagnostic, words: Words) -> (String, String) {
     (words.text(term), words.capitalised(words.sentence(text)))
 }
 

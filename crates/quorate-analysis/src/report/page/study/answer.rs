@@ -296,7 +296,7 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
             false => message("report-uncertainty"),
         },
     ));
-    let in_words = |(term, text)| (words.text(term), words.capitalised(words.sentence(text)));
+    let in_words = |(term, text)| assumed::row(term, text, words);
     all.into_iter().map(in_words).collect()
 }
 

@@ -336,12 +336,7 @@ impl<'a> Plan<'a> {
         let availability = self.availability(design);
         let phrase = match (self.report.latency, design.expected_share) {
             (Some(goal), _) => {
-                let code = match goal.is_only_target {
-                    true => "target-reached-latency",
-                    false => "target-reached-both",
-                };
-                let in_time = self.in_time(design, &goal);
-                goal.objective.about(code).value("in_time", in_time)
+                targets::reached_in_time(goal).value("in_time", self.in_time(design, &goal))
             }
             (None, Some(share)) if self.report.target.means == Meaning::Time => {
                 let downtime = forecast::expected_downtime(share, self.report.has_ranges);

@@ -45,7 +45,7 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
     let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
-    summary.add_cautions(&unplaced);
+    summary.add_cautions(unplaced);
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", numbers::percentage(&delayed)));
     }

@@ -78,7 +78,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
         _ => (Tone::Undecided, about("solve-undecided"), closest),
     };
     summary.verdict(tone, &headline);
-    summary.add_verdicts(tone, &figures);
+    summary.add_verdicts(tone, figures);
     summary.table(table(report, &summary, wording));
     if let Some(kind) = report
         .binding

@@ -43,15 +43,20 @@ pub(super) fn reached(
     let Some((goal, missed)) = latency.zip(missed) else {
         return availability;
     };
-    let words = goal.objective.about(match goal.is_only_target {
-        true => "target-reached-latency",
-        false => "target-reached-both",
-    });
+    let words = reached_in_time(goal);
     let in_time = self::availability(&missed, goal.objective.share);
     (words
         .value("availability", availability)
         .value("in_time", in_time))
     .text(wording)
+}
+
+/// The phrase of [`reached`] with a latency objective. It takes `in_time` and `availability`.
+pub(super) fn reached_in_time(goal: LatencyGoal) -> Diagnostic {
+    goal.objective.about(match goal.is_only_target {
+        true => "target-reached-latency",
+        false => "target-reached-both",
+    })
 }
 
 /// Says which of several targets decides the answer.
