@@ -68,6 +68,7 @@ pub mod stack;
 pub mod standby_names;
 pub mod study;
 mod synonyms;
+mod syntax;
 pub mod template;
 pub mod traffic;
 pub mod transition;

@@ -26,7 +26,6 @@
 pub mod circumstances;
 pub mod language;
 mod parser;
-mod tokens;
 pub mod written;
 
 use super::document::{self, Item, Value};

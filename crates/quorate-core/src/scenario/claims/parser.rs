@@ -4,13 +4,11 @@ use super::language::{
     Asked, Compared, CourseTest, CourseTime, Dimension, Lengths, LoadQuantity, LossOrder, LossTest,
     Measure, Number, OfService, Part, Quantity, Relation, Statement, Value, When, Who, Word,
 };
-use super::tokens::{Token, tokens};
 use crate::scenario::expression::{SyntaxError, parse_condition};
 use crate::scenario::nearest::suggestion;
+use crate::scenario::syntax::{Grammar, Parsed, Parser, Token, single_or};
 use std::ops::Range;
 
-/// Deeper nesting than this is refused.
-const MAX_DEPTH: usize = 32;
 /// Larger numbers of lost nodes than this are refused.
 const MAX_LOST: usize = 64;
 
@@ -71,123 +69,49 @@ const COURSE_TIMES: [(&str, CourseTime); 4] = [
 
 const TALLY: &str = "mean";
 
+const UNIT_HELP: &str = "give the number a unit, e.g. 5 s";
+
 /// Parses a statement.
 pub fn parse(text: &str) -> Result<Statement, SyntaxError> {
-    let mut parser = Parser {
-        tokens: tokens(text)?,
-        at: 0,
-        depth: 0,
-        text,
-    };
-    let statement = parser.statement()?;
-    match parser.peek() {
-        Token::End => Ok(statement),
-        _ => Err(parser.unexpected("the end of the statement, `and` or `or`")),
+    let end = "the end of the statement, `and` or `or`";
+    Parser::parse(text, end, Parser::statement)
+}
+
+/// The grammar of a claim's statement.
+struct Claim;
+
+impl Grammar for Claim {
+    const NOUN: &str = "statement";
+    const MAX_DEPTH: usize = 32;
+    const SYMBOLS: &[&str] = &[
+        ">=", "<=", "==", "+-", ">", "<", "(", ")", "{", "}", ",", ".", "%", "+", "-", "*", "/",
+    ];
+    const IN_WORDS: &[char] = &['_'];
+    const QUOTES: &[char] = &['"', '\''];
+    const SPLIT_HELP: &str = "split it into two claims, or use named cases";
+
+    fn help_for_character(_: char) -> Option<&'static str> {
+        Some("put script names and conditions in ' or \" quotes")
     }
 }
 
-struct Parser<'a> {
-    tokens: Vec<(Token, Range<usize>)>,
-    at: usize,
-    depth: usize,
-    text: &'a str,
-}
-
-type Parsed<T> = Result<T, SyntaxError>;
-
-impl Parser<'_> {
-    fn peek(&self) -> &Token {
-        &self.tokens[self.at].0
-    }
-
-    fn span(&self) -> Range<usize> {
-        self.tokens[self.at].1.clone()
-    }
-
-    fn since(&self, start: usize) -> Range<usize> {
-        let end = self.tokens[self.at.saturating_sub(1)].1.end;
-        start..end.max(start)
-    }
-
-    fn advance(&mut self) {
-        if self.at + 1 < self.tokens.len() {
-            self.at += 1;
-        }
-    }
-
-    fn accept(&mut self, sign: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Sign(next) if *next == sign);
-        if hit {
-            self.advance();
-        }
-        hit
-    }
-
-    fn accept_word(&mut self, word: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Word(next) if next == word);
-        if hit {
-            self.advance();
-        }
-        hit
-    }
-
-    fn expect(&mut self, sign: &str) -> Parsed<()> {
-        if self.accept(sign) {
-            Ok(())
-        } else {
-            Err(self.unexpected(&format!("`{sign}`")))
-        }
-    }
-
-    fn unexpected(&self, wanted: &str) -> SyntaxError {
-        let span = self.span();
-        let actual = match self.peek() {
-            Token::End => "the statement ends here".to_owned(),
-            _ => format!("found `{}`", &self.text[span.clone()]),
-        };
-        SyntaxError {
-            message: format!("expected {wanted}, but {actual}"),
-            span,
-            help: None,
-        }
-    }
-
-    fn nested<T>(&mut self, rule: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH {
-            return Err(SyntaxError {
-                message: format!("the statement is nested more than {MAX_DEPTH} deep"),
-                span: self.span(),
-                help: Some("split it into two claims, or use named cases".to_owned()),
-            });
-        }
-        let result = rule(self);
-        self.depth -= 1;
-        result
-    }
-
+impl Parser<'_, Claim> {
     fn statement(&mut self) -> Parsed<Statement> {
-        let mut parts = vec![self.conjunction()?];
-        while self.accept_word("or") {
-            parts.push(self.conjunction()?);
-        }
-        Ok(one_or(parts, Statement::Or))
+        let parts = self.separated("or", Self::conjunction)?;
+        Ok(single_or(parts, Statement::Or))
     }
 
     fn conjunction(&mut self) -> Parsed<Statement> {
-        let mut parts = vec![self.negation()?];
-        while self.accept_word("and") {
-            parts.push(self.negation()?);
-        }
-        Ok(one_or(parts, Statement::And))
+        let parts = self.separated("and", Self::negation)?;
+        Ok(single_or(parts, Statement::And))
     }
 
     fn negation(&mut self) -> Parsed<Statement> {
-        if self.accept_word("not") {
+        if self.accept("not") {
             let inner = self.nested(Self::negation)?;
             return Ok(Statement::Not(Box::new(inner)));
         }
-        if matches!(self.peek(), Token::Sign("(")) {
+        if matches!(self.peek(), Token::Symbol("(")) {
             return self.bracket();
         }
         let Token::Word(word) = self.peek().clone() else {
@@ -240,14 +164,11 @@ impl Parser<'_> {
     }
 
     fn lost_nodes(&mut self) -> Parsed<Who> {
-        if self.accept_word("any") {
+        if self.accept("any") {
             return Ok(Who::Any(self.count()?));
         }
         if self.accept("{") {
-            let mut nodes = vec![self.name("the name of a node")?];
-            while self.accept(",") {
-                nodes.push(self.name("the name of a node")?);
-            }
+            let nodes = self.separated(",", |parser| parser.name("the name of a node"))?;
             self.expect("}")?;
             return Ok(Who::These(nodes));
         }
@@ -263,17 +184,15 @@ impl Parser<'_> {
             ("down", None, None),
         ];
         for (first, second, how) in pairs {
-            if self.accept_word(first) {
-                if let Some(second) = second
-                    && !self.accept_word(second)
-                {
-                    return Err(self.unexpected(&format!("`{second}`")));
+            if self.accept(first) {
+                if let Some(second) = second {
+                    self.expect(second)?;
                 }
                 return Ok(how);
             }
         }
         match self.peek() {
-            Token::Sign(")") => Ok(None),
+            Token::Symbol(")") => Ok(None),
             _ => {
                 Err(self
                     .unexpected("the failure mode: at once, in sequence, stopped, cut off or down"))
@@ -300,11 +219,11 @@ impl Parser<'_> {
         let start = self.span().start;
         let left = self.value()?;
         let relation = match self.peek() {
-            Token::Sign(">=") => Relation::AtLeast,
-            Token::Sign(">") => Relation::MoreThan,
-            Token::Sign("<=") => Relation::AtMost,
-            Token::Sign("<") => Relation::LessThan,
-            Token::Sign("==") => Relation::Equal,
+            Token::Symbol(">=") => Relation::AtLeast,
+            Token::Symbol(">") => Relation::MoreThan,
+            Token::Symbol("<=") => Relation::AtMost,
+            Token::Symbol("<") => Relation::LessThan,
+            Token::Symbol("==") => Relation::Equal,
             _ => return Err(self.unexpected("a comparison (>=, >, <=, < or ==)")),
         };
         self.advance();
@@ -318,11 +237,8 @@ impl Parser<'_> {
         let dimension = left.dimension();
         for other in std::iter::once(&right).chain(&tolerance) {
             if other.dimension() != dimension {
-                return Err(SyntaxError {
-                    message: "a duration cannot be compared with a plain number".to_owned(),
-                    span,
-                    help: Some("give the number a unit, e.g. 5 s".to_owned()),
-                });
+                let message = "a duration cannot be compared with a plain number";
+                return Err(SyntaxError::new(span, message, Some(UNIT_HELP)));
             }
         }
         Ok(Statement::Compare(Box::new(Compared {
@@ -347,11 +263,12 @@ impl Parser<'_> {
             };
             let right = self.product()?;
             if left.dimension() != right.dimension() {
-                return Err(SyntaxError {
-                    message: "a duration and a plain number cannot be added".to_owned(),
-                    span: self.since(start),
-                    help: Some("give the number a unit, e.g. 5 s".to_owned()),
-                });
+                let message = "a duration and a plain number cannot be added";
+                return Err(SyntaxError::new(
+                    self.since(start),
+                    message,
+                    Some(UNIT_HELP),
+                ));
             }
             left = combine(Box::new(left), Box::new(right));
         }
@@ -462,9 +379,7 @@ impl Parser<'_> {
         self.advance();
         self.expect("(")?;
         let lost = self.count()?;
-        if !self.accept_word("lost") {
-            return Err(self.unexpected("`lost`"));
-        }
+        self.expect("lost")?;
         self.expect(")")?;
         Ok(lost)
     }
@@ -499,7 +414,7 @@ impl Parser<'_> {
     }
 
     fn design(&mut self) -> Parsed<Option<Word>> {
-        if self.accept_word("in") {
+        if self.accept("in") {
             self.name("the name of a design").map(Some)
         } else {
             Ok(None)
@@ -542,13 +457,6 @@ impl Parser<'_> {
 fn look_up<T: Copy>(words: &[(&str, T)], word: &str) -> Option<T> {
     let mut matches = words.iter().filter(|(name, _)| *name == word);
     matches.next().map(|(_, value)| *value)
-}
-
-fn one_or(mut parts: Vec<Statement>, combine: fn(Vec<Statement>) -> Statement) -> Statement {
-    match parts.len() {
-        1 => parts.remove(0),
-        _ => combine(parts),
-    }
 }
 
 fn unknown_word(word: &str, span: Range<usize>) -> SyntaxError {

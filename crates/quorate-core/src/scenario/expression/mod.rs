@@ -210,6 +210,16 @@ pub struct SyntaxError {
     pub help: Option<String>,
 }
 
+impl SyntaxError {
+    pub(super) fn new(span: Range<usize>, message: impl Into<String>, help: Option<&str>) -> Self {
+        SyntaxError {
+            message: message.into(),
+            span,
+            help: help.map(str::to_owned),
+        }
+    }
+}
+
 impl SetExpression {
     /// Adds all names in the order in which they are written.
     pub fn names<'a>(&'a self, out: &mut Vec<&'a Name>) {

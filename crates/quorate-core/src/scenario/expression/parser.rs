@@ -1,215 +1,68 @@
 //! From the text of an expression to its tree.
 
-mod quorum;
-
 use super::{
     Comparison, Condition, CountExpression, Name, RESERVED, SetExpression, ShareExpression,
     SyntaxError,
 };
-use std::ops::Range;
+use crate::scenario::syntax::{self, Grammar, Parsed, Token, single_or};
 
-/// Deeper nesting than this is refused.
-const MAX_DEPTH: usize = 64;
-/// Longer expressions than this (in bytes) are refused.
-const MAX_LENGTH: usize = 4096;
 /// The valid forms of a count, for error messages.
 const A_COUNT: &str =
     "count(set), votes(set), level(name), if(condition), min(a, b), max(a, b) or an integer";
 
 /// Parses a condition, e.g. `any(vip & web)`.
 pub fn parse_condition(text: &str) -> Result<Condition, SyntaxError> {
-    whole(text, "the end of the condition, `and` or `or`", |parser| {
-        parser.condition()
-    })
+    Parser::parse(
+        text,
+        "the end of the condition, `and` or `or`",
+        Parser::condition,
+    )
 }
 
 /// Parses a set, e.g. `proc.nginx & node.up`.
 pub fn parse_set(text: &str) -> Result<SetExpression, SyntaxError> {
-    whole(text, "the end of the set, `&`, `|` or `-`", |parser| {
-        parser.set()
-    })
+    Parser::parse(text, "the end of the set, `&`, `|` or `-`", Parser::set)
 }
 
 /// Parses a share, e.g. `share(vip & web, vip)`.
 pub fn parse_share(text: &str) -> Result<ShareExpression, SyntaxError> {
-    whole(text, "the end of the share, or `*`", |parser| {
-        parser.share()
-    })
+    Parser::parse(text, "the end of the share, or `*`", Parser::share)
 }
 
 /// Parses a count, e.g. `count(node.up)`.
 pub fn parse_count(text: &str) -> Result<CountExpression, SyntaxError> {
-    whole(text, "the end of the count", |parser| {
+    Parser::parse(text, "the end of the count", |parser| {
         parser.count("count(...)")
     })
 }
 
-fn whole<T>(
-    text: &str,
-    end: &str,
-    rule: fn(&mut Parser<'_>) -> Result<T, SyntaxError>,
-) -> Result<T, SyntaxError> {
-    let mut parser = Parser {
-        tokens: tokens(text)?,
-        at: 0,
-        depth: 0,
-        text,
-    };
-    let result = rule(&mut parser)?;
-    match parser.peek() {
-        Token::End => Ok(result),
-        _ => Err(parser.unexpected(end)),
-    }
-}
+/// The grammar of expressions.
+struct Expression;
 
-#[derive(Clone, Debug, PartialEq)]
-enum Token {
-    Word(String),
-    Number(f64),
-    Symbol(&'static str),
-    End,
-}
+type Parser<'a> = syntax::Parser<'a, Expression>;
 
-const SYMBOLS: [&str; 16] = [
-    ">=", "<=", "==", "!=", ">", "<", "(", ")", "{", "}", ",", "&", "|", "-", "*", "+",
-];
+impl Grammar for Expression {
+    const NOUN: &str = "expression";
+    const MAX_DEPTH: usize = 64;
+    const SYMBOLS: &[&str] = &[
+        ">=", "<=", "==", "!=", ">", "<", "(", ")", "{", "}", ",", "&", "|", "-", "*", "+",
+    ];
+    const IN_WORDS: &[char] = &['_', '.'];
+    const SPLIT_HELP: &str = "split it into named signals under [signals]";
+    const UNCLOSED_HELP: Option<&str> = Some("unclosed bracket");
 
-fn tokens(text: &str) -> Result<Vec<(Token, Range<usize>)>, SyntaxError> {
-    if text.len() > MAX_LENGTH {
-        return Err(SyntaxError {
-            message: format!("the expression is longer than {MAX_LENGTH} bytes"),
-            span: 0..0,
-            help: Some("split it into named signals under [signals]".into()),
-        });
-    }
-    let mut tokens = Vec::new();
-    let mut at = 0;
-    while let Some(first) = text[at..].chars().next() {
-        if first.is_whitespace() {
-            at += first.len_utf8();
-            continue;
-        }
-        let (token, len) =
-            token_at(&text[at..], first).ok_or_else(|| no_token(&text[at..], first, at))?;
-        tokens.push((token, at..at + len));
-        at += len;
-    }
-    tokens.push((Token::End, text.len()..text.len()));
-    Ok(tokens)
-}
-
-fn no_token(rest: &str, first: char, at: usize) -> SyntaxError {
-    if first.is_ascii_digit() {
-        let len = number_length(rest);
-        return SyntaxError {
-            message: format!("`{}` is not a number", &rest[..len]),
-            span: at..at + len,
-            help: None,
-        };
-    }
-    let help = match first {
-        '!' => "to negate a condition write `not`",
-        '=' => "to compare a count write `==`",
-        _ => "sets combine with &, | and -; conditions with and, or, not",
-    };
-    SyntaxError {
-        message: format!("unexpected `{first}` in the expression"),
-        span: at..at + first.len_utf8(),
-        help: Some(help.into()),
-    }
-}
-
-fn number_length(rest: &str) -> usize {
-    rest.find(|c: char| !(c.is_ascii_digit() || c == '.'))
-        .unwrap_or(rest.len())
-}
-
-fn token_at(rest: &str, first: char) -> Option<(Token, usize)> {
-    if first.is_ascii_alphabetic() || first == '_' {
-        let len = rest
-            .find(|c: char| !(c.is_ascii_alphanumeric() || c == '_' || c == '.'))
-            .unwrap_or(rest.len());
-        return Some((Token::Word(rest[..len].to_owned()), len));
-    }
-    if first.is_ascii_digit() {
-        let len = number_length(rest);
-        return rest[..len]
-            .parse()
-            .ok()
-            .map(|value| (Token::Number(value), len));
-    }
-    SYMBOLS
-        .iter()
-        .find(|symbol| rest.starts_with(**symbol))
-        .map(|symbol| (Token::Symbol(symbol), symbol.len()))
-}
-
-struct Parser<'a> {
-    tokens: Vec<(Token, Range<usize>)>,
-    at: usize,
-    depth: usize,
-    text: &'a str,
-}
-
-impl Parser<'_> {
-    fn peek(&self) -> &Token {
-        &self.tokens[self.at].0
-    }
-
-    fn span(&self) -> Range<usize> {
-        self.tokens[self.at].1.clone()
-    }
-
-    fn advance(&mut self) {
-        if self.at + 1 < self.tokens.len() {
-            self.at += 1;
+    fn help_for_character(first: char) -> Option<&'static str> {
+        match first {
+            '0'..='9' => None,
+            '!' => Some("to negate a condition write `not`"),
+            '=' => Some("to compare a count write `==`"),
+            _ => Some("sets combine with &, | and -; conditions with and, or, not"),
         }
     }
 
-    fn accept(&mut self, symbol: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Symbol(next) if *next == symbol);
-        if hit {
-            self.advance();
-        }
-        hit
-    }
-
-    fn accept_word(&mut self, word: &str) -> bool {
-        let hit = matches!(self.peek(), Token::Word(next) if next == word);
-        if hit {
-            self.advance();
-        }
-        hit
-    }
-
-    fn expect(&mut self, symbol: &str) -> Result<(), SyntaxError> {
-        if self.accept(symbol) {
-            Ok(())
-        } else {
-            let mut error = self.unexpected(&format!("`{symbol}`"));
-            if *self.peek() == Token::End && symbol != "(" {
-                error.help = Some("unclosed bracket".to_owned());
-            }
-            Err(error)
-        }
-    }
-
-    fn unexpected(&self, wanted: &str) -> SyntaxError {
-        let span = self.span();
-        let actual = match self.peek() {
-            Token::End => "the expression ends here".to_owned(),
-            _ => format!("found `{}`", &self.text[span.clone()]),
-        };
-        SyntaxError {
-            message: format!("expected {wanted}, but {actual}"),
-            help: self.mixed_up(),
-            span,
-        }
-    }
-
-    /// The two kinds of "and" are easily mixed up.
-    fn mixed_up(&self) -> Option<String> {
-        let help = match self.peek() {
+    /// The operators of sets and of conditions are easily mixed up.
+    fn help_for_token(token: &Token) -> Option<&'static str> {
+        let help = match token {
             Token::Symbol("&") => {
                 "conditions combine with `and`; `&` is for sets, inside any(...) and the like"
             }
@@ -230,44 +83,37 @@ impl Parser<'_> {
             }
             _ => return None,
         };
-        Some(help.to_owned())
+        Some(help)
     }
+}
 
-    fn nested<T>(
+impl Parser<'_> {
+    /// `operand { operator operand }`, grouped from the left.
+    fn chain<T>(
         &mut self,
-        rule: impl FnOnce(&mut Self) -> Result<T, SyntaxError>,
-    ) -> Result<T, SyntaxError> {
-        self.depth += 1;
-        if self.depth > MAX_DEPTH {
-            return Err(SyntaxError {
-                message: format!("the expression is nested more than {MAX_DEPTH} deep"),
-                span: self.span(),
-                help: Some("split it into named signals under [signals]".into()),
-            });
+        operator: &str,
+        operand: fn(&mut Self) -> Parsed<T>,
+        combine: fn(Box<T>, Box<T>) -> T,
+    ) -> Parsed<T> {
+        let mut left = operand(self)?;
+        while self.accept(operator) {
+            left = combine(Box::new(left), Box::new(operand(self)?));
         }
-        let result = rule(self);
-        self.depth -= 1;
-        result
+        Ok(left)
     }
 
-    fn condition(&mut self) -> Result<Condition, SyntaxError> {
-        let mut parts = vec![self.conjunction()?];
-        while self.accept_word("or") {
-            parts.push(self.conjunction()?);
-        }
+    fn condition(&mut self) -> Parsed<Condition> {
+        let parts = self.separated("or", Self::conjunction)?;
         Ok(single_or(parts, Condition::Or))
     }
 
-    fn conjunction(&mut self) -> Result<Condition, SyntaxError> {
-        let mut parts = vec![self.negation()?];
-        while self.accept_word("and") {
-            parts.push(self.negation()?);
-        }
+    fn conjunction(&mut self) -> Parsed<Condition> {
+        let parts = self.separated("and", Self::negation)?;
         Ok(single_or(parts, Condition::And))
     }
 
-    fn negation(&mut self) -> Result<Condition, SyntaxError> {
-        if self.accept_word("not") {
+    fn negation(&mut self) -> Parsed<Condition> {
+        if self.accept("not") {
             let inner = self.nested(Self::negation)?;
             return Ok(Condition::Not(Box::new(inner)));
         }
@@ -279,7 +125,7 @@ impl Parser<'_> {
         self.test()
     }
 
-    fn test(&mut self) -> Result<Condition, SyntaxError> {
+    fn test(&mut self) -> Parsed<Condition> {
         let word = match self.peek() {
             Token::Word(word) => word.clone(),
             _ => String::new(),
@@ -310,15 +156,33 @@ impl Parser<'_> {
         }
     }
 
-    fn of_set(&mut self) -> Result<SetExpression, SyntaxError> {
+    fn of_set(&mut self) -> Parsed<SetExpression> {
         self.in_brackets(Self::set)
     }
 
-    /// Skips the current keyword and parses its argument in brackets.
-    fn in_brackets<T>(
+    /// `majority(set)` or `majority(votes(set))`.
+    fn majority(&mut self) -> Parsed<Condition> {
+        self.in_brackets(|parser| match parser.peek() {
+            Token::Word(word) if word == "votes" => parser.of_set().map(Condition::MostVotes),
+            _ => parser.set().map(Condition::Majority),
+        })
+    }
+
+    /// A set, then at least one group: `grid(node.up, column1, column2)`.
+    fn of_groups(
         &mut self,
-        rule: fn(&mut Self) -> Result<T, SyntaxError>,
-    ) -> Result<T, SyntaxError> {
+        rule: fn(SetExpression, Vec<SetExpression>) -> Condition,
+    ) -> Parsed<Condition> {
+        let (set, groups) = self.in_brackets(|parser| {
+            let set = parser.set()?;
+            parser.expect(",")?;
+            Ok((set, parser.separated(",", Self::set)?))
+        })?;
+        Ok(rule(set, groups))
+    }
+
+    /// Skips the current keyword and parses its argument in brackets.
+    fn in_brackets<T>(&mut self, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<T> {
         self.advance();
         self.expect("(")?;
         let inner = self.nested(rule)?;
@@ -326,7 +190,7 @@ impl Parser<'_> {
         Ok(inner)
     }
 
-    fn comparison(&mut self) -> Result<Condition, SyntaxError> {
+    fn comparison(&mut self) -> Parsed<Condition> {
         let left = self.count("a condition such as any(...) or count(...) >= 2")?;
         let comparison = match self.peek() {
             Token::Symbol(">=") => Comparison::AtLeast,
@@ -342,7 +206,7 @@ impl Parser<'_> {
         Ok(Condition::Compare(left, comparison, right))
     }
 
-    fn count(&mut self, wanted: &str) -> Result<CountExpression, SyntaxError> {
+    fn count(&mut self, wanted: &str) -> Parsed<CountExpression> {
         let mut parts = vec![self.product(wanted)?];
         loop {
             if self.accept("+") {
@@ -357,7 +221,7 @@ impl Parser<'_> {
         }
     }
 
-    fn product(&mut self, wanted: &str) -> Result<CountExpression, SyntaxError> {
+    fn product(&mut self, wanted: &str) -> Parsed<CountExpression> {
         let mut left = self.countable(wanted)?;
         while self.accept("*") {
             left = CountExpression::Product(Box::new(left), Box::new(self.countable(A_COUNT)?));
@@ -365,15 +229,15 @@ impl Parser<'_> {
         Ok(left)
     }
 
-    fn countable(&mut self, wanted: &str) -> Result<CountExpression, SyntaxError> {
+    fn countable(&mut self, wanted: &str) -> Parsed<CountExpression> {
         let span = self.span();
         match self.peek().clone() {
-            Token::Number(value) if value.fract() == 0.0 && value < 1e6 => {
+            Token::Number(value, _) if value.fract() == 0.0 && value < 1e6 => {
                 self.advance();
                 Ok(CountExpression::Number(value as u64, span))
             }
             Token::Word(word) if word == "count" => self.of_set().map(CountExpression::Count),
-            Token::Word(word) if word == "votes" => self.votes(),
+            Token::Word(word) if word == "votes" => self.of_set().map(CountExpression::Votes),
             Token::Word(word) if word == "level" => {
                 self.in_brackets(Self::name).map(CountExpression::Level)
             }
@@ -395,42 +259,38 @@ impl Parser<'_> {
                 self.expect(")")?;
                 Ok(inner)
             }
-            Token::Number(_) => Err(SyntaxError {
-                message: format!(
+            Token::Number(..) => {
+                let message = format!(
                     "a count must be an integer, not `{}`",
-                    &self.text[span.clone()]
-                ),
-                span,
-                help: Some("write an integer below a million".into()),
-            }),
+                    &self.text[self.span()]
+                );
+                Err(SyntaxError::new(
+                    span,
+                    message,
+                    Some("write an integer below a million"),
+                ))
+            }
             _ => Err(self.unexpected(wanted)),
         }
     }
 
-    fn share(&mut self) -> Result<ShareExpression, SyntaxError> {
-        let mut parts = vec![self.share_product()?];
-        while self.accept("+") {
-            parts.push(self.share_product()?);
-        }
+    fn share(&mut self) -> Parsed<ShareExpression> {
+        let parts = self.separated("+", Self::share_product)?;
         Ok(single_or(parts, ShareExpression::Sum))
     }
 
-    fn share_product(&mut self) -> Result<ShareExpression, SyntaxError> {
-        let mut left = self.factor()?;
-        while self.accept("*") {
-            left = ShareExpression::Product(Box::new(left), Box::new(self.factor()?));
-        }
-        Ok(left)
+    fn share_product(&mut self) -> Parsed<ShareExpression> {
+        self.chain("*", Self::factor, ShareExpression::Product)
     }
 
-    fn factor(&mut self) -> Result<ShareExpression, SyntaxError> {
+    fn factor(&mut self) -> Parsed<ShareExpression> {
         let span = self.span();
         match self.peek().clone() {
-            Token::Number(value) if (0.0..=1.0).contains(&value) => {
+            Token::Number(value, _) if (0.0..=1.0).contains(&value) => {
                 self.advance();
                 Ok(ShareExpression::Constant(value))
             }
-            Token::Number(value) => Err(SyntaxError {
+            Token::Number(value, _) => Err(SyntaxError {
                 message: format!("a share must be between 0 and 1, not {value}"),
                 span,
                 help: None,
@@ -457,10 +317,7 @@ impl Parser<'_> {
         }
     }
 
-    fn pair<T>(
-        &mut self,
-        rule: fn(&mut Self) -> Result<T, SyntaxError>,
-    ) -> Result<(T, T), SyntaxError> {
+    fn pair<T>(&mut self, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<(T, T)> {
         self.advance();
         self.expect("(")?;
         let first = self.nested(rule)?;
@@ -470,48 +327,33 @@ impl Parser<'_> {
         Ok((first, second))
     }
 
-    fn set(&mut self) -> Result<SetExpression, SyntaxError> {
-        let mut left = self.meet()?;
-        while self.accept("|") {
-            left = SetExpression::Join(Box::new(left), Box::new(self.meet()?));
-        }
-        Ok(left)
+    fn set(&mut self) -> Parsed<SetExpression> {
+        self.chain("|", Self::intersection, SetExpression::Join)
     }
 
-    fn meet(&mut self) -> Result<SetExpression, SyntaxError> {
-        let mut left = self.rest()?;
-        while self.accept("&") {
-            left = SetExpression::Meet(Box::new(left), Box::new(self.rest()?));
-        }
-        Ok(left)
+    fn intersection(&mut self) -> Parsed<SetExpression> {
+        self.chain("&", Self::difference, SetExpression::Meet)
     }
 
-    fn rest(&mut self) -> Result<SetExpression, SyntaxError> {
-        let mut left = self.atom()?;
-        while self.accept("-") {
-            left = SetExpression::Without(Box::new(left), Box::new(self.atom()?));
-        }
-        Ok(left)
+    fn difference(&mut self) -> Parsed<SetExpression> {
+        self.chain("-", Self::atom, SetExpression::Without)
     }
 
-    fn atom(&mut self) -> Result<SetExpression, SyntaxError> {
+    fn atom(&mut self) -> Parsed<SetExpression> {
         if self.accept("(") {
             let set = self.nested(Self::set)?;
             self.expect(")")?;
             return Ok(set);
         }
         if self.accept("{") {
-            let mut names = vec![self.name()?];
-            while self.accept(",") {
-                names.push(self.name()?);
-            }
+            let names = self.separated(",", Self::name)?;
             self.expect("}")?;
             return Ok(SetExpression::Literal(names));
         }
         self.name().map(SetExpression::Name)
     }
 
-    fn name(&mut self) -> Result<Name, SyntaxError> {
+    fn name(&mut self) -> Parsed<Name> {
         let span = self.span();
         match self.peek().clone() {
             Token::Word(text) if !RESERVED.contains(&text.as_str()) => {
@@ -520,13 +362,5 @@ impl Parser<'_> {
             }
             _ => Err(self.unexpected("the name of a signal, a node or a group")),
         }
-    }
-}
-
-fn single_or<T>(mut parts: Vec<T>, combine: fn(Vec<T>) -> T) -> T {
-    if parts.len() == 1 {
-        parts.remove(0)
-    } else {
-        combine(parts)
     }
 }
