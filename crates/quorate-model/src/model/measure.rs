@@ -1,7 +1,7 @@
 //! What is measured: the state of each service, and tallies.
 
 pub use super::blame::{Blame, EVERY_NODE_DOWN, describe};
-use crate::automaton::evaluate::{Count, Share, Test};
+use crate::automaton::evaluate::{Count, Share, Term, Test};
 use crate::automaton::{Alike, SetId, State};
 use serde::Serialize;
 
@@ -94,28 +94,28 @@ impl<const W: usize> Service<W> {
         }
     }
 
-    /// Breaks the symmetry of the nodes that the service names.
-    pub fn tell_apart(&self, alike: &mut Alike<W>) {
-        self.up.tell_apart(alike);
+    /// Visits the terms of its conditions and of its share.
+    #[doc(hidden)]
+    pub fn each_term(&self, visit: &mut dyn FnMut(Term<'_, W>)) {
+        self.up.each_term(visit);
         if let Some(test) = &self.read_only {
-            test.tell_apart(alike);
+            test.each_term(visit);
         }
         if let Some(share) = &self.success {
-            share.tell_apart(alike);
+            share.each_term(visit);
         }
+    }
+
+    /// Breaks the symmetry of the nodes that the service names.
+    pub fn tell_apart(&self, alike: &mut Alike<W>) {
+        self.each_term(&mut |term| term.tell_apart(alike));
         // Cause attribution depends on the parts of `up`, and on whether any member is up.
         alike.tell_apart(self.blame.members);
     }
 
     /// Adds the signals that its reading depends on.
     pub fn signals(&self, signals: &mut Vec<SetId>) {
-        self.up.signals(signals);
-        if let Some(test) = &self.read_only {
-            test.signals(signals);
-        }
-        if let Some(share) = &self.success {
-            share.signals(signals);
-        }
+        self.each_term(&mut |term| term.signals(signals));
     }
 }
 

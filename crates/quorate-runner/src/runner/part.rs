@@ -4,9 +4,8 @@
 //!
 //! Reference: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999, chapter 13.
 
-use crate::automaton::evaluate::{Count, Share, Test};
-use crate::automaton::{Node, NodeSet, Registry};
-use crate::model::measure::Service;
+use crate::automaton::evaluate::Term;
+use crate::automaton::{Node, NodeSet};
 use crate::model::{Model, build, with_width};
 use crate::scenario::claims::language::{Measure, Quantity};
 use crate::scenario::{Files, NodeSpec, Scenario, Target};
@@ -214,64 +213,15 @@ fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
 
 /// The nodes on whose state services and tallies depend.
 fn relevant_nodes<const W: usize>(model: &Model<W>) -> NodeSet<W> {
-    let registry = model.registry();
-    let of_service = |service: &Service<W>| {
-        let read_only = service.read_only.as_ref();
-        let success = service.success.as_ref();
-        of_test(&service.up, registry)
-            | read_only.map_or(NodeSet::EMPTY, |test| of_test(test, registry))
-            | success.map_or(NodeSet::EMPTY, |share| of_share(share, registry))
-    };
-    let services = model.services().iter().map(of_service);
-    let tallies = model.tallies().iter();
-    let tallies = tallies.map(|tally| of_count(&tally.of, registry));
-    services
-        .chain(tallies)
-        .fold(NodeSet::EMPTY, |all, nodes| all | nodes)
-}
-
-fn of_test<const W: usize>(test: &Test<W>, registry: &Registry<W>) -> NodeSet<W> {
-    match test {
-        Test::Constant(_) => NodeSet::EMPTY,
-        Test::Any(set) | Test::AtLeast(set, _) => set.domain(registry),
-        Test::Holds(set, nodes) => set.domain(registry) | *nodes,
-        Test::Compare(a, _, b) => of_count(a, registry) | of_count(b, registry),
-        Test::And(parts) | Test::Or(parts) => {
-            let parts = parts.iter().map(|part| of_test(part, registry));
-            parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
-        }
-        Test::Not(inner) => of_test(inner, registry),
+    let mut nodes = NodeSet::EMPTY;
+    let mut add = |term: Term<'_, W>| nodes |= term.domain(model.registry());
+    for service in model.services() {
+        service.each_term(&mut add);
     }
-}
-
-fn of_count<const W: usize>(count: &Count<W>, registry: &Registry<W>) -> NodeSet<W> {
-    match count {
-        Count::Of(set) => set.domain(registry),
-        Count::Level(..) | Count::Number(_) => NodeSet::EMPTY,
-        Count::If(test) => of_test(test, registry),
-        Count::Sum(parts) => {
-            let parts = parts.iter().map(|part| of_count(part, registry));
-            parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
-        }
-        Count::Product(a, b)
-        | Count::Difference(a, b)
-        | Count::Greatest(a, b)
-        | Count::Least(a, b) => of_count(a, registry) | of_count(b, registry),
+    for tally in model.tallies() {
+        tally.of.each_term(&mut add);
     }
-}
-
-fn of_share<const W: usize>(share: &Share<W>, registry: &Registry<W>) -> NodeSet<W> {
-    match share {
-        Share::Of(a, b) => a.domain(registry) | b.domain(registry),
-        Share::Ratio(a, b) => of_count(a, registry) | of_count(b, registry),
-        Share::Constant(_) => NodeSet::EMPTY,
-        Share::Sum(parts) => {
-            let parts = parts.iter().map(|part| of_share(part, registry));
-            parts.fold(NodeSet::EMPTY, |all, nodes| all | nodes)
-        }
-        Share::Product(a, b) | Share::Least(a, b) => of_share(a, registry) | of_share(b, registry),
-        Share::If(test) => of_test(test, registry),
-    }
+    nodes
 }
 
 #[cfg(test)]

@@ -3,8 +3,11 @@
 mod number;
 mod order;
 mod quorum;
+mod terms;
 
 pub use number::{Count, Share};
+#[doc(hidden)]
+pub use terms::Term;
 
 use super::{Alike, Node, NodeSet, Registry, SetId, State};
 use crate::scenario::dependency::DEPENDENCY;
@@ -313,40 +316,12 @@ impl<const W: usize> Test<W> {
 
     /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
-        match self {
-            Test::Constant(_) => {}
-            Test::Any(set) | Test::AtLeast(set, _) => set.tell_apart(alike),
-            Test::Holds(set, nodes) => {
-                set.tell_apart(alike);
-                alike.tell_apart(*nodes);
-            }
-            Test::Compare(left, _, right) => {
-                left.tell_apart(alike);
-                right.tell_apart(alike);
-            }
-            Test::And(parts) | Test::Or(parts) => {
-                parts.iter().for_each(|part| part.tell_apart(alike));
-            }
-            Test::Not(part) => part.tell_apart(alike),
-        }
+        self.each_term(&mut |term| term.tell_apart(alike));
     }
 
     /// Adds the signals that the answer depends on.
     pub fn signals(&self, signals: &mut Vec<SetId>) {
-        match self {
-            Test::Constant(_) => {}
-            Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => set.signals(signals),
-            Test::Compare(left, _, right) => {
-                left.signals(signals);
-                right.signals(signals);
-            }
-            Test::And(parts) | Test::Or(parts) => {
-                for part in parts {
-                    part.signals(signals);
-                }
-            }
-            Test::Not(part) => part.signals(signals),
-        }
+        self.each_term(&mut |term| term.signals(signals));
     }
 }
 

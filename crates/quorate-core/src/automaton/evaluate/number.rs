@@ -119,37 +119,12 @@ impl<const W: usize> Count<W> {
 
     /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
-        match self {
-            Count::Of(set) => set.tell_apart(alike),
-            Count::If(test) => test.tell_apart(alike),
-            Count::Sum(parts) => parts.iter().for_each(|part| part.tell_apart(alike)),
-            Count::Product(a, b)
-            | Count::Difference(a, b)
-            | Count::Greatest(a, b)
-            | Count::Least(a, b) => {
-                a.tell_apart(alike);
-                b.tell_apart(alike);
-            }
-            Count::Level(..) | Count::Number(_) => {}
-        }
+        self.each_term(&mut |term| term.tell_apart(alike));
     }
 
     /// Adds the signals that the value depends on.
     pub fn signals(&self, signals: &mut Vec<SetId>) {
-        match self {
-            Count::Of(set) => set.signals(signals),
-            Count::Level(level, _) => signals.push(level.changed),
-            Count::If(test) => test.signals(signals),
-            Count::Sum(parts) => parts.iter().for_each(|part| part.signals(signals)),
-            Count::Product(a, b)
-            | Count::Difference(a, b)
-            | Count::Greatest(a, b)
-            | Count::Least(a, b) => {
-                a.signals(signals);
-                b.signals(signals);
-            }
-            Count::Number(_) => {}
-        }
+        self.each_term(&mut |term| term.signals(signals));
     }
 
     /// The largest value it can have.
@@ -222,44 +197,12 @@ impl<const W: usize> Share<W> {
 
     /// Splits the symmetry classes by the nodes that the expression names.
     pub fn tell_apart(&self, alike: &mut Alike<W>) {
-        match self {
-            Share::Of(a, b) => {
-                a.tell_apart(alike);
-                b.tell_apart(alike);
-            }
-            Share::Ratio(a, b) => {
-                a.tell_apart(alike);
-                b.tell_apart(alike);
-            }
-            Share::Constant(_) => {}
-            Share::Sum(parts) => parts.iter().for_each(|part| part.tell_apart(alike)),
-            Share::Product(a, b) | Share::Least(a, b) => {
-                a.tell_apart(alike);
-                b.tell_apart(alike);
-            }
-            Share::If(test) => test.tell_apart(alike),
-        }
+        self.each_term(&mut |term| term.tell_apart(alike));
     }
 
     /// Adds the signals that the value depends on.
     pub fn signals(&self, signals: &mut Vec<SetId>) {
-        match self {
-            Share::Of(a, b) => {
-                a.signals(signals);
-                b.signals(signals);
-            }
-            Share::Ratio(a, b) => {
-                a.signals(signals);
-                b.signals(signals);
-            }
-            Share::Constant(_) => {}
-            Share::Sum(parts) => parts.iter().for_each(|part| part.signals(signals)),
-            Share::Product(a, b) | Share::Least(a, b) => {
-                a.signals(signals);
-                b.signals(signals);
-            }
-            Share::If(test) => test.signals(signals),
-        }
+        self.each_term(&mut |term| term.signals(signals));
     }
 }
 
