@@ -166,16 +166,11 @@ fn alias_path(path: &str, alias: &str) -> String {
 /// `value` and `source` of a table.
 fn with_source(path: &str, item: &Item) -> Result<(Item, String)> {
     let Value::Table(table) = &item.value else {
-        return Err(ScenarioError::at(
-            &item.origin,
-            format!("`{path}` must be a table"),
-            "here",
-        ));
+        return Err(item.error(format!("`{path}` must be a table"), "here"));
     };
     match (table.get("value"), table.get("source")) {
         (Some(value), Some(source)) => Ok((value.clone(), reader::text(source)?.to_owned())),
-        _ => Err(ScenarioError::at(
-            &item.origin,
+        _ => Err(item.error(
             format!("`{path}` has a value but no source"),
             "every parameter of a model needs a source",
         )),
@@ -185,11 +180,7 @@ fn with_source(path: &str, item: &Item) -> Result<(Item, String)> {
 /// `since."7.4" = { value = ..., source = "..." }`, once for each release that changed it.
 fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
     let Value::Table(table) = &item.value else {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "`since` must be a table",
-            "here",
-        ));
+        return Err(item.error("`since` must be a table", "here"));
     };
     let mut defaults = Vec::new();
     for entry in &table.entries {

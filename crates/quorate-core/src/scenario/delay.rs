@@ -55,12 +55,10 @@ pub fn interval(item: &Item, files: &dyn Files) -> Result<Distribution> {
     if interval.mean() > 0.0 {
         return Ok(interval);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        "the time between two occurrences must be greater than zero",
-        "always zero",
-    )
-    .help("for an event that never happens write \"never\""))
+    let message = "the time between two occurrences must be greater than zero";
+    Err(item
+        .error(message, "always zero")
+        .help("for an event that never happens write \"never\""))
 }
 
 fn at_depth(item: &Item, files: &dyn Files, depth: usize) -> Result<Distribution> {
@@ -72,11 +70,8 @@ fn at_depth(item: &Item, files: &dyn Files, depth: usize) -> Result<Distribution
         return Ok(Distribution::Deterministic { value });
     }
     if depth > MAX_DEPTH {
-        return Err(ScenarioError::at(
-            &item.origin,
-            format!("distributions are nested more than {MAX_DEPTH} deep"),
-            "too deep",
-        ));
+        let message = format!("distributions are nested more than {MAX_DEPTH} deep");
+        return Err(item.error(message, "too deep"));
     }
     if let Value::Integer(_) | Value::Float(_) = item.value {
         // A forgotten unit is likelier than a forgotten table.
@@ -115,11 +110,7 @@ pub(super) fn positive_mean(item: &Item) -> Result<f64> {
     if seconds > 0.0 {
         return Ok(seconds);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        "this duration must be longer than zero",
-        "zero",
-    ))
+    Err(item.error("this duration must be longer than zero", "zero"))
 }
 
 fn gamma_shape(item: &Item) -> Result<f64> {
@@ -127,12 +118,10 @@ fn gamma_shape(item: &Item) -> Result<f64> {
     if (0.05..=1000.0).contains(&shape) {
         return Ok(shape);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("a gamma shape of {shape} cannot be simulated"),
-        "must be between 0.05 and 1000",
-    )
-    .help("a shape of 1 is exponential; above 1000 use a constant time"))
+    let message = format!("a gamma shape of {shape} cannot be simulated");
+    Err(item
+        .error(message, "must be between 0.05 and 1000")
+        .help("a shape of 1 is exponential; above 1000 use a constant time"))
 }
 
 fn factor(item: &Item) -> Result<f64> {
@@ -140,11 +129,8 @@ fn factor(item: &Item) -> Result<f64> {
     if (1.0 / MAX_FACTOR..=MAX_FACTOR).contains(&factor) {
         return Ok(factor);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("a factor of {factor} is out of range"),
-        "must be between 0.000001 and 1000000",
-    ))
+    let message = format!("a factor of {factor} is out of range");
+    Err(item.error(message, "must be between 0.000001 and 1000000"))
 }
 
 fn exponential_mean(reader: &Reader<'_>) -> Result<f64> {
@@ -155,10 +141,9 @@ fn exponential_mean(reader: &Reader<'_>) -> Result<f64> {
             if per_s > 0.0 {
                 return Ok(1.0 / per_s);
             }
-            Err(
-                ScenarioError::at(&rate.origin, "this rate must be greater than zero", "zero")
-                    .help("for an event that never happens write \"never\""),
-            )
+            Err(rate
+                .error("this rate must be greater than zero", "zero")
+                .help("for an event that never happens write \"never\""))
         }
         _ => Err(one_of(
             reader,
@@ -170,22 +155,16 @@ fn exponential_mean(reader: &Reader<'_>) -> Result<f64> {
 }
 
 fn one_of(reader: &Reader<'_>, what: &str, a: &str, b: &str) -> Box<ScenarioError> {
-    ScenarioError::at(
-        reader.origin(),
-        format!("{what} needs either `{a}` or `{b}`, and not both"),
-        "this distribution",
-    )
+    let message = format!("{what} needs either `{a}` or `{b}`, and not both");
+    reader.error(message, "this distribution")
 }
 
 fn weibull(reader: &Reader<'_>) -> Result<Distribution> {
     let shape_item = reader.required("shape")?;
     let shape = reader::positive(shape_item)?;
     if !(0.05..=50.0).contains(&shape) {
-        return Err(ScenarioError::at(
-            &shape_item.origin,
-            format!("a Weibull shape of {shape} is out of range"),
-            "must be between 0.05 and 50",
-        ));
+        let message = format!("a Weibull shape of {shape} is out of range");
+        return Err(shape_item.error(message, "must be between 0.05 and 50"));
     }
     match (reader.item("mean"), reader.item("scale")) {
         (Some(mean), None) => Ok(Distribution::weibull_with_mean(shape, positive_mean(mean)?)),
@@ -201,12 +180,10 @@ fn lognormal(reader: &Reader<'_>) -> Result<Distribution> {
     let sigma_item = reader.required("sigma")?;
     let sigma = reader::positive(sigma_item)?;
     if sigma > 10.0 {
-        return Err(ScenarioError::at(
-            &sigma_item.origin,
-            format!("a sigma of {sigma} is out of range"),
-            "must not exceed 10",
-        )
-        .help("sigma is the standard deviation of the natural logarithm, 0.5 to 3 for repairs"));
+        let message = format!("a sigma of {sigma} is out of range");
+        return Err(sigma_item.error(message, "must not exceed 10").help(
+            "sigma is the standard deviation of the natural logarithm, 0.5 to 3 for repairs",
+        ));
     }
     match (reader.item("median"), reader.item("mean")) {
         (Some(median), None) => Ok(Distribution::Lognormal {
@@ -228,11 +205,8 @@ fn uniform(reader: &Reader<'_>) -> Result<Distribution> {
     if low <= high {
         return Ok(Distribution::Uniform { low, high });
     }
-    Err(ScenarioError::at(
-        &high_item.origin,
-        "`high` is shorter than `low`",
-        "must not be shorter than `low`",
-    ))
+    let message = "`high` is shorter than `low`";
+    Err(high_item.error(message, "must not be shorter than `low`"))
 }
 
 fn mixture(reader: &Reader<'_>, files: &dyn Files, depth: usize) -> Result<Distribution> {
@@ -249,11 +223,8 @@ fn mixture(reader: &Reader<'_>, files: &dyn Files, depth: usize) -> Result<Distr
     }
     let total: f64 = parts.iter().map(|(weight, _)| weight).sum();
     if (total - 1.0).abs() > 1e-6 {
-        return Err(ScenarioError::at(
-            &components.origin,
-            format!("the weights of a mixture must sum to 1, not to {total}"),
-            "these weights",
-        ));
+        let message = format!("the weights of a mixture must sum to 1, not to {total}");
+        return Err(components.error(message, "these weights"));
     }
     for part in &mut parts {
         part.0 /= total;
@@ -268,16 +239,14 @@ fn empirical(reader: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
     let column = reader.text("column")?;
     let unit_item = reader.required("unit")?;
     let unit = super::units::unit_s(reader::text(unit_item)?).map_err(|error| {
-        ScenarioError::at(&unit_item.origin, error.message, "not a unit of time").help(error.help)
+        unit_item
+            .error(error.message, "not a unit of time")
+            .help(error.help)
     })?;
     let decimal = reader.item("decimal").map(decimal_sign).transpose()?;
     let bytes = files.bytes(path, file_item.origin.is_typed());
     let bytes = bytes.map_err(|why| {
-        ScenarioError::at(
-            &file_item.origin,
-            format!("cannot read the recorded times in `{path}`"),
-            why,
-        )
+        file_item.error(format!("cannot read the recorded times in `{path}`"), why)
     })?;
     let column = Column {
         path,
@@ -285,9 +254,9 @@ fn empirical(reader: &Reader<'_>, files: &dyn Files) -> Result<Distribution> {
         unit_s: unit,
         decimal,
     };
-    let mut sorted = column.read(bytes).map_err(|(message, help)| {
-        ScenarioError::at(&file_item.origin, message, "this file").maybe_help(help)
-    })?;
+    let mut sorted = column
+        .read(bytes)
+        .map_err(|(message, help)| file_item.error(message, "this file").maybe_help(help))?;
     sort_numbers(&mut sorted);
     Ok(Distribution::Empirical {
         sorted: sorted.into(),

@@ -25,6 +25,16 @@ pub struct Item {
 }
 
 impl Item {
+    /// An error that points at this value; see [`ScenarioError::at`].
+    #[doc(hidden)]
+    pub fn error(
+        &self,
+        message: impl Into<String>,
+        label: impl Into<String>,
+    ) -> Box<ScenarioError> {
+        ScenarioError::at(&self.origin, message, label)
+    }
+
     /// The name by which an element of a list is found: its `name`, or its `id`.
     #[doc(hidden)]
     pub fn name(&self) -> Option<&str> {
@@ -433,18 +443,12 @@ fn convert(
         span,
     };
     if depth > MAX_NESTING {
-        return Err(ScenarioError::at(
-            &origin,
-            format!("tables are nested more than {MAX_NESTING} deep"),
-            "too deep",
-        ));
+        let message = format!("tables are nested more than {MAX_NESTING} deep");
+        return Err(ScenarioError::at(&origin, message, "too deep"));
     }
     let no_number = || {
-        ScenarioError::at(
-            &origin,
-            "a simulation cannot use this number",
-            "infinite, undefined or too large",
-        )
+        let message = "a simulation cannot use this number";
+        ScenarioError::at(&origin, message, "infinite, undefined or too large")
     };
     let value = match value {
         DeValue::String(text) => Value::Text(text.to_string()),
@@ -457,12 +461,9 @@ fn convert(
         },
         DeValue::Boolean(flag) => Value::Boolean(*flag),
         DeValue::Datetime(_) => {
-            return Err(ScenarioError::at(
-                &origin,
-                "dates are not supported in a scenario",
-                "found a date",
-            )
-            .help("write a duration, such as \"90s\" or \"10h\""));
+            let message = "dates are not supported in a scenario";
+            return Err(ScenarioError::at(&origin, message, "found a date")
+                .help("write a duration, such as \"90s\" or \"10h\""));
         }
         DeValue::Array(items) => Value::Array(
             items

@@ -1,6 +1,7 @@
 //! What a user can get wrong, and how it is shown: file, line, column, a caret,
 //! why, and what to do.
 
+use super::nearest::suggestion;
 use crate::diagnostic::Wording;
 use miette::{Diagnostic, NamedSource, SourceSpan};
 use serde::Serialize;
@@ -166,6 +167,19 @@ impl ScenarioError {
             source_code: NamedSource::new(&origin.source.name, text.clone()),
             span: (start, end - start).into(),
         })
+    }
+
+    /// The error for a name that no `what` has. It suggests one of the `candidates`.
+    #[doc(hidden)]
+    pub fn no_such(
+        origin: &Origin,
+        what: &str,
+        name: &str,
+        label: &str,
+        candidates: impl IntoIterator<Item = impl Into<String>>,
+    ) -> Box<Self> {
+        Self::at(origin, format!("there is no {what} `{name}`"), label)
+            .maybe_help(suggestion(name, candidates))
     }
 
     /// Spells options as `wording` does: in the advice, and where the error is in an argument.

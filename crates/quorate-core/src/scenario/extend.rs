@@ -5,7 +5,7 @@
 //! complete distribution, in which leftover keys of another kind would be invalid.
 
 use super::document::{self, Item, Table, Value};
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use super::{Files, delay, range, reader, shorthand, stack};
 
 /// The maximum length of a chain of `extends`.
@@ -40,9 +40,7 @@ fn resolve(mut scenario: Item, files: &dyn Files, depth: usize, family: &str) ->
         .rfind('/')
         .filter(|_| path.starts_with('@'))
         .map_or("", |slash| &path[..=slash]);
-    let refuse = |message: String, label: &str| {
-        ScenarioError::at(&entry.item.origin, message, label.to_owned())
-    };
+    let refuse = |message: String, label: &str| entry.item.error(message, label.to_owned());
     if depth == MAX_CHAIN {
         let message = format!("more than {MAX_CHAIN} scenarios extend each other");
         return Err(refuse(message, "the chain is too long").help("check `extends` for a cycle"));

@@ -172,9 +172,7 @@ pub fn script(name: &str, text: &str) -> Result<FaultScript> {
     let item = document::parse(name, text)?;
     if text.trim().is_empty() {
         let help = "a script needs at least one [[fault]], or `until` for a run without faults";
-        return Err(
-            ScenarioError::at(&item.origin, format!("{name} is empty"), "empty").help(help),
-        );
+        return Err(item.error(format!("{name} is empty"), "empty").help(help));
     }
     let reader = Reader::new(&item, "a fault script")?;
     if let Some(schema) = reader.item("schema") {
@@ -184,11 +182,8 @@ pub fn script(name: &str, text: &str) -> Result<FaultScript> {
     let until = reader.item("until");
     let list = reader.list_if_any("fault")?;
     if let Some(extra) = list.get(MAX_FAULTS) {
-        return Err(ScenarioError::at(
-            &extra.origin,
-            format!("the script has too many faults: {}", list.len()),
-            format!("the limit is {MAX_FAULTS}"),
-        ));
+        let message = format!("the script has too many faults: {}", list.len());
+        return Err(extra.error(message, format!("the limit is {MAX_FAULTS}")));
     }
     let faults = list.iter().map(fault).collect::<Result<Vec<_>>>()?;
     reader.finish()?;
@@ -293,7 +288,7 @@ fn when(reader: &Reader<'_>) -> Result<When> {
             after.finish()?;
             Ok(when)
         }
-        _ => Err(ScenarioError::at(reader.origin(), "a fault needs either `at` or `after`, and not both", "this fault")
+        _ => Err(reader.error("a fault needs either `at` or `after`, and not both", "this fault")
             .help("write at = \"60s\", or after = { signal = \"vip\", is = [\"server2\"], plus = \"1s\" }")),
     }
 }
@@ -301,20 +296,15 @@ fn when(reader: &Reader<'_>) -> Result<When> {
 /// `["60s", "62s"]`: somewhere between the two.
 fn window(item: &Item, pair: &[Item]) -> Result<When> {
     let [first, second] = pair else {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a time window needs a start and an end",
-            format!("{} here", pair.len()),
-        )
-        .help("write at = [\"60s\", \"62s\"]"));
+        let message = "a time window needs a start and an end";
+        return Err(item
+            .error(message, format!("{} here", pair.len()))
+            .help("write at = [\"60s\", \"62s\"]"));
     };
     let (low, high) = (reader::duration(first)?, reader::duration(second)?);
     if low > high {
-        return Err(ScenarioError::at(
-            &second.origin,
-            "the time window ends before it starts",
-            "earlier than the start",
-        ));
+        let message = "the time window ends before it starts";
+        return Err(second.error(message, "earlier than the start"));
     }
     Ok(When::At { low, high })
 }
@@ -325,12 +315,9 @@ fn groups(item: &Item) -> Result<Vec<Names>> {
         .map(names)
         .collect::<Result<_>>()?;
     if groups.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a partition needs at least one group",
-            "empty",
-        )
-        .help("nodes that are not listed form one more group"));
+        return Err(item
+            .error("a partition needs at least one group", "empty")
+            .help("nodes that are not listed form one more group"));
     }
     let mut all: Vec<&(String, Origin)> = groups.iter().flatten().collect();
     all.order_by(|a, b| a.0.cmp(&b.0));
@@ -380,28 +367,19 @@ fn verb_action(reader: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Acti
     };
     match (verb, &process) {
         (Verb::Kill(_), None) => {
-            return Err(ScenarioError::at(
-                &word_item.origin,
-                "`kill` needs a `process`",
-                "`process` is missing",
-            )
-            .help("to take down a whole node, use power_off or crash"));
+            return Err(word_item
+                .error("`kill` needs a `process`", "`process` is missing")
+                .help("to take down a whole node, use power_off or crash"));
         }
         (Verb::Restart, None) => {
-            return Err(ScenarioError::at(
-                &word_item.origin,
-                "`restart` needs a `process`",
-                "`process` is missing",
-            )
-            .help("to reboot a node, use a `stop` fault and a later `start` fault"));
+            return Err(word_item
+                .error("`restart` needs a `process`", "`process` is missing")
+                .help("to reboot a node, use a `stop` fault and a later `start` fault"));
         }
         (Verb::PowerOff | Verb::Crash, Some((_, origin))) => {
-            return Err(ScenarioError::at(
-                origin,
-                "power_off and crash apply to nodes, not to processes",
-                "a process",
-            )
-            .help("use kill, stop or freeze for a process"));
+            let message = "power_off and crash apply to nodes, not to processes";
+            return Err(ScenarioError::at(origin, message, "a process")
+                .help("use kill, stop or freeze for a process"));
         }
         _ => {}
     }
@@ -415,14 +393,14 @@ fn verb_action(reader: &Reader<'_>, verb: Verb, word_item: &Item) -> Result<Acti
 fn dependency_action(reader: &Reader<'_>, verb: Verb, item: &Item, word: &Item) -> Result<Action> {
     if let Some(other) = reader.item("nodes").or(reader.item("process")) {
         let message = "a fault applies either to a dependency or to nodes, and not to both";
-        return Err(
-            ScenarioError::at(&other.origin, message, "beside `dependency`")
-                .help("write two faults with the same `at`"),
-        );
+        return Err(other
+            .error(message, "beside `dependency`")
+            .help("write two faults with the same `at`"));
     }
     if matches!(verb, Verb::Kill(_) | Verb::Restart) {
         let message = "a dependency has no processes to kill or restart";
-        return Err(ScenarioError::at(&word.origin, message, "does not apply")
+        return Err(word
+            .error(message, "does not apply")
             .help("use `stop` to begin an outage and `start` to end it"));
     }
     let signal = |(name, origin)| (format!("{DEPENDENCY}.{name}"), origin);
@@ -443,8 +421,7 @@ fn cut(reader: &Reader<'_>) -> Result<Action> {
             let (a, b) = link(item)?;
             Ok(Action::CutLink(a, b))
         }
-        _ => Err(ScenarioError::at(
-            reader.origin(),
+        _ => Err(reader.error(
             "`cut` needs either `nodes` or `link`, and not both",
             "this fault",
         )),
@@ -460,12 +437,12 @@ fn link(item: &Item) -> Result<((String, Origin), (String, Origin))> {
             "the same node twice",
         )),
         Ok([a, b]) => Ok((a, b)),
-        Err(ends) => Err(ScenarioError::at(
-            &item.origin,
-            "a link needs exactly two nodes",
-            format!("{} here", ends.len()),
-        )
-        .help("write link = [\"server1\", \"server2\"]")),
+        Err(ends) => {
+            let message = "a link needs exactly two nodes";
+            Err(item
+                .error(message, format!("{} here", ends.len()))
+                .help("write link = [\"server1\", \"server2\"]"))
+        }
     }
 }
 
@@ -484,11 +461,7 @@ fn members(item: &Item) -> Result<Names> {
 fn names(item: &Item) -> Result<Names> {
     let names = members(item)?;
     if names.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "at least one name is needed here",
-            "empty",
-        ));
+        return Err(item.error("at least one name is needed here", "empty"));
     }
     Ok(names)
 }

@@ -2,7 +2,7 @@
 
 use super::Scenario;
 use super::document::{Item, Value};
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use super::reader::{self, Reader};
 use crate::data::words::{Text, phrase};
 use crate::diagnostic::Language;
@@ -61,12 +61,9 @@ impl Scenario {
 /// Reads a text, or a table by language. A missing language takes the text of the other.
 pub(super) fn read(item: &Item) -> Result<Text> {
     let invalid = || {
-        ScenarioError::at(
-            &item.origin,
-            "a label must be a string, or a table with `en`, `ko` or both",
-            "here",
-        )
-        .help("write label = \"Order database\" or label = { en = \"...\", ko = \"...\" }")
+        let message = "a label must be a string, or a table with `en`, `ko` or both";
+        item.error(message, "here")
+            .help("write label = \"Order database\" or label = { en = \"...\", ko = \"...\" }")
     };
     match &item.value {
         Value::Text(_) => Ok(Text::same(one_line(item)?)),
@@ -101,7 +98,7 @@ pub(super) fn check_distinct(
             }
             _ => continue,
         };
-        let error = ScenarioError::at(&item.origin, format!("`{text}` is {what}"), "this label");
+        let error = item.error(format!("`{text}` is {what}"), "this label");
         return Err(error.help("choose another label, so that results tell the services apart"));
     }
     Ok(())
@@ -110,11 +107,8 @@ pub(super) fn check_distinct(
 fn one_line(item: &Item) -> Result<&str> {
     let text = reader::text(item)?.trim();
     if text.is_empty() || text.chars().count() > MAX_CHARS || text.chars().any(char::is_control) {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a label must be short and on one line",
-            format!("1 to {MAX_CHARS} characters"),
-        ));
+        let message = "a label must be short and on one line";
+        return Err(item.error(message, format!("1 to {MAX_CHARS} characters")));
     }
     Ok(text)
 }

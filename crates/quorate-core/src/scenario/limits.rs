@@ -1,7 +1,7 @@
 //! What the real software refuses: the limits that stand beside a parameter in its model file.
 
 use super::document::{Item, Value};
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use super::reader::{self, Reader};
 use super::release::Release;
 use super::units;
@@ -203,8 +203,7 @@ impl Bound {
             });
         }
         let text = reader::text(item)?;
-        let invalid =
-            || ScenarioError::at(&item.origin, "a bound is a value or PARAMETER / 3", "here");
+        let invalid = || item.error("a bound is a value or PARAMETER / 3", "here");
         let (other, factor) = match text.split_once(['/', '*']) {
             None => (text, 1.0),
             Some((other, number)) => {

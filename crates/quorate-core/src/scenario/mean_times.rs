@@ -195,9 +195,8 @@ impl MeanTime {
             self.distribution(&range::central(mean, key)?)?;
             return Ok(exponential(mean.clone()));
         }
-        let refuse = |message: String, label: &str, help: String| {
-            Err(ScenarioError::at(&mean.origin, message, label).help(help))
-        };
+        let refuse =
+            |message: String, label: &str, help: String| Err(mean.error(message, label).help(help));
         let bare_number = match &mean.value {
             Value::Text(text) if text == "never" => return Ok(mean.clone()),
             Value::Text(text) => text.trim().parse::<f64>().ok(),

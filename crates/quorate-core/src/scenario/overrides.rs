@@ -34,12 +34,9 @@ pub fn apply(scenario: &mut Item, path: &str, value: &str) -> Result<()> {
         item = time.distribution(&item)?;
     }
     if segments.len() > MAX_SEGMENTS || segments.iter().any(String::is_empty) {
-        return Err(ScenarioError::at(
-            &argument,
-            format!("`{path}` is not a valid path"),
-            "this path",
-        )
-        .advising(Diagnostic::note("help-override-path")));
+        let message = format!("`{path}` is not a valid path");
+        return Err(ScenarioError::at(&argument, message, "this path")
+            .advising(Diagnostic::note("help-override-path")));
     }
     set_at(scenario, &segments, item, &argument)?;
     // The value may be a whole table, with mean times of its own.
@@ -146,9 +143,10 @@ fn check_tier(scenario: &Item, path: &str, size: Size) -> std::result::Result<()
 }
 
 fn refusal(path: &str, value: &str, why: Diagnostic) -> Box<ScenarioError> {
+    let message = format!("cannot set `{path}` to {value}");
     ScenarioError::at(
         &argument(path, value),
-        format!("cannot set `{path}` to {value}"),
+        message,
         "not possible in this design",
     )
     .advising(why)
@@ -365,12 +363,8 @@ fn element<'a>(items: &'a mut [Item], name: &str, argument: &Origin) -> Result<&
         .iter_mut()
         .find(|item| item.name() == Some(name))
         .ok_or_else(|| {
-            ScenarioError::at(
-                argument,
-                format!("the list has no element named `{name}`"),
-                "this path",
-            )
-            .maybe_help(suggestion(name, names))
+            let message = format!("the list has no element named `{name}`");
+            ScenarioError::at(argument, message, "this path").maybe_help(suggestion(name, names))
         })
 }
 

@@ -139,9 +139,8 @@ impl Range {
         let ends = reader.required(KEY)?;
         let name = reader.text_if_any("name")?.unwrap_or(key).to_owned();
         reader.finish()?;
-        let refuse = |message: &str, label: &str, help: &str| {
-            Err(ScenarioError::at(&ends.origin, message, label).help(help))
-        };
+        let refuse =
+            |message: &str, label: &str, help: &str| Err(ends.error(message, label).help(help));
         let Ok([low, high]) = reader::list(ends) else {
             let help = "write e.g. { between = [\"1y\", \"5y\"] }";
             return refuse("a range needs exactly two values", "not two values", help);
@@ -437,7 +436,7 @@ fn check_target(service: &Item) -> Result<()> {
 
 fn not_estimated(key: &str, item: &Item) -> Box<ScenarioError> {
     let message = format!("`{key}` cannot take a range");
-    ScenarioError::at(&item.origin, message, "a setting, not an estimate")
+    item.error(message, "a setting, not an estimate")
         .help("write one value; to try several, use `quorate sweep`")
 }
 

@@ -35,6 +35,15 @@ impl<'a> Reader<'a> {
         self.origin
     }
 
+    /// An error that points at the table; see [`ScenarioError::at`].
+    pub(crate) fn error(
+        &self,
+        message: impl Into<String>,
+        label: impl Into<String>,
+    ) -> Box<ScenarioError> {
+        ScenarioError::at(self.origin, message, label)
+    }
+
     /// The value under a key, if there is one.
     pub fn item(&self, key: &str) -> Option<&'a Item> {
         self.requested.borrow_mut().push(key.to_owned());
@@ -45,11 +54,8 @@ impl<'a> Reader<'a> {
     pub fn required(&self, key: &str) -> Result<&'a Item> {
         self.item(key).ok_or_else(|| {
             self.misspelt(key).unwrap_or_else(|| {
-                ScenarioError::at(
-                    self.origin,
-                    format!("{} needs `{key}`", self.what),
-                    format!("`{key}` is missing here"),
-                )
+                let message = format!("{} needs `{key}`", self.what);
+                ScenarioError::at(self.origin, message, format!("`{key}` is missing here"))
             })
         })
     }
@@ -136,11 +142,7 @@ impl<'a> Reader<'a> {
         };
         match item.value {
             Value::Integer(order) => Ok(order),
-            _ => Err(ScenarioError::at(
-                &item.origin,
-                "`order` must be an integer",
-                "here",
-            )),
+            _ => Err(item.error("`order` must be an integer", "here")),
         }
     }
 
@@ -169,15 +171,15 @@ fn unknown_field(what: &str, key: &str, origin: &Origin) -> Box<ScenarioError> {
 }
 
 fn wrong_kind(item: &Item, what: &str, wanted: &str, actual: &Value) -> Box<ScenarioError> {
-    ScenarioError::at(
-        &item.origin,
+    item.error(
         format!("{what} must be {wanted}, not {}", actual.kind()),
         format!("expected {wanted}"),
     )
 }
 
 fn unit_error(item: &Item, error: UnitError, what: &str) -> Box<ScenarioError> {
-    ScenarioError::at(&item.origin, error.message, format!("invalid {what}")).help(error.help)
+    item.error(error.message, format!("invalid {what}"))
+        .help(error.help)
 }
 
 /// A text.
@@ -210,11 +212,8 @@ pub fn list_up_to(item: &Item, max: usize) -> Result<&[Item]> {
     if items.len() <= max {
         return Ok(items);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("this list has {} items; the limit is {max}", items.len()),
-        "too long",
-    ))
+    let message = format!("this list has {} items; the limit is {max}", items.len());
+    Err(item.error(message, "too long"))
 }
 
 /// A list of texts, or a single text for a list of one.
@@ -280,7 +279,7 @@ pub(super) fn growth(item: &Item) -> Result<f64> {
     yearly()
         .filter(|factor| (1e-6..=1e6).contains(factor))
         .ok_or_else(|| {
-            ScenarioError::at(&item.origin, "this is not a growth rate", "invalid growth")
+            item.error("this is not a growth rate", "invalid growth")
                 .help("write a percentage and a period, e.g. \"40%/y\", \"3%/month\" or \"-10%/y\"")
         })
 }
@@ -335,25 +334,18 @@ pub fn positive(item: &Item) -> Result<f64> {
     if value > 0.0 && value < 1e12 {
         return Ok(value);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("{value} is out of range"),
-        "must be greater than 0 and less than 1e12",
-    ))
+    let message = format!("{value} is out of range");
+    Err(item.error(message, "must be greater than 0 and less than 1e12"))
 }
 
 /// A whole number within limits.
 pub fn integer(item: &Item, low: i64, high: i64) -> Result<i64> {
     match &item.value {
         Value::Integer(number) if (low..=high).contains(number) => Ok(*number),
-        Value::Integer(number) => Err(ScenarioError::at(
-            &item.origin,
-            format!("{number} is out of range"),
+        Value::Integer(number) => Err(item.error(format!("{number} is out of range"),
             format!("must be between {low} and {high}"),
         )),
-        Value::Float(_) if item.origin.written().contains("between") => Err(ScenarioError::at(
-            &item.origin,
-            "an integer cannot be a range",
+        Value::Float(_) if item.origin.written().contains("between") => Err(item.error("an integer cannot be a range",
             "expected an integer",
         )
         .help("ranges are for times, rates, probabilities and demands; to try several counts, use `quorate sweep`")),
@@ -389,12 +381,9 @@ pub fn word<T: Copy>(item: &Item, words: &[(&str, T)]) -> Result<T> {
         .ok_or_else(|| {
             let choices: Vec<&str> = words.iter().map(|(name, _)| *name).collect();
             let synonym = synonyms::hint(written, &choices);
-            ScenarioError::at(
-                &item.origin,
-                format!("`{written}` is not a valid value here"),
-                "unknown value",
-            )
-            .maybe_help(synonym.or_else(|| suggestion(written, choices)))
-            .with_choices(words.iter().map(|(name, _)| *name))
+            let message = format!("`{written}` is not a valid value here");
+            item.error(message, "unknown value")
+                .maybe_help(synonym.or_else(|| suggestion(written, choices)))
+                .with_choices(words.iter().map(|(name, _)| *name))
         })
 }

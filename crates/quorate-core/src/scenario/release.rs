@@ -1,7 +1,7 @@
 //! Releases of real software, as `release = "7.4"` names them.
 
 use super::document::{Item, Value};
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use serde::{Serialize, Serializer};
 use std::fmt;
 
@@ -22,7 +22,7 @@ impl Release {
         };
         Self::parse(written).ok_or_else(|| {
             let message = "a release consists of numbers and dots, e.g. \"7.4\"";
-            ScenarioError::at(&item.origin, message, "invalid release")
+            item.error(message, "invalid release")
         })
     }
 

@@ -4,7 +4,7 @@
 //! drawn. Fitting belongs to a higher layer, and is reached through [`Files::series`].
 
 use super::document::{self, Entry, Item, Table, Value};
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use super::reader::{self, Reader};
 use super::{Files, range};
 use crate::diagnostic::Diagnostic;
@@ -132,10 +132,9 @@ fn date(item: &Item) -> Result<String> {
     let parts: Option<Vec<u16>> = text.split('-').map(|part| part.parse().ok()).collect();
     match parts.as_deref() {
         Some([year, month @ 1..=12, day @ 1..=31]) => Ok(format!("{year:04}-{month:02}-{day:02}")),
-        _ => Err(
-            ScenarioError::at(&item.origin, "this is not a date", "invalid date")
-                .help("write e.g. \"2025-03-31\""),
-        ),
+        _ => Err(item
+            .error("this is not a date", "invalid date")
+            .help("write e.g. \"2025-03-31\"")),
     }
 }
 
@@ -165,7 +164,7 @@ impl Fragment {
         let path = &request.path;
         let refuse = |why: String| {
             let message = format!("cannot use the series `{path}`");
-            ScenarioError::at(&item.origin, message, "this series").help(why)
+            item.error(message, "this series").help(why)
         };
         let (mut fit, warnings) = if path.to_lowercase().ends_with(".toml") {
             if let Some((key, _)) = request.options.first() {

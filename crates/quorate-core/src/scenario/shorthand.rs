@@ -105,12 +105,9 @@ fn expand_availability(table: &mut Table, files: &dyn Files) -> Result<()> {
 
 /// The error for an `availability` beside a `failure`.
 pub(super) fn set_twice(availability: &Item) -> Box<ScenarioError> {
-    ScenarioError::at(
-        &availability.origin,
-        "`failure` and `availability` both set the time between failures",
-        "set a second time",
-    )
-    .help("keep one of them; the MTBF is derived from `availability` and the repair time")
+    let message = "`failure` and `availability` both set the time between failures";
+    ScenarioError::at(&availability.origin, message, "set a second time")
+        .help("keep one of them; the MTBF is derived from `availability` and the repair time")
 }
 
 /// Computes each time between failures that is given by an availability, a repair time and a boot

@@ -33,12 +33,8 @@ pub(super) fn of_dependencies<const W: usize>(
         let spec = all().find(|spec| spec.name == name).ok_or_else(|| {
             let help = suggestion(name, all().map(|spec| &spec.name))
                 .unwrap_or_else(|| format!("add [dependency.{name}] to the scenario"));
-            ScenarioError::at(
-                origin,
-                format!("there is no dependency `{name}`"),
-                "unknown",
-            )
-            .help(help)
+            let message = format!("there is no dependency `{name}`");
+            ScenarioError::at(origin, message, "unknown").help(help)
         })?;
         Ok(Command::Operator {
             protocol: spec.signal(),

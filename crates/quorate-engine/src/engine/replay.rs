@@ -141,8 +141,7 @@ impl<const W: usize> Lookup<'_, W> {
         }
         let nodes = self.scenario.nodes.iter().map(|node| &node.name);
         let names = nodes.chain(self.scenario.node_sets().map(|group| &group.name));
-        let message = format!("there is no node or group `{name}`");
-        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, names))
+        ScenarioError::no_such(origin, "node or group", name, "unknown", names)
     }
 
     /// A node, or all nodes of a group.
@@ -186,12 +185,7 @@ impl<const W: usize> Lookup<'_, W> {
                 let registry = self.model.registry();
                 let id = registry.signal_named(signal).ok_or_else(|| {
                     let names = registry.signals().map(|(name, _)| name.to_owned());
-                    ScenarioError::at(
-                        origin,
-                        format!("there is no signal `{signal}`"),
-                        "unknown signal",
-                    )
-                    .maybe_help(suggestion(signal, names))
+                    ScenarioError::no_such(origin, "signal", signal, "unknown signal", names)
                 })?;
                 PlannedTime::After {
                     signal: id,
@@ -237,11 +231,8 @@ impl<const W: usize> Lookup<'_, W> {
         Ok(match action {
             // Not a command; `fault` handles it.
             Action::Happen(_) => {
-                return Err(ScenarioError::at(
-                    origin,
-                    "a random event is not a command",
-                    "here",
-                ));
+                let message = "a random event is not a command";
+                return Err(ScenarioError::at(origin, message, "here"));
             }
             Action::Do {
                 verb,
@@ -286,13 +277,14 @@ impl<const W: usize> Lookup<'_, W> {
             .flat_map(|automaton| automaton.processes());
         let processes: Vec<(String, NodeSet<W>)> = of_scenario.chain(of_automata).collect();
         let Some((_, configured)) = processes.iter().find(|(process, _)| process == name) else {
-            let message = format!("there is no process `{name}`");
-            return Err(
-                ScenarioError::at(at, message, "unknown process").maybe_help(suggestion(
-                    name,
-                    processes.iter().map(|(process, _)| process),
-                )),
-            );
+            let names = processes.iter().map(|(process, _)| process);
+            return Err(ScenarioError::no_such(
+                at,
+                "process",
+                name,
+                "unknown process",
+                names,
+            ));
         };
         if configured.intersects(nodes) {
             return Ok(());
@@ -321,11 +313,8 @@ impl<const W: usize> Lookup<'_, W> {
                         .iter()
                         .any(|other: &NodeSet<W>| other.intersects(nodes))
                 {
-                    return Err(ScenarioError::at(
-                        origin,
-                        format!("`{name}` is listed twice in this partition"),
-                        "duplicate",
-                    ));
+                    let message = format!("`{name}` is listed twice in this partition");
+                    return Err(ScenarioError::at(origin, message, "duplicate"));
                 }
                 set |= nodes;
             }
@@ -345,12 +334,9 @@ impl<const W: usize> Lookup<'_, W> {
     fn maintain(&self, (name, at): &(String, Origin), bad: bool) -> ScenarioResult<Command<W>> {
         let specs = &self.scenario.maintenances;
         let Some(spec) = specs.iter().find(|spec| spec.name == *name) else {
-            let message = format!("there is no maintenance `{name}`");
             let names = specs.iter().map(|spec| &spec.name);
-            return Err(ScenarioError::at(at, message, "unknown").maybe_help(
-                suggestion(name, names)
-                    .or_else(|| Some(format!("add [maintenance.{name}] to the scenario"))),
-            ));
+            let error = ScenarioError::no_such(at, "maintenance", name, "unknown", names);
+            return Err(error.or_help(format!("add [maintenance.{name}] to the scenario")));
         };
         if bad && spec.bad.is_none() {
             let message = format!("`{name}` has no bad releases");
@@ -377,12 +363,9 @@ impl<const W: usize> Lookup<'_, W> {
                 .model
                 .automata()
                 .flat_map(|a| a.actions().iter().copied());
-            return Err(ScenarioError::at(
-                at,
-                format!("no protocol has the action `{action}`"),
-                "unknown action",
-            )
-            .maybe_help(suggestion(action, names)));
+            let message = format!("no protocol has the action `{action}`");
+            return Err(ScenarioError::at(at, message, "unknown action")
+                .maybe_help(suggestion(action, names)));
         }
         Ok(Command::Operator {
             protocol: protocol

@@ -539,9 +539,9 @@ impl<'a, const W: usize> Builder<'a, W> {
                 }
                 let limit = of.limit(&self.registry);
                 if limit > MAX_TALLY {
+                    let message = format!("this count has {limit} possible values");
                     return Err(ScenarioError::at(
-                        &spec.origin,
-                        format!("this count has {limit} possible values"),
+                        &spec.origin,message,
                         format!("the limit is {MAX_TALLY}"),
                     ));
                 }
@@ -678,11 +678,8 @@ impl<'a, const W: usize> Builder<'a, W> {
             if count > limit
                 && let Some(origin) = &origin
             {
-                return Err(ScenarioError::at(
-                    origin,
-                    format!("the scenario needs {count} {what}; the limit is {limit}"),
-                    "too many",
-                ));
+                let message = format!("the scenario needs {count} {what}; the limit is {limit}");
+                return Err(ScenarioError::at(origin, message, "too many"));
             }
         }
         Ok(())

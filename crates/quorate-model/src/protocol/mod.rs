@@ -8,7 +8,8 @@ use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
 use crate::automaton::registry::ManagedVms;
 use crate::automaton::{Automaton, Delay, Node, NodeSet, Registry, SetId, TimerClass};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::nearest::suggestion;
 use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
 use crate::scenario::{Files, Group, ProcessSpec, ProtocolSpec};
 use crate::world::WorldSignals;
@@ -409,6 +410,30 @@ impl ProtocolContext<'_> {
     /// The members as a set.
     pub fn members<const W: usize>(&self) -> NodeSet<W> {
         self.nodes.iter().copied().collect()
+    }
+
+    /// The names of the members.
+    pub(crate) fn member_names<'r, const W: usize>(
+        &self,
+        registry: &'r Registry<W>,
+    ) -> Vec<&'r str> {
+        Vec::from_iter(self.nodes.iter().map(|node| registry.node_name(*node)))
+    }
+
+    /// The member with this name, which is written at `origin`.
+    pub(crate) fn member_named<const W: usize>(
+        &self,
+        name: &str,
+        origin: &Origin,
+        registry: &Registry<W>,
+    ) -> Result<Node> {
+        let node = registry.node_named(name);
+        node.filter(|node| self.nodes.contains(node))
+            .ok_or_else(|| {
+                let message = format!("`{}` has no member `{name}`", self.name);
+                ScenarioError::at(origin, message, "unknown member")
+                    .maybe_help(suggestion(name, self.member_names(registry)))
+            })
     }
 
     /// The membership service that the parameter `path` names.

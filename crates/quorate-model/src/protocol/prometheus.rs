@@ -131,10 +131,8 @@ impl<const W: usize> Prometheus<W> {
         let mut scrape_timeout = params.positive_duration("scrape_timeout")?;
         if scrape_timeout > scrape_interval {
             if params.is_own("scrape_timeout") {
-                return Err(params.error(
-                    "scrape_timeout",
-                    "Prometheus refuses a scrape_timeout longer than the scrape_interval",
-                ));
+                let message = "Prometheus refuses a scrape_timeout longer than the scrape_interval";
+                return Err(params.error("scrape_timeout", message));
             }
             // Prometheus lowers the default timeout to the interval.
             scrape_timeout = scrape_interval;

@@ -1,7 +1,7 @@
 //! A price list: what the items that a change needs cost.
 
 use crate::scenario::document::{self, Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::Reader;
 
@@ -58,7 +58,8 @@ impl Costs {
         let years = number(reader.required("years")?)?;
         if years <= 0.0 {
             let message = "up-front costs are amortised over `years`, which must be above 0";
-            return Err(ScenarioError::at(&item.origin, message, "not above 0")
+            return Err(item
+                .error(message, "not above 0")
                 .help("write the amortisation period, e.g. years = 4"));
         }
         let items = Reader::new(reader.required("item")?, "the items of a price list")?;
@@ -137,10 +138,9 @@ pub(super) fn number(item: &Item) -> Result<f64> {
     match item.value {
         Value::Integer(number) => Ok(number as f64),
         Value::Float(number) if number.is_finite() => Ok(number),
-        _ => Err(
-            ScenarioError::at(&item.origin, "this is not a number", "a price")
-                .help("write a number without a currency, e.g. 8000"),
-        ),
+        _ => Err(item
+            .error("this is not a number", "a price")
+            .help("write a number without a currency, e.g. 8000")),
     }
 }
 

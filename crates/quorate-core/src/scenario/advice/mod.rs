@@ -341,7 +341,8 @@ fn amounts(item: &Item) -> Result<Vec<(String, Amount)>> {
                 Value::Float(number) => Amount::Number(*number),
                 other => {
                     let message = format!("{} is not a number of items", other.kind());
-                    return Err(ScenarioError::at(&item.origin, message, "here")
+                    return Err(item
+                        .error(message, "here")
                         .help("write a number, or the name of a list, e.g. \"nodes\""));
                 }
             };

@@ -153,16 +153,16 @@ pub fn book(name: &str, text: &str) -> Result<ClaimBook> {
     if let Some(extra) = list.get(MAX_CLAIMS) {
         let message = format!("the file has too many claims: {}", list.len());
         let label = format!("the limit is {MAX_CLAIMS}");
-        return Err(
-            ScenarioError::at(&extra.origin, message, label).help("split it into several files")
-        );
+        return Err(extra
+            .error(message, label)
+            .help("split it into several files"));
     }
     let mut claims: Vec<ClaimSpec> = Vec::new();
     for item in list {
         let claim = claim(item, &source, &designs)?;
         if claims.iter().any(|other| other.id == claim.id) {
             let message = format!("two claims have the id `{}`", claim.id);
-            return Err(ScenarioError::at(&item.origin, message, "duplicate id"));
+            return Err(item.error(message, "duplicate id"));
         }
         claims.push(claim);
     }
@@ -185,7 +185,8 @@ fn designs(item: &Item) -> Result<Vec<DesignSpec>> {
     if designs.is_empty() || designs.len() > MAX_DESIGNS {
         let message = format!("{} designs", designs.len());
         let label = format!("from 1 to {MAX_DESIGNS} are needed");
-        return Err(ScenarioError::at(&item.origin, message, label)
+        return Err(item
+            .error(message, label)
             .help("name the scenario that the claims refer to, e.g. four = \"4-node.toml\""));
     }
     Ok(designs)
@@ -222,12 +223,12 @@ fn design(name: &str, origin: &Origin, item: &Item) -> Result<DesignSpec> {
 fn change(item: &Item) -> Result<(String, String)> {
     match reader::text(item)?.split_once('=') {
         Some((path, value)) => Ok((path.trim().to_owned(), value.trim().to_owned())),
-        None => Err(ScenarioError::at(
-            &item.origin,
-            "an override must have the form path=value",
-            "`=` is missing",
-        )
-        .help("write PATH=VALUE, e.g. \"nodes=5\"")),
+        None => {
+            let message = "an override must have the form path=value";
+            Err(item
+                .error(message, "`=` is missing")
+                .help("write PATH=VALUE, e.g. \"nodes=5\""))
+        }
     }
 }
 
@@ -252,12 +253,14 @@ fn claim(item: &Item, source: &str, designs: &[DesignSpec]) -> Result<ClaimSpec>
         (None, Some(reason)) => Binding::Unbound(reason.to_owned()),
         (Some(_), Some(_)) => {
             let message = format!("claim `{id}` has both `holds` and `unbound`");
-            return Err(ScenarioError::at(&item.origin, message, "both")
+            return Err(item
+                .error(message, "both")
                 .help("keep `holds`, or keep `unbound` with the reason"));
         }
         (None, None) => {
             let message = format!("claim `{id}` needs `holds` or `unbound`");
-            return Err(ScenarioError::at(&item.origin, message, "this claim")
+            return Err(item
+                .error(message, "this claim")
                 .help("write holds = \"...\", or unbound = \"why it cannot be checked\""));
         }
     };
@@ -275,7 +278,8 @@ fn claim_id(item: &Item) -> Result<String> {
     let text = reader::text(item)?;
     if text.is_empty() || text.len() > MAX_NAME || text.contains(['\n', '/', '\\']) {
         let message = "a claim id must be one short line without slashes";
-        return Err(ScenarioError::at(&item.origin, message, "this id")
+        return Err(item
+            .error(message, "this id")
             .help(format!("at most {MAX_NAME} bytes")));
     }
     Ok(text.to_owned())
@@ -293,11 +297,8 @@ fn target_designs(reader: &Reader<'_>, designs: &[DesignSpec]) -> Result<Vec<usi
     let index = |item: &Item| {
         let name = reader::text(item)?;
         let index = designs.iter().position(|design| design.name == name);
-        index.ok_or_else(|| {
-            let message = format!("there is no design `{name}`");
-            ScenarioError::at(&item.origin, message, "unknown")
-                .maybe_help(suggestion(name, designs.iter().map(|design| &design.name)))
-        })
+        let names = designs.iter().map(|design| &design.name);
+        index.ok_or_else(|| ScenarioError::no_such(&item.origin, "design", name, "unknown", names))
     };
     items.iter().map(index).collect()
 }

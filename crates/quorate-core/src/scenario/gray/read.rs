@@ -51,19 +51,20 @@ impl Place {
         let item = match (reader.item("nodes"), link) {
             (Some(_), Some(link)) => {
                 let message = "a fault has either `nodes` or `link`, and not both";
-                return Err(ScenarioError::at(&link.origin, message, "beside `nodes`"));
+                return Err(link.error(message, "beside `nodes`"));
             }
             (nodes, link) => nodes.or(link),
         };
         let names = item.map(reader::texts).transpose()?.unwrap_or_default();
         if let Some(item) = link.filter(|_| names.len() != 2 || names[0].0 == names[1].0) {
             let message = "a link needs exactly two different nodes";
-            return Err(ScenarioError::at(&item.origin, message, "not a link")
+            return Err(item
+                .error(message, "not a link")
                 .help("write link = [\"server1\", \"server2\"]"));
         }
         if let Some(item) = item.filter(|_| names.is_empty()) {
             let message = "at least one name is needed here";
-            return Err(ScenarioError::at(&item.origin, message, "empty"));
+            return Err(item.error(message, "empty"));
         }
         let owned = |(name, origin): (&str, &Origin)| (name.to_owned(), origin.clone());
         Ok(Place {
@@ -153,8 +154,7 @@ fn members((name, origin): &(String, Origin), scenario: &Scenario) -> Result<Vec
     group.map(|group| group.members.clone()).ok_or_else(|| {
         let nodes = scenario.nodes.iter().map(|node| &node.name);
         let candidates = nodes.chain(scenario.node_sets().map(|group| &group.name));
-        let message = format!("there is no node or group `{name}`");
-        ScenarioError::at(origin, message, "unknown").maybe_help(suggestion(name, candidates))
+        ScenarioError::no_such(origin, "node or group", name, "unknown", candidates)
     })
 }
 
@@ -193,7 +193,8 @@ impl Kind {
                 );
                 if loss.is_none() && delay.is_none() {
                     let message = "`degrade` needs `loss`, `delay` or both";
-                    return Err(ScenarioError::at(reader.origin(), message, "this fault")
+                    return Err(reader
+                        .error(message, "this fault")
                         .help("write loss = \"20%\" or delay = \"200ms\""));
                 }
                 Effect::Degrade {
@@ -263,18 +264,14 @@ fn direction(reader: &Reader<'_>, target: &Place) -> Result<Direction> {
         (false, _, Some(way)) if one_way != Some(way == Direction::Both) => return Ok(way),
         (false, _, Some(_)) => ("`one_way` contradicts `direction`", "remove `one_way`"),
     };
-    Err(ScenarioError::at(reader.origin(), message, "this fault").help(help))
+    Err(reader.error(message, "this fault").help(help))
 }
 
 /// A duration of at least a microsecond, in seconds.
 pub(crate) fn seconds(item: &Item) -> Result<f64> {
     match reader::duration(item)?.seconds() {
         seconds if seconds >= 1e-6 => Ok(seconds),
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "this duration must be above zero",
-            "too short",
-        )),
+        _ => Err(item.error("this duration must be above zero", "too short")),
     }
 }
 
@@ -339,7 +336,8 @@ pub(crate) fn random(
         .unwrap_or(is_shared || is_staged);
     if is_staged && !together {
         let message = "`stagger` needs a fault that spreads over its nodes";
-        return Err(ScenarioError::at(&item.origin, message, "together = false")
+        return Err(item
+            .error(message, "together = false")
             .help("remove `together` or `stagger`"));
     }
     let every = time(&reader, "mtbf", "every", delay::interval, files)?;
@@ -378,7 +376,7 @@ fn time(
         (None, None) => Err(reader.missing_both(mean, any)),
         (Some(_), Some(item)) => {
             let message = format!("`{mean}` and `{any}` give the same time");
-            Err(ScenarioError::at(&item.origin, message, "set twice").help("remove one of them"))
+            Err(item.error(message, "set twice").help("remove one of them"))
         }
     }
 }

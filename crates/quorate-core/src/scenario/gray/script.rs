@@ -4,7 +4,7 @@ use super::read::{Kind, Place, seconds};
 use super::{Cycle, Effect, GrayFault};
 use crate::automaton::{Distribution, Nanos};
 use crate::scenario::Scenario;
-use crate::scenario::error::{Origin, Result, ScenarioError};
+use crate::scenario::error::{Origin, Result};
 use crate::scenario::reader::Reader;
 use serde::{Deserialize, Serialize};
 
@@ -53,7 +53,7 @@ impl Injection {
                         let message = "`every` must be longer than the `length` of a pause";
                         match off_s > 0.0 {
                             true => Ok(Cycle { on_s, off_s }),
-                            false => Err(ScenarioError::at(&every.origin, message, "too short")),
+                            false => Err(every.error(message, "too short")),
                         }
                     })
                     .transpose()?;

@@ -233,11 +233,7 @@ impl Parameters {
         if value > Nanos::ZERO {
             return Ok(value);
         }
-        Err(ScenarioError::at(
-            &item.origin,
-            format!("`{path}` must be longer than zero"),
-            "zero",
-        ))
+        Err(item.error(format!("`{path}` must be longer than zero"), "zero"))
     }
 
     /// A duration; none where the text is empty.
@@ -304,11 +300,8 @@ impl Parameters {
         if (total - 1.0).abs() < 1e-6 {
             return Ok(weights);
         }
-        Err(ScenarioError::at(
-            &item.origin,
-            format!("these probabilities must sum to 1, not to {total}"),
-            format!("`{path}` of `{}`", self.instance),
-        ))
+        let message = format!("these probabilities must sum to 1, not to {total}");
+        Err(item.error(message, format!("`{path}` of `{}`", self.instance)))
     }
 
     /// A distribution of times.

@@ -62,12 +62,11 @@ impl Parameters {
                 _ => {
                     let names = self.values.keys().cloned();
                     let names = names.chain(STRUCTURE.map(String::from));
-                    return Err(ScenarioError::at(
-                        &entry.key_origin,
-                        format!("`{}` has no parameter `{path}`", self.instance),
-                        "unknown parameter",
-                    )
-                    .maybe_help(suggestion(&path, names)));
+                    let message = format!("`{}` has no parameter `{path}`", self.instance);
+                    return Err(
+                        ScenarioError::at(&entry.key_origin, message, "unknown parameter")
+                            .maybe_help(suggestion(&path, names)),
+                    );
                 }
             }
         }
@@ -118,7 +117,7 @@ impl Parameters {
             check_name(&member.key, &member.key_origin)?;
             let Value::Table(table) = &member.item.value else {
                 let message = format!("`{path}.{}` must be a table", member.key);
-                return Err(ScenarioError::at(&member.item.origin, message, "here"));
+                return Err(member.item.error(message, "here"));
             };
             let prefix = format!("{path}.{}", member.key);
             let of_member = |name: &str| Some(join(&prefix, name.strip_prefix(family)?));

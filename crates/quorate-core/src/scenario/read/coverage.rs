@@ -7,7 +7,7 @@ use crate::automaton::Distribution;
 use crate::scenario::coverage::{CoverageSpec, Ends};
 use crate::scenario::delay;
 use crate::scenario::document::Item;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::parameters::located_set;
 use crate::scenario::reader::{self, Reader};
 
@@ -53,10 +53,9 @@ fn works(table: &Reader<'_>, default: Option<&Item>) -> Result<f64> {
     if let Some(item) = table.item("works").or(default) {
         return reader::share(item);
     }
-    Err(ScenarioError::at(
-        table.origin(),
-        "a coverage needs the probability that a failover succeeds",
-        "`works` is missing here, and no failure profile has a `coverage`",
-    )
-    .help("write works = 0.95, or use a profile that has a `coverage`"))
+    let message = "a coverage needs the probability that a failover succeeds";
+    let label = "`works` is missing here, and no failure profile has a `coverage`";
+    Err(table
+        .error(message, label)
+        .help("write works = 0.95, or use a profile that has a `coverage`"))
 }

@@ -5,7 +5,6 @@ use super::pools::{self, Pool};
 use crate::scenario::data_set::{Backup, DataSet, Hazard, HazardKind, Restore};
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Result, ScenarioError};
-use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Group, Scenario};
 use crate::sort::Sort;
@@ -123,7 +122,7 @@ fn copies(table: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<u
             let (name, copies) = (&pool.system.name, pool.copies);
             let message = format!("`{name}` keeps {copies} copies on these nodes");
             let help = format!("remove `copies`, or change `{name}.{}`", pool.names.copies);
-            Err(ScenarioError::at(&item.origin, message, "differs").help(help))
+            Err(item.error(message, "differs").help(help))
         }
     }
 }
@@ -136,7 +135,7 @@ fn mean_or_never(item: &Item) -> Result<f64> {
 }
 
 fn positive_s(item: &Item) -> Result<f64> {
-    let error = || ScenarioError::at(&item.origin, "this time must be above zero", "zero");
+    let error = || item.error("this time must be above zero", "zero");
     Some(reader::mean_s(item)?)
         .filter(|seconds| *seconds > 0.0)
         .ok_or_else(error)
@@ -163,10 +162,8 @@ fn services(item: Option<&Item>, scenario: &Scenario) -> Result<Vec<String>> {
         return Ok(all().collect());
     };
     let look_up = |(name, origin): (&str, _)| {
-        all().find(|service| service == name).ok_or_else(|| {
-            ScenarioError::at(origin, format!("there is no service `{name}`"), "unknown")
-                .maybe_help(suggestion(name, all()))
-        })
+        let service = all().find(|service| service == name);
+        service.ok_or_else(|| ScenarioError::no_such(origin, "service", name, "unknown", all()))
     };
     reader::texts(item)?.into_iter().map(look_up).collect()
 }

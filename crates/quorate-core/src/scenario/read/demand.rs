@@ -164,8 +164,7 @@ fn each(item: &Item, calls_per_s: f64) -> Result<(LocatedSet, Work)> {
 fn work_of_throughput(table: &Reader<'_>, per_server: &Item, calls_per_s: f64) -> Result<f64> {
     refuse_busy(table, "per_server", "busy = rate / per_server")?;
     match reader::rate(per_server)? {
-        0.0 => Err(ScenarioError::at(
-            &per_server.origin,
+        0.0 => Err(per_server.error(
             "a server must handle some requests",
             "must be greater than zero",
         )),
@@ -181,7 +180,7 @@ fn workers_of_throughput(per_server: &Item, serving: &Serving) -> Result<Option<
     let implied = reader::rate(per_server)? * time_s;
     let refuse = |label: String, help: &str| {
         let message = format!("`per_server` and `time` imply {implied:.2} requests at a time");
-        Err(ScenarioError::at(&per_server.origin, message, label).help(help))
+        Err(per_server.error(message, label).help(help))
     };
     match serving.workers {
         Some(workers) if (implied / workers - 1.0).abs() > 0.01 => refuse(
@@ -208,9 +207,6 @@ fn within_limit(item: &Item, nodes: f64) -> Result<f64> {
     if nodes <= MAX_NODES_OF_WORK {
         return Ok(nodes);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("at this rate the demand needs {nodes:.0} nodes"),
-        format!("the limit is {MAX_NODES_OF_WORK}"),
-    ))
+    let message = format!("at this rate the demand needs {nodes:.0} nodes");
+    Err(item.error(message, format!("the limit is {MAX_NODES_OF_WORK}")))
 }

@@ -5,7 +5,7 @@ use super::names::{NodeNames, named_tables};
 use super::overlap::REPLACES;
 use crate::automaton::Distribution;
 use crate::scenario::delay;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
 use crate::scenario::reader::{self, Reader};
 
@@ -23,9 +23,7 @@ pub fn human_errors(
         let hits = reader::word(table.required("hits")?, &VICTIMS)?;
         for key in ["after", "lasts"] {
             if let (Victim::Same, Some(item)) = (hits, table.item(key)) {
-                return Err(ScenarioError::at(
-                    &item.origin,
-                    "`after` and `lasts` do not apply to an error on the same node, which just needs a second repair",
+                return Err(item.error("`after` and `lasts` do not apply to an error on the same node, which just needs a second repair",
                     "does not apply",
                 )
                 .help("remove it, or write hits = \"other\""));

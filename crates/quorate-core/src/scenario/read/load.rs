@@ -65,11 +65,8 @@ fn limit(item: &Item) -> Result<f64> {
     if limit > 0.0 {
         return Ok(limit);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        "the utilisation limit must be greater than zero",
-        "must be greater than 0 and at most 1",
-    ))
+    let message = "the utilisation limit must be greater than zero";
+    Err(item.error(message, "must be greater than 0 and at most 1"))
 }
 
 fn scale(item: &Item) -> Result<f64> {
@@ -79,12 +76,15 @@ fn scale(item: &Item) -> Result<f64> {
     };
     match scale {
         Some(scale) if scale > 0.0 && scale <= MAX_SCALE => Ok(scale),
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "the demand scale is out of range",
-            format!("must be greater than 0 and at most {MAX_SCALE}"),
-        )
-        .help("write for example 1.5 or \"150%\"")),
+        _ => {
+            let message = "the demand scale is out of range";
+            Err(item
+                .error(
+                    message,
+                    format!("must be greater than 0 and at most {MAX_SCALE}"),
+                )
+                .help("write for example 1.5 or \"150%\""))
+        }
     }
 }
 
@@ -105,19 +105,19 @@ fn factors(item: &Item) -> Result<Vec<f64>> {
         .iter()
         .position(|factor| !(0.0..=1e6).contains(factor))
     {
+        let message = format!("{} is not a valid hourly demand factor", factors[odd]);
         return Err(ScenarioError::at(
             &items[odd].origin,
-            format!("{} is not a valid hourly demand factor", factors[odd]),
+            message,
             "must be between 0 and 1e6",
         ));
     }
     if factors.len() != HOURS || factors.iter().all(|factor| *factor == 0.0) {
-        return Err(ScenarioError::at(
-            &item.origin,
-            format!("a daily profile needs {HOURS} hourly values, at least one of them above zero"),
-            format!("{} numbers", factors.len()),
-        )
-        .help("or give a shape: day = { shape = \"wave\", peak = 1.8, at = \"14h\" }"));
+        let message =
+            format!("a daily profile needs {HOURS} hourly values, at least one of them above zero");
+        return Err(item
+            .error(message, format!("{} numbers", factors.len()))
+            .help("or give a shape: day = { shape = \"wave\", peak = 1.8, at = \"14h\" }"));
     }
     Ok(factors)
 }
@@ -132,11 +132,8 @@ fn shape(item: &Item) -> Result<Vec<f64>> {
     let peak_item = table.required("peak")?;
     let peak = reader::number(peak_item)?;
     let too_high = |max: f64| {
-        ScenarioError::at(
-            &peak_item.origin,
-            format!("this shape cannot have a peak of {peak} times the daily mean"),
-            format!("must be between 1 and {max}"),
-        )
+        let message = format!("this shape cannot have a peak of {peak} times the daily mean");
+        peak_item.error(message, format!("must be between 1 and {max}"))
     };
     let factors = if is_wave {
         let at = hour(table.required("at")?)?;
@@ -170,11 +167,8 @@ fn wave(hour: usize, at: f64, peak: f64) -> f64 {
 
 fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
     if from.fract() != 0.0 || to.fract() != 0.0 || from == to {
-        return Err(ScenarioError::at(
-            &origin.origin,
-            "busy hours must start and end on the hour, at different times",
-            "invalid hours",
-        ));
+        let message = "busy hours must start and end on the hour, at different times";
+        return Err(ScenarioError::at(&origin.origin, message, "invalid hours"));
     }
     let (from, to) = (from as usize, to as usize);
     let inside = |hour: usize| match from < to {
@@ -190,11 +184,7 @@ fn hour(item: &Item) -> Result<f64> {
     if hour <= HOURS as f64 {
         return Ok(hour);
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        "this is not a time of day",
-        "at most \"24h\"",
-    ))
+    Err(item.error("this is not a time of day", "at most \"24h\""))
 }
 
 /// `base = [{ on = "...", busy = "...", memory = "..." }]`
@@ -230,12 +220,11 @@ fn nodes_of_work(item: &Item) -> Result<f64> {
     };
     match nodes {
         Some(nodes) if (0.0..=MAX_NODES_OF_WORK).contains(&nodes) => Ok(nodes),
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "this is not a share of a node",
-            "invalid value",
-        )
-        .help("write e.g. \"25% of one node\"; \"250% of one node\" needs two and a half nodes")),
+        _ => Err(item
+            .error("this is not a share of a node", "invalid value")
+            .help(
+                "write e.g. \"25% of one node\"; \"250% of one node\" needs two and a half nodes",
+            )),
     }
 }
 

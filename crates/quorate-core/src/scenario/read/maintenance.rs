@@ -8,7 +8,6 @@ use crate::automaton::Distribution;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::maintenance::{BadVersion, LocatedCondition, MaintenanceSpec, Shows, Work};
-use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProcessSpec, delay};
 
@@ -67,12 +66,10 @@ fn maintenance(
         None => enabled(processes),
     };
     if work == Work::Restart && names.is_empty() {
-        return Err(ScenarioError::at(
-            table.origin(),
-            "there is no process to restart",
-            "this maintenance has nothing to do",
-        )
-        .help("add processes to the scenario, or write do = \"reboot\""));
+        let message = "there is no process to restart";
+        return Err(table
+            .error(message, "this maintenance has nothing to do")
+            .help("add processes to the scenario, or write do = \"reboot\""));
     }
     let check = condition(&table, "check", resolver)?;
     let drain = match table.item("drain") {
@@ -112,8 +109,7 @@ fn maintenance(
 fn batch(table: &Reader<'_>, nodes: usize) -> Result<usize> {
     let parallel = table.word_if_any("mode", &MODES)?.unwrap_or(false);
     match table.item("batch") {
-        Some(item) if parallel => Err(ScenarioError::at(
-            &item.origin,
+        Some(item) if parallel => Err(item.error(
             "`batch` does not apply to parallel maintenance, which takes all nodes at once",
             "does not apply",
         )),
@@ -124,12 +120,12 @@ fn batch(table: &Reader<'_>, nodes: usize) -> Result<usize> {
 
 fn gives_up(table: &Reader<'_>, checked: bool, context: &ReadContext<'_>) -> Result<Distribution> {
     match table.item("gives_up") {
-        Some(item) if !checked => Err(ScenarioError::at(
-            &item.origin,
-            "`gives_up` is a timeout, but there is no `check` to wait for",
-            "does not apply",
-        )
-        .help("add the health check to pass before the next node: check = \"all(proc.nginx)\"")),
+        Some(item) if !checked => {
+            let message = "`gives_up` is a timeout, but there is no `check` to wait for";
+            Err(item.error(message, "does not apply").help(
+                "add the health check to pass before the next node: check = \"all(proc.nginx)\"",
+            ))
+        }
         Some(item) => delay::distribution(item, context.files),
         None => Ok(Distribution::Never),
     }
@@ -156,12 +152,10 @@ fn enabled(processes: &[ProcessSpec]) -> Vec<String> {
 
 fn named_processes(item: &Item, work: Work, processes: &[ProcessSpec]) -> Result<Vec<String>> {
     if work == Work::Reboot {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "`processes` does not apply to a reboot, which stops every process",
-            "does not apply",
-        )
-        .help("remove `processes`, or write do = \"restart\""));
+        let message = "`processes` does not apply to a reboot, which stops every process";
+        return Err(item
+            .error(message, "does not apply")
+            .help("remove `processes`, or write do = \"restart\""));
     }
     known_processes(item, processes)
 }
@@ -171,12 +165,13 @@ pub(super) fn known_processes(item: &Item, processes: &[ProcessSpec]) -> Result<
     for (name, origin) in reader::texts(item)? {
         if !processes.iter().any(|process| process.name == name) {
             let candidates = processes.iter().map(|process| process.name.as_str());
-            return Err(ScenarioError::at(
+            return Err(ScenarioError::no_such(
                 origin,
-                format!("there is no process `{name}`"),
+                "process",
+                name,
                 "unknown process",
-            )
-            .maybe_help(suggestion(name, candidates)));
+                candidates,
+            ));
         }
         names.push(name.to_owned());
     }

@@ -102,11 +102,11 @@ fn merged_at(
 ) -> Result<Merged> {
     let item = document::parse(name, text)?;
     if text.trim().is_empty() {
-        return Err(
-            ScenarioError::at(&item.origin, format!("{name} is empty"), "empty").help(format!(
+        return Err(item
+            .error(format!("{name} is empty"), "empty")
+            .help(format!(
                 "a scenario begins with schema = {SCHEMA} and a name"
-            )),
-        );
+            )));
     }
     let mut item = extend::whole(item, context.files)?;
     vm_tables::put_last(&mut item);
@@ -467,12 +467,11 @@ fn check_schema(reader: &Reader<'_>) -> Result<()> {
     if reader::integer(schema, 0, i64::MAX)? == SCHEMA {
         return Ok(());
     }
-    Err(ScenarioError::at(
-        &schema.origin,
-        "this version of the scenario format is not supported",
-        "unknown version",
+    let message = "this version of the scenario format is not supported";
+    Err(
+        ScenarioError::at(&schema.origin, message, "unknown version")
+            .help(format!("this program reads schema = {SCHEMA}")),
     )
-    .help(format!("this program reads schema = {SCHEMA}")))
 }
 
 /// Refuses a claims file, which a shell glob over a folder of scenarios also matches.
@@ -496,12 +495,10 @@ fn title(reader: &Reader<'_>) -> Result<String> {
     let title = reader::text(item)?.trim();
     if title.is_empty() || title.chars().count() > MAX_TITLE || title.chars().any(char::is_control)
     {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a scenario needs a name that fits on one line",
-            format!("1 to {MAX_TITLE} characters"),
-        )
-        .help("put longer text in `description`"));
+        let message = "a scenario needs a name that fits on one line";
+        return Err(item
+            .error(message, format!("1 to {MAX_TITLE} characters"))
+            .help("put longer text in `description`"));
     }
     Ok(title.to_owned())
 }

@@ -4,7 +4,6 @@ use super::MAX_ENTRIES;
 use crate::scenario::document::Item;
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::expression::RESERVED;
-use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{Group, NodeSpec};
 use std::collections::BTreeMap;
@@ -36,12 +35,9 @@ impl Names {
     pub fn claim_node(&mut self, name: &str, origin: &Origin, what: &'static str) -> Result<()> {
         check_name(name, origin)?;
         if name == crate::scenario::CLIENTS {
-            return Err(ScenarioError::at(
-                origin,
-                format!("`{name}` cannot be the name of a node"),
-                "reserved",
-            )
-            .help("fault scripts reserve this name for the location of the clients"));
+            let message = format!("`{name}` cannot be the name of a node");
+            return Err(ScenarioError::at(origin, message, "reserved")
+                .help("fault scripts reserve this name for the location of the clients"));
         }
         match self.taken.get(name) {
             None => {
@@ -69,12 +65,8 @@ impl Names {
     /// Takes a name for anything else.
     pub fn claim(&mut self, name: &str, origin: &Origin, what: &'static str) -> Result<()> {
         if WORLD.contains(&name) {
-            return Err(ScenarioError::at(
-                origin,
-                format!("`{name}` cannot be the name of {what}"),
-                "reserved",
-            )
-            .help(format!(
+            let message = format!("`{name}` cannot be the name of {what}");
+            return Err(ScenarioError::at(origin, message, "reserved").help(format!(
                 "these names are reserved for built-in signals: {}",
                 WORLD.join(", ")
             )));
@@ -126,9 +118,10 @@ pub fn named_tables<'a>(
     let outer = Reader::new(item, &format!("[{key}]"))?;
     let entries: Vec<_> = outer.entries().collect();
     if let Some((_, origin, _)) = entries.get(MAX_ENTRIES) {
+        let message = format!("[{key}] has {} entries", entries.len());
         return Err(ScenarioError::at(
             origin,
-            format!("[{key}] has {} entries", entries.len()),
+            message,
             format!("the limit is {MAX_ENTRIES}"),
         ));
     }
@@ -163,23 +156,17 @@ impl NodeNames<'_> {
         for (name, origin) in reader::texts(item)? {
             for member in self.members_of(name, origin)? {
                 if seen[member] {
-                    return Err(ScenarioError::at(
-                        origin,
-                        format!("`{}` is listed twice", self.nodes[member].name),
-                        "duplicate",
-                    ));
+                    let message = format!("`{}` is listed twice", self.nodes[member].name);
+                    return Err(ScenarioError::at(origin, message, "duplicate"));
                 }
                 seen[member] = true;
                 members.push(member);
             }
         }
         if members.is_empty() {
-            return Err(ScenarioError::at(
-                &item.origin,
-                "at least one node is needed here",
-                "empty",
-            )
-            .help("omit the field to select all nodes"));
+            return Err(item
+                .error("at least one node is needed here", "empty")
+                .help("omit the field to select all nodes"));
         }
         Ok(members)
     }
@@ -193,12 +180,13 @@ impl NodeNames<'_> {
         }
         let groups = self.groups.iter().map(|group| group.name.as_str());
         let candidates = groups.chain(self.nodes.iter().map(|node| node.name.as_str()));
-        Err(ScenarioError::at(
+        Err(ScenarioError::no_such(
             origin,
-            format!("there is no node or group `{name}`"),
+            "node or group",
+            name,
             "unknown",
-        )
-        .maybe_help(suggestion(name, candidates)))
+            candidates,
+        ))
     }
 }
 

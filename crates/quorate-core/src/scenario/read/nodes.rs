@@ -42,11 +42,7 @@ pub fn crews(reader: &Reader<'_>) -> Result<Vec<Crew>> {
         let name = reader::text(name_item)?;
         check_name(name, &name_item.origin)?;
         if crews.iter().any(|crew| crew.name == name) {
-            return Err(ScenarioError::at(
-                &name_item.origin,
-                format!("two crews are named `{name}`"),
-                "duplicate",
-            ));
+            return Err(name_item.error(format!("two crews are named `{name}`"), "duplicate"));
         }
         let size = table.integer_if_any("size", 1, 1000)?.unwrap_or(1) as usize;
         let order = table.word_if_any("order", &ORDERS)?;
@@ -116,11 +112,8 @@ pub fn nodes(
         tables.push(table);
     }
     if tables.is_empty() {
-        return Err(ScenarioError::at(
-            &list.origin,
-            "a scenario needs at least one node",
-            "empty",
-        ));
+        let message = "a scenario needs at least one node";
+        return Err(ScenarioError::at(&list.origin, message, "empty"));
     }
     let (nodes, groups, causes) = assemble(tables);
     claim_causes(&causes, list, names)?;
@@ -253,8 +246,7 @@ pub(super) fn sizes(reader: &Reader<'_>, nodes: &[NodeSpec]) -> Result<Vec<f64>>
 fn count(item: &Item, before: usize) -> Result<usize> {
     let count = reader::integer(item, i64::MIN, i64::MAX)?;
     match usize::try_from(count) {
-        Ok(0) | Err(_) => Err(ScenarioError::at(
-            &item.origin,
+        Ok(0) | Err(_) => Err(item.error(
             format!("{count} is not a valid number of nodes"),
             format!("must be between 1 and {MAX_NODES}"),
         )),
@@ -269,11 +261,8 @@ fn too_many(item: &Item, count: usize, before: usize) -> Box<ScenarioError> {
     } else {
         String::new()
     };
-    ScenarioError::at(
-        &item.origin,
-        format!("{count} nodes{more} are too many"),
-        format!("a scenario has at most {MAX_NODES} nodes"),
-    )
+    let message = format!("{count} nodes{more} are too many");
+    item.error(message, format!("a scenario has at most {MAX_NODES} nodes"))
 }
 
 fn failure(
@@ -319,7 +308,7 @@ fn repair_hours(table: &Reader<'_>, profile: &Profile) -> Result<Option<Hours>> 
         return Ok(None);
     };
     let hours = Hours::parse(reader::text(item)?).map_err(|why| {
-        ScenarioError::at(&item.origin, why, "invalid working hours")
+        item.error(why, "invalid working hours")
             .help("write repair_hours = \"Mon-Fri 09-18\"; separate several ranges with semicolons")
     })?;
     // Round-the-clock hours never delay a repair.
@@ -337,12 +326,8 @@ fn crew_of(table: &Reader<'_>, crews: &[Crew]) -> Result<Option<usize>> {
         .ok_or_else(|| {
             let help = suggestion(name, crews.iter().map(|crew| crew.name.as_str()))
                 .unwrap_or_else(|| format!("add a crew: [[crew]] name = \"{name}\""));
-            ScenarioError::at(
-                &item.origin,
-                format!("there is no crew `{name}`"),
-                "unknown crew",
-            )
-            .help(help)
+            item.error(format!("there is no crew `{name}`"), "unknown crew")
+                .help(help)
         })?;
     Ok(Some(index))
 }

@@ -3,7 +3,7 @@
 use super::traffic::{factor, percent, positive_s};
 use crate::automaton::{MAX_NODES, Nanos};
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::load::LoadSettings;
 use crate::scenario::parameters::located_set;
 use crate::scenario::reader::{self, Reader};
@@ -25,12 +25,10 @@ pub(super) fn clients(
         .item("cancels")
         .filter(|_| wastes_work && !has_timeout)
     {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "`cancels = false` needs a `timeout`: without one no client gives up",
-            "no timeout",
-        )
-        .help("add the clients' timeout to the demand, e.g. timeout = \"1s\""));
+        let message = "`cancels = false` needs a `timeout`: without one no client gives up";
+        return Err(item
+            .error(message, "no timeout")
+            .help("add the clients' timeout to the demand, e.g. timeout = \"1s\""));
     }
     Ok(Clients {
         latency: table.item("latency").map(latency).transpose()?,
@@ -68,12 +66,12 @@ fn latency(item: &Item) -> Result<LatencyObjective> {
         Some((share, under_s)) if share > 0.0 && share < 1.0 && under_s > 0.0 => {
             Ok(LatencyObjective { under_s, share })
         }
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "a latency objective needs a share between 0 and 100%, and a time",
-            "invalid objective",
-        )
-        .help("write e.g. latency = \"99% under 300ms\"")),
+        _ => {
+            let message = "a latency objective needs a share between 0 and 100%, and a time";
+            Err(item
+                .error(message, "invalid objective")
+                .help("write e.g. latency = \"99% under 300ms\""))
+        }
     }
 }
 
@@ -91,12 +89,10 @@ fn retry(item: &Item) -> Result<Retry> {
     };
     table.finish()?;
     if retry.intervals(0.0).any(|[_, wait]| wait > MAX_BACKOFF_S) {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "the wait before the last attempt would be longer than 30 days",
-            "the backoff grows with each attempt",
-        )
-        .help("allow fewer attempts, or set multiplier = 1 for a constant backoff"));
+        let message = "the wait before the last attempt would be longer than 30 days";
+        return Err(item
+            .error(message, "the backoff grows with each attempt")
+            .help("allow fewer attempts, or set multiplier = 1 for a constant backoff"));
     }
     Ok(retry)
 }

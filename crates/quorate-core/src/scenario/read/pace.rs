@@ -35,12 +35,11 @@ fn rule(item: &Item) -> Result<PaceRule> {
         (None, Some(test)) => Applies::If(condition(test)?),
         (None, None) => Applies::Always,
         (Some(_), Some(test)) => {
-            return Err(ScenarioError::at(
-                &test.origin,
-                "a rate multiplier takes `in` (which nodes) or `if` (when), not both",
-                "remove one of the two",
-            )
-            .help("write two rules: the factors of all rules that apply are multiplied"));
+            let message = "a rate multiplier takes `in` (which nodes) or `if` (when), not both";
+            return Err(
+                ScenarioError::at(&test.origin, message, "remove one of the two")
+                    .help("write two rules: the factors of all rules that apply are multiplied"),
+            );
         }
     };
     let rule = PaceRule {
@@ -68,11 +67,8 @@ pub fn times(item: &Item) -> Result<FactorSpec> {
         if (0.0..=MAX_MULTIPLIER).contains(&number) {
             return Ok(FactorSpec::Number(number));
         }
-        return Err(ScenarioError::at(
-            &item.origin,
-            format!("a rate multiplier of {number} is out of range"),
-            format!("must be between 0 and {MAX_MULTIPLIER:e}"),
-        ));
+        let message = format!("a rate multiplier of {number} is out of range");
+        return Err(item.error(message, format!("must be between 0 and {MAX_MULTIPLIER:e}")));
     };
     let count = |part: &str, offset: usize| {
         expression::parse_count(part).map_err(|error| {

@@ -54,9 +54,7 @@ fn notice(table: &Reader<'_>, context: &ReadContext<'_>) -> Result<Notice> {
             delay::distribution(notices, context.files).map(Notice::After)
         }
         (None, Some(item)) => delay::interval(item, context.files).map(Notice::Looking),
-        (Some(_), Some(item)) => Err(ScenarioError::at(
-            &item.origin,
-            "an operator takes `notices` (detection time) or `looks` (inspection interval), not both",
+        (Some(_), Some(item)) => Err(item.error("an operator takes `notices` (detection time) or `looks` (inspection interval), not both",
             "remove one of the two",
         )),
     }
@@ -68,19 +66,20 @@ fn target(table: &Reader<'_>, (protocols, coverages, processes): Targets<'_>) ->
     };
     let name = reader::text(item)?;
     if let Some(other) = table.item("protocol") {
-        return Err(ScenarioError::at(
-            &other.origin,
-            "an operator acts on a `process` or on a `protocol`, not both",
-            "remove one of the two",
-        ));
+        let message = "an operator acts on a `process` or on a `protocol`, not both";
+        return Err(other.error(message, "remove one of the two"));
     }
     if processes.iter().any(|spec| spec.name == name) {
         return Ok(Target::Process(name.to_owned()));
     }
     let names = processes.iter().map(|spec| spec.name.as_str());
-    let message = format!("there is no process `{name}`");
-    Err(ScenarioError::at(&item.origin, message, "unknown process")
-        .maybe_help(suggestion(name, names)))
+    Err(ScenarioError::no_such(
+        &item.origin,
+        "process",
+        name,
+        "unknown process",
+        names,
+    ))
 }
 
 fn protocol(
@@ -99,12 +98,9 @@ fn protocol(
     }
     let help = suggestion(name, names)
         .unwrap_or_else(|| format!("an operator acts on a protocol: add [protocol.{name}]"));
-    Err(ScenarioError::at(
-        &item.origin,
-        format!("there is no protocol `{name}` here"),
-        "unknown",
-    )
-    .help(help))
+    Err(item
+        .error(format!("there is no protocol `{name}` here"), "unknown")
+        .help(help))
 }
 
 /// Refuses a scenario with more moving parts than a model can have.

@@ -143,12 +143,9 @@ fn time_limit(item: &Item) -> Result<Option<Nanos>> {
     if limit > Nanos::ZERO {
         return Ok(Some(limit));
     }
-    Err(ScenarioError::at(
-        &item.origin,
-        "a timeout of zero would kill the process at once",
-        "zero",
-    )
-    .help("write \"infinity\" for no limit"))
+    Err(item
+        .error("a timeout of zero would kill the process at once", "zero")
+        .help("write \"infinity\" for no limit"))
 }
 
 type Tables<'a> = [(&'a str, &'a Origin, &'a Item)];
@@ -258,14 +255,11 @@ pub fn protocols(
     for (name, origin, item) in named_tables(reader, "protocol")? {
         names.claim(name, origin, "a protocol")?;
         let Value::Table(table) = &item.value else {
-            return Err(ScenarioError::at(
-                &item.origin,
-                format!("protocol `{name}` must be a table"),
-                "not a table",
-            )
-            .help(format!(
-                "write [protocol.{name}], with kind = \"...\" on the next line"
-            )));
+            return Err(item
+                .error(format!("protocol `{name}` must be a table"), "not a table")
+                .help(format!(
+                    "write [protocol.{name}], with kind = \"...\" on the next line"
+                )));
         };
         let kinds = || {
             context
@@ -275,12 +269,8 @@ pub fn protocols(
         };
         let kind_item = table.get("kind").ok_or_else(|| {
             let help = suggestion("", kinds()).unwrap_or_default();
-            ScenarioError::at(
-                origin,
-                format!("protocol `{name}` needs `kind`"),
-                "`kind` is missing here",
-            )
-            .help(help)
+            let message = format!("protocol `{name}` needs `kind`");
+            ScenarioError::at(origin, message, "`kind` is missing here").help(help)
         })?;
         let kind = reader::text(kind_item)?;
         let (rules, defaults) = context
@@ -294,12 +284,13 @@ pub fn protocols(
                     .find(|(_, model)| presets(model).any(|preset| preset == kind))
             })
             .ok_or_else(|| {
-                ScenarioError::at(
+                ScenarioError::no_such(
                     &kind_item.origin,
-                    format!("there is no protocol `{kind}`"),
+                    "protocol",
+                    kind,
                     "unknown protocol",
+                    kinds(),
                 )
-                .maybe_help(suggestion(kind, kinds()))
             })?;
         let defaults = document::parse(&format!("models/{rules}/parameters.toml"), defaults)?;
         let description = crate::data::parameters::of(rules);

@@ -4,7 +4,6 @@ use super::{ReadContext, environment, vm_tables};
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{self, Entry, Item, Table, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError, SourceText};
-use crate::scenario::nearest::suggestion;
 use crate::scenario::range::{self, Range, Scores};
 use crate::scenario::rate_sources::{RateBasis, RateSource, RateSources};
 use crate::scenario::reader::{self, Reader};
@@ -382,12 +381,16 @@ fn find_text(
     let bytes = context.files.bytes(name, is_typed);
     match bytes.and_then(|bytes| encoding::text_of(name, bytes)) {
         Ok(text) => Ok((name.to_owned(), text)),
-        Err(why) => Err(ScenarioError::at(
-            origin,
-            format!("there is no failure profile `{name}`"),
-            format!("not built in; {why}"),
-        )
-        .maybe_help(suggestion(name, library::profile_names()))),
+        Err(why) => {
+            let (label, names) = (format!("not built in; {why}"), library::profile_names());
+            Err(ScenarioError::no_such(
+                origin,
+                "failure profile",
+                name,
+                &label,
+                names,
+            ))
+        }
     }
 }
 

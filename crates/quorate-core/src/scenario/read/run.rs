@@ -2,7 +2,7 @@
 
 use crate::automaton::Nanos;
 use crate::scenario::RunSettings;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::reader::{self, Reader};
 
 /// The longest horizon of one replication, in years.
@@ -44,11 +44,8 @@ pub fn settings(reader: &Reader<'_>, vms: usize) -> Result<RunSettings> {
     if let Some(item) = table.item("confidence") {
         run.confidence = reader::share(item)?;
         if !(0.5..=0.9999).contains(&run.confidence) {
-            return Err(ScenarioError::at(
-                &item.origin,
-                format!("a confidence level of {} is out of range", run.confidence),
-                "must be between 0.5 and 0.9999",
-            ));
+            let message = format!("a confidence level of {} is out of range", run.confidence);
+            return Err(item.error(message, "must be between 0.5 and 0.9999"));
         }
     }
     if let Some(n) = table.integer_if_any("max_events", 1, 1_000_000_000_000)? {
@@ -65,9 +62,7 @@ pub fn recovery_deadline(reader: &Reader<'_>) -> Result<Nanos> {
     };
     let deadline = reader::duration(item)?;
     if deadline > MAX_DEADLINE {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "`recovery_deadline` must be at most 24 h",
+        return Err(item.error("`recovery_deadline` must be at most 24 h",
             "too long",
         )
         .help(
@@ -81,9 +76,7 @@ fn times(table: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
     if let Some(item) = table.item("horizon") {
         run.horizon = reader::duration(item)?;
         if run.horizon == Nanos::ZERO || run.horizon.years() > MAX_HORIZON_YEARS {
-            return Err(ScenarioError::at(
-                &item.origin,
-                "`horizon`, the simulated time of one run, must be above zero and at most 200 years",
+            return Err(item.error("`horizon`, the simulated time of one run, must be above zero and at most 200 years",
                 "out of range",
             )
             .help("for more simulated time, increase `replications` (the number of runs)"));
@@ -92,12 +85,10 @@ fn times(table: &Reader<'_>, run: &mut RunSettings) -> Result<()> {
     if let Some(item) = table.item("warm_up") {
         run.warm_up = reader::duration(item)?;
         if run.warm_up.years() + run.horizon.years() > MAX_TOTAL_YEARS {
-            return Err(ScenarioError::at(
-                &item.origin,
-                "`warm_up` and `horizon` together must not exceed 250 years",
-                "too long",
-            )
-            .help("a few times the longest repair time is enough; the default is no warm-up"));
+            let message = "`warm_up` and `horizon` together must not exceed 250 years";
+            return Err(item
+                .error(message, "too long")
+                .help("a few times the longest repair time is enough; the default is no warm-up"));
         }
     }
     Ok(())

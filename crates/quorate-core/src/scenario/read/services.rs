@@ -66,12 +66,9 @@ pub fn services_and_tallies(
     let mut tallies = Vec::new();
     for (name, origin, item) in named_tables(reader, "tally")? {
         if services.iter().any(|service| service.name == name) {
-            return Err(ScenarioError::at(
-                origin,
-                format!("`{name}` names both a service and a tally"),
-                "the tally",
-            )
-            .help("rename the tally: results are listed by name"));
+            let message = format!("`{name}` names both a service and a tally");
+            return Err(ScenarioError::at(origin, message, "the tally")
+                .help("rename the tally: results are listed by name"));
         }
         tallies.push(tally(name, item)?);
     }
@@ -80,9 +77,10 @@ pub fn services_and_tallies(
         let origin = ["tally", "service"]
             .iter()
             .find_map(|key| last_origin(reader, key));
+        let message = format!("too many services and tallies: {total}");
         return Err(ScenarioError::at(
             origin.unwrap_or(reader.origin()),
-            format!("too many services and tallies: {total}"),
+            message,
             format!("the limit is {MAX_MEASURES} in total"),
         ));
     }
@@ -116,7 +114,8 @@ pub(super) fn marked(reader: &Reader<'_>) -> Result<Option<String>> {
             && let Some(first) = main.replace(name.to_owned())
         {
             let message = format!("both `{first}` and `{name}` are marked as the main service");
-            return Err(ScenarioError::at(&item.origin, message, "the second")
+            return Err(item
+                .error(message, "the second")
                 .help("write main = false in one of them"));
         }
     }
@@ -143,7 +142,8 @@ pub(super) fn targets(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
         let target = reader::share(item)?;
         if target <= 0.0 || target >= 1.0 {
             let message = "an availability target must be above 0% and below 100%";
-            return Err(ScenarioError::at(&item.origin, message, "out of range")
+            return Err(item
+                .error(message, "out of range")
                 .help("write the availability that the service must reach, e.g. \"99.9%\""));
         }
         targets.insert(name.to_owned(), target);
@@ -278,8 +278,7 @@ fn tally(name: &str, item: &Item) -> Result<TallySpec> {
 /// The arrival rate for Little's law.
 fn flow(item: &Item) -> Result<f64> {
     match reader::rate(item)? {
-        0.0 => Err(ScenarioError::at(
-            &item.origin,
+        0.0 => Err(item.error(
             "the arrival rate must be positive to give a mean time in the system",
             "zero",
         )),
@@ -298,18 +297,11 @@ pub fn claims(reader: &Reader<'_>) -> Result<Vec<Claim>> {
         let id_item = table.required("id")?;
         let id = reader::text(id_item)?.to_owned();
         if id.is_empty() || id.len() > MAX_ID || id.chars().any(char::is_control) {
-            return Err(ScenarioError::at(
-                &id_item.origin,
-                "a claim id must be one short line",
-                format!("1 to {MAX_ID} bytes"),
-            ));
+            let message = "a claim id must be one short line";
+            return Err(id_item.error(message, format!("1 to {MAX_ID} bytes")));
         }
         if claims.iter().any(|claim| claim.id == id) {
-            return Err(ScenarioError::at(
-                &id_item.origin,
-                format!("two claims have the id `{id}`"),
-                "duplicate",
-            ));
+            return Err(id_item.error(format!("two claims have the id `{id}`"), "duplicate"));
         }
         let text = table.text("text")?.to_owned();
         claims.push(Claim { id, text });

@@ -2,7 +2,7 @@
 
 use crate::automaton::Nanos;
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::peaks::{Peak, Returns};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::series::HOURS_OF_WEEK;
@@ -45,8 +45,7 @@ pub(super) fn traffic(table: &Reader<'_>) -> Result<Traffic> {
 pub(super) fn positive_s(item: &Item) -> Result<f64> {
     match reader::duration_s(item)? {
         seconds if seconds >= 1e-6 => Ok(seconds),
-        _ => Err(ScenarioError::at(
-            &item.origin,
+        _ => Err(item.error(
             "this duration must be greater than zero",
             "at least a microsecond",
         )),
@@ -70,7 +69,7 @@ pub(super) fn factor(item: &Item, allowed: RangeInclusive<f64>) -> Result<f64> {
         .ok_or_else(|| {
             let (low, high) = allowed.into_inner();
             let label = format!("must be a number or percentage from {low} to {high}");
-            ScenarioError::at(&item.origin, "this value is out of range", label)
+            item.error("this value is out of range", label)
         })
 }
 
@@ -83,16 +82,14 @@ pub(super) fn grown(table: &Reader<'_>, traffic: &Traffic) -> Result<f64> {
     let factor = traffic.growth.map(|growth| libm::pow(growth, years));
     match factor {
         Some(factor) if (1.0 / MAX_FACTOR..=MAX_FACTOR).contains(&factor) => Ok(factor),
-        Some(factor) => Err(ScenarioError::at(
-            &item.origin,
+        Some(factor) => Err(item.error(
             format!("by then the demand would be {factor:.1e} times today's"),
             "too far ahead",
         )),
         None if table.item("peaks").is_some() => Ok(1.0),
-        None => Err(
-            ScenarioError::at(&item.origin, "`after` needs a growth rate", "no growth")
-                .help("add e.g. growth = \"40%/y\" to [load]"),
-        ),
+        None => Err(item
+            .error("`after` needs a growth rate", "no growth")
+            .help("add e.g. growth = \"40%/y\" to [load]")),
     }
 }
 
@@ -108,11 +105,8 @@ fn peak(item: &Item) -> Result<Peak> {
     if let Some((every, item)) = every.zip(table.item("every"))
         && (every <= peak.lasts || every.seconds() < MIN_PERIOD_S)
     {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "this peak recurs too often",
-            "must be longer than `for`, and at least a minute",
-        ));
+        let message = "this peak recurs too often";
+        return Err(item.error(message, "must be longer than `for`, and at least a minute"));
     }
     table.finish()?;
     Ok(peak)
@@ -132,17 +126,17 @@ pub(super) fn week(item: &Item, day: &[f64]) -> Result<Vec<f64>> {
     };
     let mean = weights.iter().sum::<f64>() / weights.len() as f64;
     if ![DAYS, HOURS_OF_WEEK].contains(&weights.len()) || mean == 0.0 {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a weekly profile needs 7 daily or 168 hourly values from Monday, not all zero",
-            format!("{} numbers", weights.len()),
-        )
-        .help("or give the weekend's share of a weekday: week = { weekend = 0.5 }"));
+        let message =
+            "a weekly profile needs 7 daily or 168 hourly values from Monday, not all zero";
+        return Err(item
+            .error(message, format!("{} numbers", weights.len()))
+            .help("or give the weekend's share of a weekday: week = { weekend = 0.5 }"));
     }
     if weights.len() == HOURS_OF_WEEK {
         if day.len() > 1 {
             let message = "a week of 168 hours already has a daily shape";
-            return Err(ScenarioError::at(&item.origin, message, "hourly values")
+            return Err(item
+                .error(message, "hourly values")
                 .help("remove `day`, or give `week` one value for each day"));
         }
         return Ok(weights.iter().map(|weight| weight / mean).collect());

@@ -64,17 +64,16 @@ fn outcomes(table: &Reader<'_>, counters: &[CounterSpec]) -> Result<Vec<OutcomeS
             changes: changes(item, counters)?,
         }]),
         (None, Some(item)) => weighted_outcomes(item, counters),
-        (Some(_), Some(item)) => Err(ScenarioError::at(
-            &item.origin,
+        (Some(_), Some(item)) => Err(item.error(
             "a transition has `changes` or `outcomes`, not both",
             "remove one of the two",
         )),
-        (None, None) => Err(ScenarioError::at(
-            table.origin(),
-            "a transition needs `changes` or `outcomes`",
-            "`changes` is missing here",
-        )
-        .help("write e.g. changes = { customers = 1 }, or `outcomes` for a random choice")),
+        (None, None) => {
+            let message = "a transition needs `changes` or `outcomes`";
+            Err(table
+                .error(message, "`changes` is missing here")
+                .help("write e.g. changes = { customers = 1 }, or `outcomes` for a random choice"))
+        }
     }
 }
 
@@ -91,23 +90,16 @@ fn weighted_outcomes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<Outcom
         specs.push(OutcomeSpec { weight, changes });
     }
     if specs.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a transition needs at least one outcome",
-            "empty",
-        ));
+        return Err(item.error("a transition needs at least one outcome", "empty"));
     }
     Ok(specs)
 }
 
 fn changes(item: &Item, counters: &[CounterSpec]) -> Result<Vec<(usize, i64)>> {
     let Value::Table(table) = &item.value else {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "`changes` must be a table of counters",
-            "not a table",
-        )
-        .help("write e.g. changes = { customers = 1, servers = -1 }"));
+        return Err(item
+            .error("`changes` must be a table of counters", "not a table")
+            .help("write e.g. changes = { customers = 1, servers = -1 }"));
     };
     let entries = table.entries.iter();
     entries
@@ -124,11 +116,7 @@ fn counter_named(name: &str, origin: &Origin, counters: &[CounterSpec]) -> Resul
     names().position(|other| other == name).ok_or_else(|| {
         let help = suggestion(name, names())
             .unwrap_or_else(|| format!("add a counter: [counter.{name}] limit = 10"));
-        ScenarioError::at(
-            origin,
-            format!("there is no counter `{name}`"),
-            "unknown counter",
-        )
-        .help(help)
+        let message = format!("there is no counter `{name}`");
+        ScenarioError::at(origin, message, "unknown counter").help(help)
     })
 }

@@ -103,7 +103,7 @@ fn tables<'a>(reader: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
 fn storage(table: &Reader<'_>, name: String, context: &ReadContext<'_>) -> Result<Dependency> {
     if let Some(item) = table.item("nodes") {
         let message = "a storage component has no `nodes`";
-        return Err(ScenarioError::at(&item.origin, message, "does not apply").help(format!(
+        return Err(item.error(message, "does not apply").help(format!(
             "write storage = \"{name}\" in a group of VMs, or any(component.{name}) in a service"
         )));
     }
@@ -126,12 +126,10 @@ fn component(
 ) -> Result<Component> {
     let battery_item = table.item("battery");
     if let (ComponentKind::Switch, Some(item)) = (kind, battery_item) {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a battery covers a power outage, not a switch failure",
-            "does not apply",
-        )
-        .help("give the battery to a component of kind \"power\" or \"site\""));
+        let message = "a battery covers a power outage, not a switch failure";
+        return Err(item
+            .error(message, "does not apply")
+            .help("give the battery to a component of kind \"power\" or \"site\""));
     }
     Ok(Component {
         name,
@@ -192,9 +190,7 @@ fn shock(
             },
         },
         _ => {
-            return Err(ScenarioError::at(
-                table.origin(),
-                "a correlated failure needs either `every` (the time between events) or `rate_per_node`, and not both",
+            return Err(table.error("a correlated failure needs either `every` (the time between events) or `rate_per_node`, and not both",
                 "this [[shock]]",
             ));
         }
@@ -203,9 +199,7 @@ fn shock(
         (Some(item), None) => Hits::Each(reader::share(item)?),
         (None, Some(item)) => Hits::Sizes(sizes(item, nodes.len())?),
         _ => {
-            return Err(ScenarioError::at(
-                table.origin(),
-                "a correlated failure needs either `hits` (a probability for each node) or `sizes`, and not both",
+            return Err(table.error("a correlated failure needs either `hits` (a probability for each node) or `sizes`, and not both",
                 "this [[shock]]",
             )
             .help("write hits = \"50%\", or sizes = [{ nodes = 2, weight = 0.9 }, { nodes = [3, 5], weight = 0.1 }]"));
@@ -234,11 +228,7 @@ pub(super) fn sizes(item: &Item, reach: usize) -> Result<Vec<(usize, f64)>> {
         }
     }
     if weights.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "at least one size is needed",
-            "empty",
-        ));
+        return Err(item.error("at least one size is needed", "empty"));
     }
     Ok(weights.into_iter().collect())
 }
@@ -251,12 +241,9 @@ fn size_range(item: &Item) -> Result<(usize, usize)> {
     };
     match ends.as_slice() {
         [low, high] if size(low)? <= size(high)? => Ok((size(low)?, size(high)?)),
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "a size range must be [smallest, largest]",
-            "not a range",
-        )
-        .help("write nodes = [4, 5]")),
+        _ => Err(item
+            .error("a size range must be [smallest, largest]", "not a range")
+            .help("write nodes = [4, 5]")),
     }
 }
 
@@ -272,9 +259,7 @@ fn split(table: &Reader<'_>, resolver: &NodeNames<'_>) -> Result<Split> {
         }
         (None, Some(item)) => (item, reader::list_up_to(item, MAX_NODES)?),
         _ => {
-            return Err(ScenarioError::at(
-                table.origin(),
-                "a partition needs either `split` (\"one_node\" or \"halves\") or `groups`, and not both",
+            return Err(table.error("a partition needs either `split` (\"one_node\" or \"halves\") or `groups`, and not both",
                 "this partition",
             ));
         }
@@ -287,21 +272,15 @@ fn split(table: &Reader<'_>, resolver: &NodeNames<'_>) -> Result<Split> {
             .find(|member| sides.iter().any(|other| other.contains(member)))
         {
             let name = &resolver.nodes[*twice].name;
-            return Err(ScenarioError::at(
-                &group.origin,
-                format!("`{name}` is in two groups"),
-                "duplicate",
-            ));
+            let message = format!("`{name}` is in two groups");
+            return Err(ScenarioError::at(&group.origin, message, "duplicate"));
         }
         sides.push(members);
     }
     if sides.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "a partition needs at least one group",
-            "empty",
-        )
-        .help("nodes that are not listed form one more group; clients reach the first group"));
+        return Err(item
+            .error("a partition needs at least one group", "empty")
+            .help("nodes that are not listed form one more group; clients reach the first group"));
     }
     Ok(Split::Groups(sides))
 }

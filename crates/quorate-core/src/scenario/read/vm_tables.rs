@@ -2,7 +2,7 @@
 
 use crate::automaton::Distribution;
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::reader::Reader;
 use crate::sort::Sort;
 
@@ -54,6 +54,6 @@ pub(super) fn check_keys(table: &Reader<'_>) -> Result<()> {
     };
     misplaced.first().map_or(Ok(()), |(key, item)| {
         let message = format!("`{key}` applies only to {kind}");
-        Err(ScenarioError::at(&item.origin, message, "does not apply").help(help))
+        Err(item.error(message, "does not apply").help(help))
     })
 }

@@ -125,7 +125,8 @@ fn physical_nodes(item: &Item, resolver: &NodeNames<'_>, machines: usize) -> Res
         None => Ok(hosts),
         Some(vm) => {
             let message = format!("`{}` is a virtual machine", resolver.nodes[*vm].name);
-            Err(ScenarioError::at(&item.origin, message, "cannot be a host")
+            Err(item
+                .error(message, "cannot be a host")
                 .help("name a group without `hosts`; nested virtualisation is not modelled"))
         }
     }
@@ -139,8 +140,7 @@ fn resources(table: &Reader<'_>, factors: [f64; 2], unstated: u64) -> Result<Res
         };
         let amount = (read(item)? * factor).round();
         if !(1.0..=MAX_AMOUNT).contains(&amount) {
-            let error =
-                ScenarioError::at(&item.origin, "this size is not possible", "out of range");
+            let error = item.error("this size is not possible", "out of range");
             return Err(error.help("write e.g. memory = \"64GiB\" and cores = 16"));
         }
         Ok(amount as u64)
@@ -162,7 +162,7 @@ fn offered(table: &Reader<'_>) -> Result<Resources> {
             };
             if table.item(key).is_none() {
                 let message = format!("these nodes have no `{key}` to overcommit");
-                let error = ScenarioError::at(&item.origin, message, "no effect");
+                let error = item.error(message, "no effect");
                 return Err(error.help(format!("add `{key}` to this table")));
             }
             *factor = reader::positive(item)?;
@@ -185,10 +185,9 @@ fn vm_group(
         (None, Some(item)) => manager(item, &hosts, scenario)?,
         (Some(_), Some(item)) => {
             let message = "`manager` and `restart_after` both say when a VM is restarted";
-            return Err(
-                ScenarioError::at(&item.origin, message, "set a second time")
-                    .help("keep one of them"),
-            );
+            return Err(item
+                .error(message, "set a second time")
+                .help("keep one of them"));
         }
     };
     let anti_affinity = table.word_if_any("anti_affinity", &ANTI_AFFINITIES)?;
@@ -228,7 +227,8 @@ fn replication_interval(table: &Reader<'_>) -> Result<Option<Nanos>> {
     match table.item("replicate_every") {
         Some(item) if interval == Some(Nanos::ZERO) || table.item("storage").is_some() => {
             let message = "`replicate_every` needs local disks and an interval above zero";
-            Err(ScenarioError::at(&item.origin, message, "here")
+            Err(item
+                .error(message, "here")
                 .help("write e.g. replicate_every = \"15min\", without `storage`"))
         }
         _ => Ok(interval),
@@ -247,11 +247,12 @@ fn manager(item: &Item, hosts: &[usize], scenario: &Scenario) -> Result<(Restart
             "name the [protocol.NAME] of a cluster manager, or write e.g. restart_after = \"2min\""
                 .to_owned()
         });
-        return Err(ScenarioError::at(&item.origin, message, "unknown").help(help));
+        return Err(item.error(message, "unknown").help(help));
     };
     if let Some(host) = hosts.iter().find(|host| !protocol.nodes.contains(host)) {
         let message = format!("`{name}` does not run on `{}`", scenario.nodes[*host].name);
-        return Err(ScenarioError::at(&item.origin, message, "not on all hosts")
+        return Err(item
+            .error(message, "not on all hosts")
             .help(format!("add the hosts to `on` of [protocol.{name}]")));
     }
     let has_value = |(path, value): (&String, &toml::Value)| {
@@ -277,7 +278,7 @@ fn storage_of(item: &Item, scenario: &Scenario) -> Result<LocatedSet> {
         || scenario.nodes.iter().any(|node| node.name == name)
     {
         let message = format!("`{name}` names nodes, so this storage would never fail");
-        return Err(ScenarioError::at(&item.origin, message, "not a storage").help(
+        return Err(item.error(message, "not a storage").help(
             "name a [[component]] of kind \"storage\", a [dependency.NAME] or a storage protocol",
         ));
     }

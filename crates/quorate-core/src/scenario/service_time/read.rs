@@ -30,11 +30,10 @@ impl ServiceTime {
         let (mean_s, shape) = match table.item("time") {
             Some(item) if matches!(item.value, Value::Table(_)) => {
                 if let Some(other) = variability {
-                    return Err(ScenarioError::at(
-                        &other.origin,
-                        "the percentiles in `time` already determine the variability",
-                        "remove this, or give only the mean as `time`",
-                    ));
+                    let message = "the percentiles in `time` already determine the variability";
+                    return Err(
+                        other.error(message, "remove this, or give only the mean as `time`")
+                    );
                 }
                 let (mean_s, shape) = measured(item)?;
                 (Some(mean_s), Some(shape))
@@ -59,9 +58,9 @@ fn gamma(item: &Item) -> Result<Option<Shape>> {
         let label = format!("must be from 0 to {MAX_VARIABILITY}");
         let help = "it is the standard deviation of the service time over its mean: \
                     0 for a constant time, 1 for an exponential one";
-        return Err(
-            ScenarioError::at(&item.origin, "`variability` is out of range", label).help(help),
-        );
+        return Err(item
+            .error("`variability` is out of range", label)
+            .help(help));
     }
     Ok((variability != 1.0).then(|| Shape::gamma(variability * variability)))
 }
@@ -84,14 +83,11 @@ fn share_of(key: &str) -> Option<f64> {
 fn time_s(item: &Item) -> Result<f64> {
     if matches!(item.value, Value::Table(_)) {
         let help = "a key with a decimal point needs quotes: write \"p99.9\" or p999";
-        return Err(
-            ScenarioError::at(&item.origin, "a percentile is a time", "a table").help(help),
-        );
+        return Err(item.error("a percentile is a time", "a table").help(help));
     }
     match reader::duration_s(item)? {
         seconds if seconds >= MIN_TIME_S => Ok(seconds),
-        _ => Err(ScenarioError::at(
-            &item.origin,
+        _ => Err(item.error(
             "a measured service time must be greater than zero",
             "leave out a percentile that is too short to measure",
         )),
@@ -155,25 +151,23 @@ fn measured(item: &Item) -> Result<(f64, Shape)> {
             (Percentiles(all).with_mean(mean_s)).map_err(|possible| {
                 let [min, max] = possible.map(|seconds| 1e3 * seconds);
                 let label = format!("they allow {min:.3} ms to {max:.3} ms");
-                ScenarioError::at(&mean.origin, "the mean does not fit the percentiles", label)
+                mean.error("the mean does not fit the percentiles", label)
                     .help("add a higher percentile, such as p999, or leave out the mean")
             })?
         }
         (&[only], Some((mean, mean_s))) => fit_lognormal(only, mean_s).ok_or_else(|| {
             let label = "no lognormal distribution has both";
-            ScenarioError::at(&mean.origin, "the mean does not fit the percentile", label)
+            mean.error("the mean does not fit the percentile", label)
                 .help("add a second percentile, such as p50")
         })?,
         _ => {
             let message = "`time` needs two percentiles, or one and the mean";
-            return Err(ScenarioError::at(&item.origin, message, "too few values").help(EXAMPLE));
+            return Err(item.error(message, "too few values").help(EXAMPLE));
         }
     };
     let variability = times.scv().sqrt();
     if variability > MAX_VARIABILITY {
-        return Err(ScenarioError::at(
-            &item.origin,
-            format!("these percentiles imply a variability of {variability:.0}"),
+        return Err(item.error(format!("these percentiles imply a variability of {variability:.0}"),
             format!("the limit is {MAX_VARIABILITY}"),
         )
         .help("add a higher percentile, such as p9999, or make the slow requests a service of their own"));

@@ -62,17 +62,11 @@ pub(super) fn varied(
         if inner.is_some_and(|range| range.item("from").is_none() && range.item("to").is_none()) {
             varied(&format!("{path}."), item, spreads)?;
         } else if spreads.iter().any(|(other, _)| *other == path) {
-            return Err(ScenarioError::at(
-                origin,
-                format!("`{path}` is varied twice"),
-                "again",
-            ));
+            let message = format!("`{path}` is varied twice");
+            return Err(ScenarioError::at(origin, message, "again"));
         } else if spreads.len() >= sobol_burley::NUM_DIMENSIONS as usize {
-            return Err(ScenarioError::at(
-                origin,
-                format!("a study can vary at most {} paths", spreads.len()),
-                "over the limit",
-            ));
+            let message = format!("a study can vary at most {} paths", spreads.len());
+            return Err(ScenarioError::at(origin, message, "over the limit"));
         } else {
             spreads.push((path, spread(item)?));
         }
@@ -87,16 +81,12 @@ fn spread(item: &Item) -> Result<Spread> {
         for item in items {
             let value = value(item);
             if !seen.insert(value.clone()) {
-                return Err(ScenarioError::at(&item.origin, "duplicate value", "again"));
+                return Err(item.error("duplicate value", "again"));
             }
             values.push(value);
         }
         if values.is_empty() {
-            return Err(ScenarioError::at(
-                &item.origin,
-                "this list is empty",
-                "needs at least one value",
-            ));
+            return Err(item.error("this list is empty", "needs at least one value"));
         }
         return Ok(Spread::List(values));
     }
@@ -116,11 +106,8 @@ fn spread(item: &Item) -> Result<Spread> {
         _ if unit == other => unit,
         _ => {
             let label = "`to` and `from` are different kinds of value";
-            return Err(ScenarioError::at(
-                &to.origin,
-                "both ends need the same kind of unit",
-                label,
-            ));
+            let message = "both ends need the same kind of unit";
+            return Err(ScenarioError::at(&to.origin, message, label));
         }
     };
     let is_log = reader.word_if_any("scale", &[("linear", false), ("log", true)])?;
@@ -152,11 +139,8 @@ fn spread(item: &Item) -> Result<Spread> {
 fn end(item: &Item, named: &str) -> Result<(f64, Unit)> {
     if !named.is_empty() {
         let number = axis::number_in(named, &value(item)).ok_or_else(|| {
-            ScenarioError::at(
-                &item.origin,
-                "both ends need the same kind of unit",
-                format!("`from` is in {named}"),
-            )
+            let message = "both ends need the same kind of unit";
+            item.error(message, format!("`from` is in {named}"))
         })?;
         return Ok((number, Unit::Named(named.to_owned())));
     }

@@ -83,12 +83,9 @@ fn limits(item: &Item, unit: &str) -> Result<[f64; 2]> {
     let number = |end: &Item| axis::number_in(unit, &value(end)).or(reader::number(end).ok());
     match Vec::from_iter(reader::list(item)?.iter().map(number))[..] {
         [Some(low), Some(high)] if low < high => Ok([low, high]),
-        _ => Err(ScenarioError::at(
-            &item.origin,
-            "limits are two values in ascending order",
-            "here",
-        )
-        .help("write them like the values on the axis, e.g. [0, \"2h\"]")),
+        _ => Err(item
+            .error("limits are two values in ascending order", "here")
+            .help("write them like the values on the axis, e.g. [0, \"2h\"]")),
     }
 }
 
@@ -106,12 +103,8 @@ fn check_map(item: &Item, study: &Study, axes: [Option<usize>; 3]) -> Result<()>
         return Ok(());
     }
     let help = "vary `nodes`, without `faults`, and name two other paths as `x` and `y`";
-    Err(ScenarioError::at(
-        &item.origin,
-        "a decision map chooses among sizes, over two other inputs",
-        "this figure",
-    )
-    .help(help))
+    let message = "a decision map chooses among sizes, over two other inputs";
+    Err(item.error(message, "this figure").help(help))
 }
 
 fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
@@ -123,8 +116,7 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
                 let index = path(item)?;
                 match study.dimensions[index].values.len() {
                     count if count <= max => Ok(index),
-                    count => Err(ScenarioError::at(
-                        &item.origin,
+                    count => Err(item.error(
                         format!("`{key}` takes a path with at most {max} values"),
                         format!("this has {count}"),
                     )),
@@ -166,7 +158,7 @@ fn spec(reader: &Reader<'_>, item: &Item, study: &Study) -> Result<FigureSpec> {
         Some("heat" | "map") if study.is_sampled => {
             let message = "a map needs a full grid";
             let help = "for samples, use `by` or `panels` instead of `y`";
-            return Err(ScenarioError::at(&item.origin, message, "this figure").help(help));
+            return Err(item.error(message, "this figure").help(help));
         }
         Some("heat" | "map") => FigureKind::Heat {
             x: path(reader.required("x")?)?,
@@ -226,12 +218,8 @@ fn index_of(path: &str, origin: &Origin, study: &Study) -> Result<usize> {
         .position(|other| other == path)
         .ok_or_else(|| {
             let help = suggestion(path, study.dimensions.iter().map(|dim| &dim.path));
-            ScenarioError::at(
-                origin,
-                format!("the study does not vary `{path}`"),
-                "unknown",
-            )
-            .maybe_help(help)
+            let message = format!("the study does not vary `{path}`");
+            ScenarioError::at(origin, message, "unknown").maybe_help(help)
         })
 }
 
@@ -245,7 +233,8 @@ fn fixed(item: &Item, study: &Study) -> Result<Vec<(usize, u32)>> {
         };
         let Some(index) = values.iter().position(matches) else {
             let message = format!("`{name}` is never {wanted} in this study");
-            return Err(ScenarioError::at(&item.origin, message, "unknown")
+            return Err(item
+                .error(message, "unknown")
                 .maybe_help(suggestion(&wanted, values.iter())));
         };
         at.push((path, index as u32));
@@ -262,11 +251,7 @@ fn costs(item: &Item, study: &Study) -> Result<Vec<f64>> {
                 .ok()
                 .filter(|cost| cost.is_finite())
                 .ok_or_else(|| {
-                    ScenarioError::at(
-                        &item.origin,
-                        format!("the cost of point {point} is not a number"),
-                        "here",
-                    )
+                    item.error(format!("the cost of point {point} is not a number"), "here")
                 })
         })
         .collect()

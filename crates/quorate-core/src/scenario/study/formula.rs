@@ -3,7 +3,7 @@
 
 use super::Dimension;
 use crate::scenario::document::Item;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::{reader, units};
 use minijinja::{Environment, UndefinedBehavior, Value};
 use std::collections::BTreeMap;
@@ -24,18 +24,15 @@ pub(super) fn at_points(
             "use numbers and the paths that the study varies: {}",
             paths.join(", ")
         );
-        ScenarioError::at(
-            &item.origin,
-            format!("this is not a valid {what}: {error}"),
-            "here",
-        )
-        .help(help)
+        item.error(format!("this is not a valid {what}: {error}"), "here")
+            .help(help)
     };
     let text = reader::text(item)?;
     let length = text.chars().count();
     if length > MAX_LENGTH {
         let message = format!("this {what} has {length} characters; the limit is {MAX_LENGTH}");
-        return Err(ScenarioError::at(&item.origin, message, "too long")
+        return Err(item
+            .error(message, "too long")
             .help("test many values at once with `PATH in [1, 2, 3]`, or split the study"));
     }
     let written = with_variables(text, &paths);

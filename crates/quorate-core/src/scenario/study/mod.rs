@@ -196,11 +196,7 @@ impl Study {
         reader.finish()?;
         if points.is_empty() {
             let message = "the study has no points";
-            return Err(ScenarioError::at(
-                &item.origin,
-                message,
-                "nothing to compute",
-            ));
+            return Err(item.error(message, "nothing to compute"));
         }
         let mut study = Study {
             name: title,
@@ -300,12 +296,8 @@ fn measures(item: &Item, possible: &[&'static str]) -> Result<Vec<&'static str>>
             .copied()
             .find(|other| *other == name)
             .ok_or_else(|| {
-                ScenarioError::at(
-                    &item.origin,
-                    format!("there is no measure `{name}`"),
-                    "unknown",
-                )
-                .help(format!("this study has {}", possible.join(", ")))
+                item.error(format!("there is no measure `{name}`"), "unknown")
+                    .help(format!("this study has {}", possible.join(", ")))
             })
     };
     names(item)?.into_iter().map(look_up).collect()
@@ -314,11 +306,7 @@ fn measures(item: &Item, possible: &[&'static str]) -> Result<Vec<&'static str>>
 fn names(item: &Item) -> Result<Vec<String>> {
     let texts = reader::texts(item)?;
     if texts.is_empty() {
-        return Err(ScenarioError::at(
-            &item.origin,
-            "this list is empty",
-            "needs at least one value",
-        ));
+        return Err(item.error("this list is empty", "needs at least one value"));
     }
     let mut seen = std::collections::HashSet::new();
     if let Some((_, origin)) = texts.iter().find(|(text, _)| !seen.insert(*text)) {

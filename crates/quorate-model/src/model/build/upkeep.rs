@@ -91,9 +91,10 @@ impl<const W: usize> Builder<'_, W> {
             let mut reads = Vec::new();
             of.signals(&mut reads);
             if reads.is_empty() || reads.contains(&signals.serving) {
+                let message = format!("`of` of `{}` must name a signal", spec.name);
                 return Err(ScenarioError::at(
                     &spec.of.origin,
-                    format!("`of` of `{}` must name a signal", spec.name),
+                    message,
                     "there is no failover to cover",
                 )
                 .help("name the signal of the active node, e.g. of = \"vip\""));

@@ -241,11 +241,9 @@ impl<const W: usize> Drbd<W> {
             return Err(params.error("protocol", message));
         }
         if params.set("primary")?.is_none() {
+            let message = format!("nothing promotes a node of `{name}` to primary");
             return Err(params
-                .error(
-                    "primary",
-                    format!("nothing promotes a node of `{name}` to primary"),
-                )
+                .error("primary", message)
                 .help("name the nodes that are promoted, e.g. primary = \"crm.DRBD.promoted\""));
         }
         let settings = Settings::read(ctx, registry)?;

@@ -23,7 +23,6 @@ use crate::automaton::{
 use crate::protocol::daemons::Daemons;
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::error::{Result, ScenarioError};
-use crate::scenario::nearest::suggestion;
 use crate::scenario::reader::{self, Reader};
 use crate::world::WorldSignals;
 use crate::world::process::ProcessSignals;
@@ -102,15 +101,12 @@ fn locations<const W: usize>(
         "a table of locations by node",
     )?;
     for (key, origin, item) in table.entries() {
-        let mut all = registry.all_nodes().iter();
-        let node = all.find(|node| registry.node_name(*node) == key);
-        let node = node.ok_or_else(|| {
+        let node = registry.node_named(key).ok_or_else(|| {
             let names = registry
                 .all_nodes()
                 .iter()
                 .map(|node| registry.node_name(node));
-            ScenarioError::at(origin, format!("there is no node `{key}`"), "unknown node")
-                .maybe_help(suggestion(key, names))
+            ScenarioError::no_such(origin, "node", key, "unknown node", names)
         })?;
         names[node.index()] = reader::text(item)?.to_owned();
     }

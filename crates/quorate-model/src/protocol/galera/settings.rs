@@ -229,10 +229,8 @@ fn sst_copy(ctx: &ProtocolContext<'_>) -> Result<Nanos> {
     let params = ctx.parameters;
     let rate = params.bytes("sst.rate")?;
     if rate <= 0.0 {
-        return Err(params.error(
-            "sst.rate",
-            "a state transfer needs a rate greater than zero",
-        ));
+        let message = "a state transfer needs a rate greater than zero";
+        return Err(params.error("sst.rate", message));
     }
     Ok(Nanos::from_seconds(params.bytes("data_size")? / rate))
 }

@@ -81,11 +81,9 @@ impl<const W: usize> Script<W> {
         };
         let skips = params.word("track_script.overlap", &[("run", false), ("skip", true)])?;
         if timeout > interval && !skips {
+            let message = "a timeout longer than `interval` is not modelled";
             return Err(params
-                .error(
-                    "track_script.timeout",
-                    "a timeout longer than `interval` is not modelled",
-                )
+                .error("track_script.timeout", message)
                 .help("omit it, so that it equals the interval, or write release = \"2.3.3\""));
         }
         let (fall, rise) = (
@@ -98,11 +96,9 @@ impl<const W: usize> Script<W> {
         let ok = OptionalSet::read(ctx, "track_script.ok", members)?;
         if !ok.is_given() {
             if hang.is_given() {
+                let message = "a script that can hang needs `track_script.ok`";
                 return Err(params
-                    .error(
-                        "track_script.hang",
-                        "a script that can hang needs `track_script.ok`",
-                    )
+                    .error("track_script.hang", message)
                     .help("name the nodes where it passes, e.g. ok = \"proc.nginx\""));
             }
             return Ok(None);

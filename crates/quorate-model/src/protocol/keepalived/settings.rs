@@ -54,11 +54,9 @@ impl Settings {
         let version = params.integer("version", 2, 3)?;
         let advert_int = params.positive_duration("advert_int")?;
         if version == 2 && !advert_int.0.is_multiple_of(Nanos::SECOND.0) {
+            let message = "VRRP version 2 needs an interval in whole seconds";
             return Err(params
-                .error(
-                    "advert_int",
-                    "VRRP version 2 needs an interval in whole seconds",
-                )
+                .error("advert_int", message)
                 .help("use version = 3 for shorter intervals"));
         }
         let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
@@ -183,13 +181,9 @@ fn priorities<const W: usize>(
                 };
                 priorities[node.index()] = parse(item)?;
             }
-            let is_member = |name: &str| {
-                ctx.nodes
-                    .iter()
-                    .any(|node| registry.node_name(*node) == name)
-            };
+            let members = ctx.member_names(registry);
+            let is_member = |name: &str| members.contains(&name);
             if let Some(entry) = table.entries.iter().find(|entry| !is_member(&entry.key)) {
-                let members = ctx.nodes.iter().map(|node| registry.node_name(*node));
                 let message = format!("`{}` is not a member of `{}`", entry.key, ctx.name);
                 return Err(ScenarioError::at(&entry.key_origin, message, "here")
                     .maybe_help(suggestion(&entry.key, members)));

@@ -4,7 +4,7 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::streaming::Quorum;
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::reader;
 
 const HIGHEST_PRIORITY: f64 = 1000.0;
@@ -80,7 +80,7 @@ fn priority(item: &Item) -> Result<f64> {
         return Ok(number);
     }
     let message = format!("a priority must be between 0 and {HIGHEST_PRIORITY}");
-    Err(ScenarioError::at(&item.origin, message, "out of range"))
+    Err(item.error(message, "out of range"))
 }
 
 impl<const W: usize> Settings<W> {

@@ -9,7 +9,7 @@ use crate::protocol::optional_set::OptionalSet;
 use crate::protocol::software::Software;
 use crate::protocol::{ProtocolContext, Resolver};
 use crate::scenario::document::Value;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::reader;
 use quorate_core::{signals, variables};
 
@@ -311,8 +311,9 @@ fn stickiness(ctx: &ProtocolContext<'_>, name: &str, is_clone: bool) -> Result<S
     let params = ctx.parameters;
     let item = params.item(&format!("resource.{name}.stickiness"));
     let read = |item: &crate::scenario::document::Item| match &item.value {
-        Value::Text(text) => constraint::score(text)
-            .map_err(|message| ScenarioError::at(&item.origin, message, "stickiness")),
+        Value::Text(text) => {
+            constraint::score(text).map_err(|message| item.error(message, "stickiness"))
+        }
         _ => reader::integer(item, -constraint::INFINITY, constraint::INFINITY),
     };
     match &item.value {

@@ -136,22 +136,15 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             .resources
             .iter()
             .chain(self.groups.iter().map(|(name, _)| name));
-        Err(
-            ScenarioError::at(&item.origin, message, "in this constraint")
-                .maybe_help(suggestion(name, names)),
-        )
+        Err(item
+            .error(message, "in this constraint")
+            .maybe_help(suggestion(name, names)))
     }
 
     fn node(&self, name: &str, item: &Item) -> Result<Node> {
         self.registry.node_named(name).ok_or_else(|| {
-            let message = format!("there is no node `{name}`");
-            let names = self
-                .ctx
-                .nodes
-                .iter()
-                .map(|node| self.registry.node_name(*node));
-            ScenarioError::at(&item.origin, message, "in this constraint")
-                .maybe_help(suggestion(name, names))
+            let names = self.ctx.member_names(self.registry);
+            ScenarioError::no_such(&item.origin, "node", name, "in this constraint", names)
         })
     }
 
@@ -185,10 +178,8 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
         }
         policy.arrange().map_err(|index| {
             let name = &self.resources[index];
-            params.error(
-                "colocation",
-                format!("the colocation constraints of `{name}` form a cycle"),
-            )
+            let message = format!("the colocation constraints of `{name}` form a cycle");
+            params.error("colocation", message)
         })?;
         Ok(policy)
     }
@@ -244,10 +235,9 @@ impl<'a, 'b, const W: usize> Names<'a, 'b, W> {
             return Ok(());
         }
         let message = format!("`{}` is never promoted", term.name);
-        Err(
-            ScenarioError::at(&item.origin, message, "in this constraint")
-                .help("a promotable clone has clone = true and promoted_max = 1"),
-        )
+        Err(item
+            .error(message, "in this constraint")
+            .help("a promotable clone has clone = true and promoted_max = 1"))
     }
 }
 
@@ -258,6 +248,5 @@ fn last_of(members: Vec<usize>) -> usize {
 }
 
 fn parsed<T>(item: &Item, parse: impl Fn(&str) -> std::result::Result<T, String>) -> Result<T> {
-    parse(reader::text(item)?)
-        .map_err(|message| ScenarioError::at(&item.origin, message, "in this constraint"))
+    parse(reader::text(item)?).map_err(|message| item.error(message, "in this constraint"))
 }

@@ -4,8 +4,7 @@ use crate::automaton::{Delay, Nanos, Node, NodeSet, Registry};
 use crate::protocol::streaming::{Diverged, Standbys};
 use crate::protocol::{ProtocolContext, by_node};
 use crate::scenario::document::Value;
-use crate::scenario::error::{Result, ScenarioError};
-use crate::scenario::nearest::suggestion;
+use crate::scenario::error::Result;
 use crate::scenario::parameters::Parameters;
 use crate::scenario::{ProtocolSpec, reader};
 use crate::sort::Sort;
@@ -298,16 +297,7 @@ fn replicate_from<const W: usize>(
         let error = ctx.parameters.error(PATH, "this must be a table by node");
         return Err(error.help("write { db3 = \"db2\" } for a db3 that streams from db2"));
     };
-    let member = |name: &str, origin| {
-        let named = registry
-            .node_named(name)
-            .filter(|node| ctx.nodes.contains(node));
-        named.ok_or_else(|| {
-            let names = ctx.nodes.iter().map(|node| registry.node_name(*node));
-            let message = format!("`{}` has no member `{name}`", ctx.name);
-            ScenarioError::at(origin, message, "unknown member").maybe_help(suggestion(name, names))
-        })
-    };
+    let member = |name: &str, origin| ctx.member_named(name, origin, registry);
     let standby = ctx.nodes_or("standby_cluster.on", NodeSet::EMPTY, registry)?;
     let mut sources = vec![None; registry.nodes()];
     for entry in &table.entries {
@@ -315,11 +305,7 @@ fn replicate_from<const W: usize>(
         let from = member(reader::text(&entry.item)?, &entry.item.origin)?;
         if standby.contains(node) != standby.contains(from) {
             let message = "`replicatefrom` must name a member of the same cluster";
-            return Err(ScenarioError::at(
-                &entry.item.origin,
-                message,
-                "in the other cluster",
-            ));
+            return Err(entry.item.error(message, "in the other cluster"));
         }
         sources[node.index()] = Some(from).filter(|from| *from != node);
     }

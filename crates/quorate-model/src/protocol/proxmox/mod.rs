@@ -210,11 +210,9 @@ impl<const W: usize> Proxmox<W> {
             let signal = registry.signal_named(&format!("{cluster}.{what}"));
             let covers = |id: &SetId| members.is_subset(registry.set_info(*id).domain);
             signal.filter(covers).ok_or_else(|| {
+                let message = format!("`{name}` has nodes that are not in `{cluster}`");
                 params
-                    .error(
-                        "cluster",
-                        format!("`{name}` has nodes that are not in `{cluster}`"),
-                    )
+                    .error("cluster", message)
                     .help("give both protocols the same `on`; a QDevice is a member of neither")
             })
         };

@@ -2,9 +2,8 @@
 
 use crate::automaton::{Node, NodeSet, Registry};
 use crate::protocol::ProtocolContext;
-use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
-use crate::scenario::nearest::suggestion;
+use crate::scenario::document::Value;
+use crate::scenario::error::Result;
 use crate::scenario::reader;
 use crate::world::process::ProcessSignals;
 
@@ -85,7 +84,7 @@ fn masters<const W: usize>(ctx: &ProtocolContext<'_>, registry: &Registry<W>) ->
         Value::Array(list) if list.is_empty() => ctx.nodes.clone(),
         Value::Array(list) => list
             .iter()
-            .map(|item| member(ctx, registry, reader::text(item)?, item))
+            .map(|item| ctx.member_named(reader::text(item)?, &item.origin, registry))
             .collect::<Result<Vec<_>>>()?,
         _ => {
             let count = reader::integer(item, 1, ctx.nodes.len().max(1) as i64)?;
@@ -135,7 +134,7 @@ fn replicas<const W: usize>(
         replicas.extend(following.take(per_master).map(|node| (*node, shard)));
     }
     for entry in &table.entries {
-        let node = member(ctx, registry, &entry.key, &entry.item)?;
+        let node = ctx.member_named(&entry.key, &entry.item.origin, registry)?;
         let masters = match &entry.item.value {
             Value::Array(list) => list.as_slice(),
             _ => std::slice::from_ref(&entry.item),
@@ -143,7 +142,7 @@ fn replicas<const W: usize>(
         let mut mentioned = vec![0; registry.nodes()];
         for item in masters {
             let name = reader::text(item)?;
-            let home = member(ctx, registry, name, item)?;
+            let home = ctx.member_named(name, &item.origin, registry)?;
             // The second mention of a node means its second master.
             let nth = mentioned[home.index()];
             mentioned[home.index()] += 1;
@@ -154,30 +153,12 @@ fn replicas<const W: usize>(
                 } else {
                     format!("`{name}` runs only {nth} of the masters named here")
                 };
-                return Err(ScenarioError::at(&item.origin, message, "no such master"));
+                return Err(item.error(message, "no such master"));
             };
             replicas.push((node, shard));
         }
     }
     Ok(replicas)
-}
-
-fn member<const W: usize>(
-    ctx: &ProtocolContext<'_>,
-    registry: &Registry<W>,
-    name: &str,
-    item: &Item,
-) -> Result<Node> {
-    let is_named = |node: &Node| registry.node_name(*node) == name;
-    ctx.nodes.iter().copied().find(is_named).ok_or_else(|| {
-        let members = ctx.nodes.iter().map(|node| registry.node_name(*node));
-        ScenarioError::at(
-            &item.origin,
-            format!("`{}` has no member `{name}`", ctx.name),
-            "unknown member",
-        )
-        .maybe_help(suggestion(name, members))
-    })
 }
 
 /// One process for all instances of a node, or a list: one for each.

@@ -43,11 +43,9 @@ impl Settings {
         let params = ctx.parameters;
         let timeout = params.positive_duration("slurmctld_timeout")?;
         if !timeout.0.is_multiple_of(Nanos::SECOND.0) {
+            let message = "SlurmctldTimeout must be in whole seconds";
             return Err(params
-                .error(
-                    "slurmctld_timeout",
-                    "SlurmctldTimeout must be in whole seconds",
-                )
+                .error("slurmctld_timeout", message)
                 .help("write \"10s\", \"120s\" ..."));
         }
         let seconds = timeout.0 / Nanos::SECOND.0;

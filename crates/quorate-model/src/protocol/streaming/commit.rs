@@ -34,7 +34,7 @@ impl Standbys {
                 |node: &&Node| name == "*" || registry.node_name(**node).eq_ignore_ascii_case(name);
             let mut named: Vec<Node> = ctx.nodes.iter().filter(matches).copied().collect();
             if named.is_empty() {
-                let names = ctx.nodes.iter().map(|node| registry.node_name(*node));
+                let names = ctx.member_names(registry);
                 let message = format!("`{}` has no member `{name}`", ctx.name);
                 return Err(params
                     .error(PATH, message)

@@ -3,7 +3,7 @@
 
 use super::{Expansion, free_name};
 use crate::automaton::{Distribution, MAX_NODES};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::read::nodes::COMMON_CAUSE;
 use crate::scenario::read::trouble;
 use crate::scenario::reader::{self, Reader};
@@ -32,7 +32,8 @@ pub(super) fn zones(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool>
     env.remove_replaced(&mut all, "zones");
     let Some(count) = count.map(|count| count as usize) else {
         let message = "[environment.zones] needs zones to apply to";
-        return Err(ScenarioError::at(table.origin(), message, "no zones")
+        return Err(table
+            .error(message, "no zones")
             .help("write e.g. zones = 3 in [[node]], or count = 3 here"));
     };
     for index in 0..count.min(all.nodes.len()) {
@@ -76,7 +77,7 @@ pub(super) fn site_links(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<
     if sites.len() > MAX_LINKED_SITES {
         let message = format!("{} sites have too many links", sites.len());
         let label = format!("the limit is {MAX_LINKED_SITES} sites");
-        let error = ScenarioError::at(table.origin(), message, label);
+        let error = table.error(message, label);
         return Err(error.help("write site_links = false in [environment]"));
     }
     for (index, second) in sites.iter().enumerate() {

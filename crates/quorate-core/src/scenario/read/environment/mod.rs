@@ -18,7 +18,7 @@ use super::zones::Layout;
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
 use crate::scenario::document::{Entry, Item, Table, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::range::{self, Range, Scores};
 use crate::scenario::rate_sources::{EnvironmentRates, RateBasis};
 use crate::scenario::reader::{self, Reader};
@@ -282,7 +282,8 @@ pub(super) fn expand(
 fn table<'i>(item: &'i Item, what: &str) -> Result<Reader<'i>> {
     if matches!(item.value, Value::Boolean(true)) {
         let message = format!("the failure profile has no {what} to switch on");
-        return Err(ScenarioError::at(&item.origin, message, "no values")
+        return Err(item
+            .error(message, "no values")
             .help("write its values, or use a profile that has them, such as data-centre"));
     }
     Reader::new(item, what).map_err(|error| error.or_help("to switch it off, write false"))

@@ -3,7 +3,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::scenario::Scenario;
 use crate::scenario::document::Item;
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::vms::{Allocation, AntiAffinity, Resources, Strategy, VmGroup, Vms};
 use crate::sort::Sort;
 use std::collections::BTreeMap;
@@ -29,7 +29,8 @@ pub(super) fn assign(vms: &Vms, tables: &[&Item], scenario: &Scenario) -> Result
                 fragmentation_refusal(group, &scenario.nodes[node].name, &allocation)
             });
         let item = tables[index].child(key).unwrap_or(tables[index]);
-        ScenarioError::at(&item.origin, message, "does not fit with all hosts up").help(help)
+        item.error(message, "does not fit with all hosts up")
+            .help(help)
     })
 }
 

@@ -153,11 +153,8 @@ impl Layout {
             }
             if areas.len() == MAX_NODES {
                 let label = format!("the limit is {MAX_NODES} of each");
-                return Err(ScenarioError::at(
-                    origin,
-                    "too many zones or regions",
-                    label,
-                ));
+                let message = "too many zones or regions";
+                return Err(ScenarioError::at(origin, message, label));
             }
             areas.push(Area::new(name, origin));
             names.claim(name, origin, what)

@@ -48,12 +48,10 @@ impl List {
             _ => {
                 let message = format!("`{key}` must be a number, a list of names or false");
                 let section = if key == ZONES { ZONES } else { stem };
-                return Err(
-                    ScenarioError::at(&item.origin, message, "not understood").help(format!(
-                        "write {key} = 2 or {key} = [\"a\", \"b\"]; `mtbf` and `mttr` belong in \
+                return Err(item.error(message, "not understood").help(format!(
+                    "write {key} = 2 or {key} = [\"a\", \"b\"]; `mtbf` and `mttr` belong in \
                          [environment.{section}] or [{stem}.NAME]"
-                    )),
-                );
+                )));
             }
         };
         Ok(List {
