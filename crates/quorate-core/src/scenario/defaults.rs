@@ -184,10 +184,7 @@ fn later(path: &str, item: &Item) -> Result<Vec<Later>> {
     };
     let mut defaults = Vec::new();
     for entry in &table.entries {
-        let key = Item {
-            value: Value::Text(entry.key.clone()),
-            origin: entry.key_origin.clone(),
-        };
+        let key = Item::new(Value::Text(entry.key.clone()), &entry.key_origin);
         let (item, source) = with_source(path, &entry.item)?;
         let since = Release::read(&key)?;
         defaults.push(Later {

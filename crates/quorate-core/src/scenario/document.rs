@@ -4,6 +4,7 @@
 
 use super::error::{Origin, Result, ScenarioError, SourceText};
 use crate::sort::Sort;
+use serde_json::Value as Json;
 use std::ops::Range;
 use std::sync::Arc;
 use toml::de::{DeTable, DeValue};
@@ -25,6 +26,11 @@ pub struct Item {
 }
 
 impl Item {
+    pub(crate) fn new(value: Value, origin: &Origin) -> Item {
+        let origin = origin.clone();
+        Item { value, origin }
+    }
+
     /// An error that points at this value; see [`ScenarioError::at`].
     #[doc(hidden)]
     pub fn error(
@@ -94,6 +100,34 @@ impl Item {
         match &self.at(path)?.value {
             Value::Text(text) => Some(text),
             _ => None,
+        }
+    }
+
+    /// The elements of the list at a path; none for any other value.
+    pub(crate) fn list_at(&self, path: &str) -> &[Item] {
+        match self.at(path).map(|item| &item.value) {
+            Some(Value::Array(items)) => items,
+            _ => &[],
+        }
+    }
+
+    /// Whether the value at a path is `true`.
+    pub(crate) fn is_true(&self, path: &str) -> bool {
+        (self.at(path)).is_some_and(|item| matches!(item.value, Value::Boolean(true)))
+    }
+
+    /// The value as JSON, with each text converted by `text`.
+    pub(crate) fn json(&self, text: fn(&str) -> Json) -> Json {
+        match &self.value {
+            Value::Text(written) => text(written),
+            Value::Integer(number) => Json::from(*number),
+            Value::Float(number) => Json::from(*number),
+            Value::Boolean(flag) => Json::from(*flag),
+            Value::Array(items) => items.iter().map(|item| item.json(text)).collect(),
+            Value::Table(_) => self
+                .entries()
+                .map(|(key, item)| (key, item.json(text)))
+                .collect(),
         }
     }
 
@@ -273,10 +307,7 @@ pub fn parse(name: &str, text: &str) -> Result<Item> {
         name: name.to_owned(),
         text: text.to_owned(),
     });
-    let whole = Origin {
-        source: source.clone(),
-        span: 0..0,
-    };
+    let whole = Origin::new(&source, 0..0);
     if text.len() > MAX_FILE_BYTES {
         return Err(ScenarioError::at(
             &whole,
@@ -298,10 +329,7 @@ pub fn parse(name: &str, text: &str) -> Result<Item> {
 fn parse_from(source: &Arc<SourceText>, text: &str) -> Result<Table> {
     let table = DeTable::parse(text).map_err(|error| {
         let span = error.span().unwrap_or(0..0);
-        let origin = Origin {
-            source: source.clone(),
-            span,
-        };
+        let origin = Origin::new(source, span);
         let help = typography_help(line_at(text, origin.span.start))
             .or_else(|| help_for(error.message(), text, &origin.span));
         ScenarioError::at(
@@ -416,10 +444,7 @@ pub fn parse_argument(path: &str, text: &str) -> Result<Item> {
 fn convert_table(table: &DeTable<'_>, source: &Arc<SourceText>, depth: usize) -> Result<Table> {
     let mut entries = Vec::with_capacity(table.len());
     for (key, value) in table.iter() {
-        let key_origin = Origin {
-            source: source.clone(),
-            span: key.span(),
-        };
+        let key_origin = Origin::new(source, key.span());
         let item = convert(value.get_ref(), value.span(), source, depth + 1)?;
         entries.push(Entry {
             key: key.get_ref().to_string(),
@@ -438,10 +463,7 @@ fn convert(
     source: &Arc<SourceText>,
     depth: usize,
 ) -> Result<Item> {
-    let origin = Origin {
-        source: source.clone(),
-        span,
-    };
+    let origin = Origin::new(source, span);
     if depth > MAX_NESTING {
         let message = format!("tables are nested more than {MAX_NESTING} deep");
         return Err(ScenarioError::at(&origin, message, "too deep"));

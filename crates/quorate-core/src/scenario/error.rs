@@ -48,6 +48,11 @@ impl fmt::Debug for Origin {
 pub const COMMAND_LINE: &str = "command line";
 
 impl Origin {
+    pub(crate) fn new(source: &Arc<SourceText>, span: Range<usize>) -> Origin {
+        let source = source.clone();
+        Origin { source, span }
+    }
+
     /// Whether the value came from a command-line argument.
     pub fn is_typed(&self) -> bool {
         self.source.name == COMMAND_LINE

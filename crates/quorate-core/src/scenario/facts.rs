@@ -1,6 +1,6 @@
 //! The facts about a protocol instance on which the conditions in the model files rest.
 
-use super::document::{Item, Value as Toml};
+use super::document::Item;
 use super::{ProtocolSpec, Scenario, Target, units};
 use minijinja::value::Serde;
 use minijinja::{Environment, UndefinedBehavior, Value, context};
@@ -56,25 +56,13 @@ pub fn of(scenario: &Scenario, protocol: &ProtocolSpec) -> Value {
 
 /// A value with times in seconds and sizes in bytes.
 fn amount(item: &Item) -> Json {
-    match &item.value {
-        Toml::Text(text) => {
-            let number = units::duration_s(text).or_else(|_| units::bytes(text));
-            match number.ok().filter(|number| number.is_finite()) {
-                Some(number) => number.into(),
-                None => text.as_str().into(),
-            }
+    item.json(|text| {
+        let number = units::duration_s(text).or_else(|_| units::bytes(text));
+        match number.ok().filter(|number| number.is_finite()) {
+            Some(number) => number.into(),
+            None => text.into(),
         }
-        Toml::Integer(number) => (*number).into(),
-        Toml::Float(number) => (*number).into(),
-        Toml::Boolean(flag) => (*flag).into(),
-        Toml::Array(items) => items.iter().map(amount).collect(),
-        Toml::Table(_) => {
-            let fields = item
-                .entries()
-                .map(|(key, value)| (key.to_owned(), amount(value)));
-            Json::Object(fields.collect())
-        }
-    }
+    })
 }
 
 fn parameters(protocol: &ProtocolSpec) -> Value {

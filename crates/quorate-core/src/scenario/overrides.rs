@@ -338,10 +338,7 @@ fn in_table(
         Some(item) if rest.is_empty() => *item = value,
         Some(item) => set_at(item, rest, value, argument)?,
         None => {
-            let mut item = Item {
-                value: Value::Table(Table::default()),
-                origin: argument.clone(),
-            };
+            let mut item = Item::new(Value::Table(Table::default()), argument);
             set_at(&mut item, rest, value, argument)?;
             table.entries.push(Entry {
                 key: first.to_owned(),

@@ -331,10 +331,7 @@ pub(super) fn name_all(item: &mut Item, path: &str) {
     match &mut item.value {
         Value::Table(table) if is_range && table.get("name").is_some() => {}
         Value::Table(table) if is_range => {
-            let name = Item {
-                value: Value::Text(path.to_owned()),
-                origin: origin.clone(),
-            };
+            let name = Item::new(Value::Text(path.to_owned()), origin);
             table.entries.push(Entry::generated("name", name));
         }
         Value::Table(table) => {

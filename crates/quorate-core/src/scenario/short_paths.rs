@@ -87,11 +87,9 @@ fn servers(scenario: &Item) -> Vec<String> {
 
 /// The service that is marked as the main one, or else all.
 fn main_services(scenario: &Item) -> Vec<&str> {
-    let (main, others): (Vec<_>, Vec<_>) = scenario.children("service").partition(|(_, table)| {
-        table
-            .child("main")
-            .is_some_and(|flag| flag.toml() == "true")
-    });
+    let (main, others): (Vec<_>, Vec<_>) = scenario
+        .children("service")
+        .partition(|(_, table)| table.is_true("main"));
     let chosen = if main.is_empty() { others } else { main };
     chosen.into_iter().map(|(name, _)| name).collect()
 }

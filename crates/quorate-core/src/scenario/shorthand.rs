@@ -48,12 +48,7 @@ pub fn lists(item: &mut Item, names: &[&str]) {
         if let Some(list) = entry(item, name)
             && matches!(list.value, Value::Table(_))
         {
-            let origin = list.origin.clone();
-            let table = std::mem::replace(&mut list.value, Value::Array(Vec::new()));
-            list.value = Value::Array(vec![Item {
-                value: table,
-                origin,
-            }]);
+            list.value = Value::Array(vec![list.clone()]);
         }
     }
 }
@@ -120,10 +115,7 @@ pub(super) fn derive_means(item: &mut Item, files: &dyn Files) -> Result<()> {
         for time in ["repair", "boot"].iter().filter_map(|key| terms.child(key)) {
             down_s += delay::distribution(time, files)?.mean();
         }
-        let written = |text: String| Item {
-            value: Value::Text(text),
-            origin: availability.origin.clone(),
-        };
+        let written = |text: String| Item::new(Value::Text(text), &availability.origin);
         *item = match between_failures(availability, down_s)? {
             Distribution::Exponential { mean } => {
                 mean_times::exponential(written(format!("{mean}s")))

@@ -309,11 +309,7 @@ fn enrol(protocol: &Voting<'_>, edits: &mut Edits) -> Vec<String> {
         edits.set(protocol.path(parameter), value.as_str());
     }
     for flag in &rule.excludes {
-        if protocol
-            .table
-            .at(flag)
-            .is_some_and(|value| value.toml() == "true")
-        {
+        if protocol.table.is_true(flag) {
             edits.switch(protocol.path(flag), false);
         }
     }

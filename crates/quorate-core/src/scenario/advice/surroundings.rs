@@ -2,7 +2,7 @@
 //!
 //! Templates read the fields by name, and the settings as JSON with the keys of the scenario file.
 
-use crate::scenario::document::{Item, Table, Value};
+use crate::scenario::document::{Item, Value};
 use crate::scenario::read::clients;
 use crate::scenario::read::settings::ranges;
 use crate::scenario::{Files, delay, expression, path, reader, zones};
@@ -116,13 +116,17 @@ pub struct Instance {
 impl DesignFacts {
     /// Collects the facts from a scenario document.
     pub fn of(design: &Item, files: &dyn Files) -> DesignFacts {
-        let root = table(design);
-        let groups: Vec<NodeGroup> = list(root, "node").map(|item| group(item, files)).collect();
+        let groups: Vec<NodeGroup> = design
+            .list_at("node")
+            .iter()
+            .map(|item| group(item, files))
+            .collect();
         let nodes: Vec<String> = groups
             .iter()
             .flat_map(|group| group.nodes.clone())
             .collect();
-        let operators: Vec<(&str, Json)> = entries(root, "operator")
+        let operators: Vec<(&str, Json)> = design
+            .entries_of("operator")
             .map(|(name, item)| (name, json(item)))
             .collect();
         // What operators do to the protocol, or process, of this name.
@@ -148,17 +152,19 @@ impl DesignFacts {
                 on: words(written).unwrap_or_else(group_names),
                 actions: actions("process", name),
                 serves: false,
-                means: means(table(item), files),
+                means: means(item, files),
                 settings,
             }
         };
         let tables = |key: &str| -> Vec<NamedTable> {
-            let tables = entries(root, key);
+            let tables = design.entries_of(key);
             tables.map(|(name, item)| named(name, item)).collect()
         };
         let lists = |key: &str| -> Vec<NamedTable> {
             let name = |item: &Item| json(item)["name"].as_str().map(str::to_owned);
-            list(root, key)
+            design
+                .list_at(key)
+                .iter()
                 .filter_map(|item| Some(named(&name(item)?, item)))
                 .collect()
         };
@@ -173,14 +179,14 @@ impl DesignFacts {
                 on: words(&settings["on"]).unwrap_or_else(group_names),
                 actions: actions("protocol", name),
                 process: process(&settings["process"], &kind, &processes),
-                client_timeout_s: client_timeout_s(root, name, files),
+                client_timeout_s: client_timeout_s(design, name, files),
                 service: None,
                 kind,
                 settings,
             }
         };
-        let mut protocols: Vec<Instance> = entries(root, "protocol").map(instance).collect();
-        protocols.extend(entries(root, "service").filter_map(|(name, service)| {
+        let mut protocols: Vec<Instance> = design.entries_of("protocol").map(instance).collect();
+        protocols.extend(design.entries_of("service").filter_map(|(name, service)| {
             let settings = clients::settings(design, service)?;
             Some(Instance {
                 kind: path::KIND.to_owned(),
@@ -189,12 +195,15 @@ impl DesignFacts {
                 ..instance((&path::instance_name(name), &settings))
             })
         }));
-        mark_serving(&mut processes, &protocols, root);
+        mark_serving(&mut processes, &protocols, design);
         let is_vm = |group: &&NodeGroup| !group.settings["hosts"].is_null();
         let (vms, servers): (Vec<_>, Vec<_>) = groups.iter().partition(is_vm);
-        let spread = SITE_KEYS.map(|key| (key.to_owned(), root.get(key).map_or(Json::Null, json)));
+        let spread =
+            SITE_KEYS.map(|key| (key.to_owned(), design.child(key).map_or(Json::Null, json)));
         let spread = Json::Object(spread.into_iter().collect());
-        let data_sets = entries(root, "data").map(|(name, item)| data_set(name, item, files));
+        let data_sets = design
+            .entries_of("data")
+            .map(|(name, item)| data_set(name, item, files));
         let (data, backups): (_, Vec<_>) = data_sets.unzip();
         let sites = sites(&spread, &servers);
         let two_sites = sites.and_then(|(key, count)| (count == 2).then_some(key));
@@ -231,7 +240,7 @@ impl DesignFacts {
             crews: lists("crew"),
             coverages: tables("coverage"),
             maintenances: tables("maintenance"),
-            environment: (root.get("environment")).map_or(Json::Object(Map::new()), json),
+            environment: (design.child("environment")).map_or(Json::Object(Map::new()), json),
             protocols,
             processes,
         }
@@ -246,8 +255,8 @@ impl DesignFacts {
 }
 
 /// Marks the processes that a service depends on, directly or through a protocol.
-fn mark_serving(processes: &mut [NamedTable], protocols: &[Instance], root: &Table) {
-    let referenced = referenced_names(root);
+fn mark_serving(processes: &mut [NamedTable], protocols: &[Instance], design: &Item) {
+    let referenced = referenced_names(design);
     let is_used = |what: &str| referenced.iter().any(|word| *word == what);
     for process in processes {
         let runs =
@@ -304,7 +313,7 @@ fn data_set(name: &str, item: &Item, files: &dyn Files) -> (DataSet, Vec<Backup>
             works: central(item, "works").and_then(|works| reader::share(&works).ok()),
         }
     };
-    let (name, backups) = (name.to_owned(), entries(table(item), "backup").map(backup));
+    let (name, backups) = (name.to_owned(), item.entries_of("backup").map(backup));
     (DataSet { name, rpo_s }, backups.collect())
 }
 
@@ -320,9 +329,9 @@ fn witnesses_in<'a>(key: &str, settings: &'a Json, names: &mut Vec<&'a str>) {
 }
 
 /// The words in the expressions of services and signals.
-fn referenced_names(root: &Table) -> Vec<String> {
-    let services = entries(root, "service").map(|(_, item)| json(item));
-    let signals = entries(root, "signals").map(|(_, item)| json(item));
+fn referenced_names(design: &Item) -> Vec<String> {
+    let services = design.entries_of("service").map(|(_, item)| json(item));
+    let signals = design.entries_of("signals").map(|(_, item)| json(item));
     let texts = services
         .flat_map(|service| {
             ["path", "up", "needs", "read_only", "success"].map(|key| service[key].clone())
@@ -337,7 +346,7 @@ fn referenced_names(root: &Table) -> Vec<String> {
         .collect()
 }
 
-fn client_timeout_s(root: &Table, instance: &str, files: &dyn Files) -> Option<f64> {
+fn client_timeout_s(design: &Item, instance: &str, files: &dyn Files) -> Option<f64> {
     // The instance, and the named signals that are made of it. Each reads only earlier ones.
     let mut names = vec![instance];
     let reads = |item: Option<&Item>, names: &[&str]| match item.map(|item| &item.value) {
@@ -345,43 +354,24 @@ fn client_timeout_s(root: &Table, instance: &str, files: &dyn Files) -> Option<f
             .any(|span| names.contains(&text[span].split('.').next().unwrap_or_default())),
         _ => false,
     };
-    for (name, item) in entries(root, "signals") {
+    for (name, item) in design.entries_of("signals") {
         if reads(Some(item), &names) {
             names.push(name);
         }
     }
-    let timeouts = entries(root, "service").filter_map(|(_, service)| {
-        let demand = table(service.child("demand")?);
-        let mut placements = entries(demand, "tiers").map(|(_, tier)| tier.child("on"));
-        let is_placed = reads(demand.get("on").or(service.child("up")), &names)
-            || list(table(service), path::KEY).any(|step| reads(Some(step), &names))
+    let timeouts = design.entries_of("service").filter_map(|(_, service)| {
+        let demand = service.child("demand")?;
+        let mut placements = demand.entries_of("tiers").map(|(_, tier)| tier.child("on"));
+        let is_placed = reads(demand.child("on").or(service.child("up")), &names)
+            || service
+                .list_at(path::KEY)
+                .iter()
+                .any(|step| reads(Some(step), &names))
             || placements.any(|on| reads(on, &names));
-        let timeout = ranges::central(demand.get("timeout").filter(|_| is_placed)?, "", files);
+        let timeout = ranges::central(demand.child("timeout").filter(|_| is_placed)?, "", files);
         reader::duration_s(&timeout).ok()
     });
     timeouts.filter(|seconds| *seconds > 0.0).reduce(f64::min)
-}
-
-fn table(item: &Item) -> &Table {
-    static NONE: Table = Table {
-        entries: Vec::new(),
-    };
-    match &item.value {
-        Value::Table(table) => table,
-        _ => &NONE,
-    }
-}
-
-fn entries<'t>(parent: &'t Table, key: &str) -> impl Iterator<Item = (&'t str, &'t Item)> {
-    parent.get(key).into_iter().flat_map(Item::entries)
-}
-
-fn list<'t>(table: &'t Table, key: &str) -> impl Iterator<Item = &'t Item> {
-    let items: &[Item] = match table.get(key).map(|item| &item.value) {
-        Some(Value::Array(items)) => items,
-        _ => &[],
-    };
-    items.iter()
 }
 
 fn group(item: &Item, files: &dyn Files) -> NodeGroup {
@@ -400,19 +390,19 @@ fn group(item: &Item, files: &dyn Files) -> NodeGroup {
         count: count.unwrap_or(1),
         nodes,
         settings,
-        means: means(table(item), files),
+        means: means(item, files),
     }
 }
 
 /// The means of all entries that are finite delays.
-fn means(table: &Table, files: &dyn Files) -> Map<String, Json> {
+fn means(table: &Item, files: &dyn Files) -> Map<String, Json> {
     let mean = |item: &Item| {
         let delay = delay::distribution(&ranges::central(item, "", files), files).ok()?;
         serde_json::Number::from_f64(delay.mean())
     };
-    let entries = table.entries.iter();
-    entries
-        .filter_map(|entry| Some((entry.key.clone(), mean(&entry.item)?.into())))
+    table
+        .entries()
+        .filter_map(|(key, item)| Some((key.to_owned(), mean(item)?.into())))
         .collect()
 }
 
@@ -450,19 +440,7 @@ fn process(written: &Json, kind: &str, processes: &[NamedTable]) -> String {
 }
 
 fn json(item: &Item) -> Json {
-    match &item.value {
-        Value::Text(text) => Json::from(text.as_str()),
-        Value::Integer(number) => Json::from(*number),
-        Value::Float(number) => Json::from(*number),
-        Value::Boolean(flag) => Json::from(*flag),
-        Value::Array(items) => items.iter().map(json).collect(),
-        Value::Table(_) => {
-            let pairs = item
-                .entries()
-                .map(|(key, item)| (key.to_owned(), json(item)));
-            Json::Object(pairs.collect::<Map<_, _>>())
-        }
-    }
+    item.json(|text| text.into())
 }
 
 /// A value as TOML writes it on one line, for templates that repeat what the design says.

@@ -358,10 +358,7 @@ impl Case {
             .find(&self.text)
             .map_or(0, |quotes| quotes + span.start);
         let start = self.origin.span.start + from;
-        Origin {
-            source: self.origin.source.clone(),
-            span: start..start + span.len(),
-        }
+        Origin::new(&self.origin.source, start..start + span.len())
     }
 
     /// An error in a part of the statement.

@@ -369,10 +369,7 @@ pub fn in_expression(
         let start = origin.span.start + quotes;
         start + span.start..start + span.end.max(span.start + 1)
     };
-    let at = Origin {
-        source: origin.source.clone(),
-        span: range,
-    };
+    let at = Origin::new(&origin.source, range);
     ScenarioError::at(&at, message, "in this expression").maybe_help(help)
 }
 

@@ -32,10 +32,7 @@ pub(in crate::scenario) fn settings(scenario: &Item, service: &Item) -> Option<I
         }
     }
     table.entries.push(entry(path::KEY, steps));
-    Some(Item {
-        value: Value::Table(table),
-        origin: steps.origin.clone(),
-    })
+    Some(Item::new(Value::Table(table), &steps.origin))
 }
 
 /// One instance for each service that has a path.

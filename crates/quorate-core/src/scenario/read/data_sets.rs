@@ -49,10 +49,7 @@ fn data_set(name: &str, table: &Reader<'_>, scenario: &Scenario) -> Result<DataS
         if table.item(key).is_none() {
             defaults.push((key, default));
         }
-        let assumed = Item {
-            value: Value::Text(default.to_owned()),
-            origin: table.origin().clone(),
-        };
+        let assumed = Item::new(Value::Text(default.to_owned()), table.origin());
         read(table.item(key).unwrap_or(&assumed))
     };
     let destroyed = number("destroyed", reader::share, "5%")?;

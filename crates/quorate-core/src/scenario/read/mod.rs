@@ -31,7 +31,7 @@ mod vm_tables;
 mod vms;
 pub(super) mod zones;
 
-use super::document::{self, Item, Value};
+use super::document::{self, Item};
 use super::environment::Environment;
 use super::error::{Result, ScenarioError};
 use super::gray;
@@ -476,10 +476,11 @@ fn check_schema(reader: &Reader<'_>) -> Result<()> {
 
 /// Refuses a claims file, which a shell glob over a folder of scenarios also matches.
 fn check_kind(item: &Item, name: &str) -> Result<()> {
-    let Value::Table(table) = &item.value else {
-        return Ok(());
-    };
-    match (table.get("design"), table.get("claim"), table.get("node")) {
+    match (
+        item.child("design"),
+        item.child("claim"),
+        item.child("node"),
+    ) {
         (Some(design), Some(_), None) => Err(ScenarioError::at(
             &design.origin,
             format!("{name} is a claims file, not a scenario"),

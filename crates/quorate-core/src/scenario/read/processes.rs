@@ -232,11 +232,8 @@ fn cycle(edges: &[Vec<usize>]) -> Option<Vec<usize>> {
 }
 
 fn dependency_origin<'a>(item: &'a Item, name: &str) -> Option<&'a Origin> {
-    let Value::Table(table) = &item.value else {
-        return None;
-    };
     ["requires", "binds_to", "after"].iter().find_map(|key| {
-        let texts = reader::texts(table.get(key)?).ok()?;
+        let texts = reader::texts(item.child(key)?).ok()?;
         texts
             .into_iter()
             .find(|(text, _)| *text == name)

@@ -241,10 +241,7 @@ impl Profile {
 
     /// A value of the profile that belongs to no table.
     pub fn top(&self, key: &str) -> Option<&Item> {
-        match &self.item.as_ref()?.value {
-            Value::Table(table) => table.get(key),
-            _ => None,
-        }
+        self.item.as_ref()?.child(key)
     }
 
     pub(super) fn document(&self) -> Option<&Item> {
@@ -280,10 +277,7 @@ fn is_complete(stated: &Item) -> bool {
 
 /// The `[[node]]` tables that a profile applies to.
 fn servers(scenario: &Item) -> Vec<&Item> {
-    let tables = scenario
-        .child("node")
-        .and_then(|list| reader::list(list).ok());
-    let tables = tables.unwrap_or_default().iter();
+    let tables = scenario.list_at("node").iter();
     tables.filter(|table| !vm_tables::is_vm(table)).collect()
 }
 
@@ -301,10 +295,7 @@ fn completed(part: &Table, whole: &Item, files: &dyn Files) -> Result<Value> {
         let field = |key: &str, value| Entry {
             key: key.to_owned(),
             key_origin: mean.key_origin.clone(),
-            item: Item {
-                value,
-                origin: mean.item.origin.clone(),
-            },
+            item: Item::new(value, &mean.item.origin),
         };
         let entries = vec![
             field("dist", Value::Text("scaled".to_owned())),

@@ -9,8 +9,7 @@ use crate::scenario::reader;
 
 /// The nodes that a protocol or process is `on`, in order.
 pub(in crate::scenario) fn members(scenario: &Item, part: &Item) -> Vec<String> {
-    let tables = scenario.child("node").map(reader::list);
-    let tables = tables.and_then(Result::ok).unwrap_or_default();
+    let tables = scenario.list_at("node");
     let expand = |name: &str| -> Vec<String> {
         let table = tables.iter().find(|table| table.name() == Some(name));
         let group = table.filter(|table| table.child("count").is_some());
@@ -96,8 +95,8 @@ fn resized_quorum(
         Rule::Majority => members as i64 / 2 + 1,
         Rule::All | Rule::AtMost | Rule::TwoNode => members as i64,
     };
-    let has_tie_breaker = protocol.child("qdevice").is_some()
-        || (protocol.at("quorum.auto_tie_breaker")).is_some_and(|on| on.toml() == "true");
+    let has_tie_breaker =
+        protocol.child("qdevice").is_some() || protocol.is_true("quorum.auto_tie_breaker");
     match (rule, &protocol.at(path)?.value) {
         (Rule::TwoNode, Value::Boolean(on)) => {
             let follows = *on == (from == 2) && *on != (to == 2) && !has_tie_breaker;
@@ -191,10 +190,7 @@ pub(super) fn extrapolate(
         let step = steps.first().copied().unwrap_or(0);
         let number = |more: usize| last + step * more as i64;
         if steps.iter().all(|other| *other == step) && (step == 0 || number(added) > 0) {
-            let item = |more| Item {
-                value: Value::Integer(number(more)),
-                origin: item.origin.clone(),
-            };
+            let item = |more| Item::new(Value::Integer(number(more)), &item.origin);
             return Ok((1..=added).map(item).collect());
         }
     }

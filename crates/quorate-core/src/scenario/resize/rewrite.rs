@@ -104,10 +104,7 @@ impl Rewriter<'_> {
             (Value::Text(text), Form::Literal) => Value::Text(self.literal(text)?),
             _ => {
                 let names = reader::texts(item)?.into_iter().map(|(name, _)| name);
-                let element = |name| Item {
-                    value: Value::Text(name),
-                    origin: item.origin.clone(),
-                };
+                let element = |name| Item::new(Value::Text(name), &item.origin);
                 Value::Array(self.names(names).into_iter().map(element).collect())
             }
         })

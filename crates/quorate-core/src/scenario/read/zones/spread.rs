@@ -206,11 +206,8 @@ pub(super) fn partial_sites(
 
 /// The components of kind `site` in a scenario or a profile.
 pub(super) fn sites(document: &Item) -> impl Iterator<Item = &Item> {
-    let components = document.child("component").map(reader::list);
-    let is_site = |item: &&Item| matches!(item.child("kind").map(reader::text), Some(Ok("site")));
-    (components.and_then(|list| list.ok()).unwrap_or_default())
-        .iter()
-        .filter(is_site)
+    let components = document.list_at("component").iter();
+    components.filter(|item| item.text_at("kind") == Some("site"))
 }
 
 /// A zone belongs to one region, so a group cannot name zones alone where others name regions.

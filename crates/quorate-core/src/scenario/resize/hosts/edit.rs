@@ -341,10 +341,7 @@ impl Edit<'_> {
             if are_distinct && path.ends_with("priority") && number > 1 {
                 number -= 1;
             }
-            items.push(Item {
-                value: Value::Integer(number),
-                origin: values[0].origin.clone(),
-            });
+            items.push(Item::new(Value::Integer(number), &values[0].origin));
             stated.push(format!("{host} = {number}"));
         }
         self.note("design-resized-values-added", path, &stated.join(", "));
@@ -353,9 +350,6 @@ impl Edit<'_> {
 }
 
 fn texts(names: Vec<String>, origin: &Origin) -> Vec<Item> {
-    let item = |name| Item {
-        value: Value::Text(name),
-        origin: origin.clone(),
-    };
+    let item = |name| Item::new(Value::Text(name), origin);
     names.into_iter().map(item).collect()
 }

@@ -52,12 +52,6 @@ impl Cluster {
     }
 }
 
-fn is_set(table: &Item, flag: &str) -> bool {
-    table
-        .child(flag)
-        .is_some_and(|item| matches!(item.value, Value::Boolean(true)))
-}
-
 fn stem(name: &str) -> &str {
     name.trim_end_matches(|c: char| c.is_ascii_digit() || c == '_')
 }
@@ -68,7 +62,7 @@ fn main_system(scenario: &Item) -> Option<(&str, Vec<String>)> {
     let services = section("service");
     let main = services
         .iter()
-        .find(|(_, service)| is_set(service, "main"))
+        .find(|(_, service)| service.is_true("main"))
         .or(services.first());
     let condition = main.and_then(|(_, service)| service.child("path").or(service.child("up")));
     let texts = condition
@@ -117,7 +111,7 @@ fn hosts_of_process(scenario: &Item, process: &str) -> Option<Vec<String>> {
 fn providers(scenario: &Item, protocol: &Item, signal: &str) -> Vec<String> {
     let mut members = nodes_of(scenario, protocol);
     // This flag makes the last member a witness.
-    if is_set(protocol, "arbiter") {
+    if protocol.is_true("arbiter") {
         members.pop();
     }
     remove_witnesses(scenario, protocol, &mut members);
