@@ -26,7 +26,7 @@ impl<'a> Reader<'a> {
                 what: what.to_owned(),
                 requested: RefCell::default(),
             }),
-            other => Err(wrong_kind(item, what, "a table", other)),
+            _ => Err(wrong_kind(item, what, "a table")),
         }
     }
 
@@ -122,6 +122,11 @@ impl<'a> Reader<'a> {
         }
     }
 
+    /// The items of a list of at most `max`; none if the key is missing.
+    pub(crate) fn list_up_to(&self, key: &str, max: usize) -> Result<&'a [Item]> {
+        self.item(key).map_or(Ok(&[]), |item| list_up_to(item, max))
+    }
+
     /// One of several words, if it is there.
     pub fn word_if_any<T: Copy>(&self, key: &str, words: &[(&str, T)]) -> Result<Option<T>> {
         self.item(key).map(|item| word(item, words)).transpose()
@@ -170,9 +175,9 @@ fn unknown_field(what: &str, key: &str, origin: &Origin) -> Box<ScenarioError> {
     )
 }
 
-fn wrong_kind(item: &Item, what: &str, wanted: &str, actual: &Value) -> Box<ScenarioError> {
+fn wrong_kind(item: &Item, what: &str, wanted: &str) -> Box<ScenarioError> {
     item.error(
-        format!("{what} must be {wanted}, not {}", actual.kind()),
+        format!("{what} must be {wanted}, not {}", item.value.kind()),
         format!("expected {wanted}"),
     )
 }
@@ -182,11 +187,19 @@ fn unit_error(item: &Item, error: UnitError, what: &str) -> Box<ScenarioError> {
         .help(error.help)
 }
 
+/// The text of a quantity, which must be a string because it has a unit.
+fn with_unit<'a>(item: &'a Item, what: &str, help: &str) -> Result<&'a str> {
+    match &item.value {
+        Value::Text(text) => Ok(text),
+        _ => Err(wrong_kind(item, what, "a string with a unit").help(help)),
+    }
+}
+
 /// A text.
 pub fn text(item: &Item) -> Result<&str> {
     match &item.value {
         Value::Text(text) => Ok(text),
-        other => Err(wrong_kind(item, "this", "a string in quotes", other)),
+        _ => Err(wrong_kind(item, "this", "a string in quotes")),
     }
 }
 
@@ -194,7 +207,7 @@ pub fn text(item: &Item) -> Result<&str> {
 pub fn flag(item: &Item) -> Result<bool> {
     match &item.value {
         Value::Boolean(flag) => Ok(*flag),
-        other => Err(wrong_kind(item, "this", "true or false", other)),
+        _ => Err(wrong_kind(item, "this", "true or false")),
     }
 }
 
@@ -202,7 +215,7 @@ pub fn flag(item: &Item) -> Result<bool> {
 pub fn list(item: &Item) -> Result<&[Item]> {
     match &item.value {
         Value::Array(items) => Ok(items),
-        other => Err(wrong_kind(item, "this", "a list", other)),
+        _ => Err(wrong_kind(item, "this", "a list")),
     }
 }
 
@@ -224,12 +237,7 @@ pub fn texts(item: &Item) -> Result<Vec<(&str, &Origin)>> {
             .iter()
             .map(|child| Ok((text(child)?, &child.origin)))
             .collect(),
-        other => Err(wrong_kind(
-            item,
-            "this",
-            "a string or a list of strings",
-            other,
-        )),
+        _ => Err(wrong_kind(item, "this", "a string or a list of strings")),
     }
 }
 
@@ -240,15 +248,9 @@ pub fn duration(item: &Item) -> Result<Nanos> {
 
 /// A duration in seconds.
 pub fn duration_s(item: &Item) -> Result<f64> {
-    match &item.value {
-        Value::Text(text) => {
-            units::duration_s(text).map_err(|error| unit_error(item, error, "time"))
-        }
-        other => Err(
-            wrong_kind(item, "a duration", "a string with a unit", other)
-                .help("write a number and a unit, e.g. \"3.6s\" or \"990h\""),
-        ),
-    }
+    let help = "write a number and a unit, e.g. \"3.6s\" or \"990h\"";
+    let text = with_unit(item, "a duration", help)?;
+    units::duration_s(text).map_err(|error| unit_error(item, error, "time"))
 }
 
 /// A mean or scale of a distribution in seconds; it may outlast the clock.
@@ -286,37 +288,23 @@ pub(super) fn growth(item: &Item) -> Result<f64> {
 
 /// A rate in events per second, e.g. `"50/s"`.
 pub fn rate(item: &Item) -> Result<f64> {
-    match &item.value {
-        Value::Text(text) => {
-            units::rate_per_s(text).map_err(|error| unit_error(item, error, "rate"))
-        }
-        other => Err(wrong_kind(item, "a rate", "a string with a unit", other)
-            .help("write a number, a slash and a unit, e.g. \"50/s\"")),
-    }
+    let help = "write a number, a slash and a unit, e.g. \"50/s\"";
+    let text = with_unit(item, "a rate", help)?;
+    units::rate_per_s(text).map_err(|error| unit_error(item, error, "rate"))
 }
 
 /// An amount of money for each hour, e.g. `"5000/h"`.
 pub fn per_hour(item: &Item) -> Result<f64> {
-    match &item.value {
-        Value::Text(text) => {
-            units::per_hour(text).map_err(|error| unit_error(item, error, "price"))
-        }
-        other => Err(wrong_kind(item, "a price", "a string with a unit", other)
-            .help("write an amount, a slash and a unit of time, e.g. \"5000/h\"")),
-    }
+    let help = "write an amount, a slash and a unit of time, e.g. \"5000/h\"";
+    let text = with_unit(item, "a price", help)?;
+    units::per_hour(text).map_err(|error| unit_error(item, error, "price"))
 }
 
 /// An amount of data in bytes, e.g. `"128MiB"`.
 pub fn bytes(item: &Item) -> Result<f64> {
-    match &item.value {
-        Value::Text(text) => {
-            units::bytes(text).map_err(|error| unit_error(item, error, "amount of data"))
-        }
-        other => Err(
-            wrong_kind(item, "an amount of data", "a string with a unit", other)
-                .help("write a number and a unit, e.g. \"128MiB\""),
-        ),
-    }
+    let help = "write a number and a unit, e.g. \"128MiB\"";
+    let text = with_unit(item, "an amount of data", help)?;
+    units::bytes(text).map_err(|error| unit_error(item, error, "amount of data"))
 }
 
 /// A finite number.
@@ -324,7 +312,7 @@ pub fn number(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Integer(number) => Ok(*number as f64),
         Value::Float(number) => Ok(*number),
-        other => Err(wrong_kind(item, "this", "a number", other)),
+        _ => Err(wrong_kind(item, "this", "a number")),
     }
 }
 
@@ -349,7 +337,7 @@ pub fn integer(item: &Item, low: i64, high: i64) -> Result<i64> {
             "expected an integer",
         )
         .help("ranges are for times, rates, probabilities and demands; to try several counts, use `quorate sweep`")),
-        other => Err(wrong_kind(item, "this", "an integer", other)),
+        _ => Err(wrong_kind(item, "this", "an integer")),
     }
 }
 
@@ -359,12 +347,11 @@ pub fn share(item: &Item) -> Result<f64> {
         Value::Integer(number) => units::checked_share(*number as f64),
         Value::Float(number) => units::checked_share(*number),
         Value::Text(text) => units::share(text),
-        other => {
+        _ => {
             return Err(wrong_kind(
                 item,
                 "a probability or share",
                 "a number from 0 to 1",
-                other,
             ));
         }
     };

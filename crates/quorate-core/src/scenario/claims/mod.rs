@@ -31,7 +31,7 @@ pub mod written;
 use super::document::{self, Item, Value};
 use super::error::{Origin, Result, ScenarioError};
 use super::nearest::suggestion;
-use super::parameters::in_expression;
+use super::parameters::{in_expression, parsed};
 use super::reader::{self, Reader};
 use crate::automaton::Nanos;
 use language::{Measure, Quantity, Statement, Value as Term, Word};
@@ -312,9 +312,7 @@ fn cases(item: &Item, targets: &[usize], designs: &[DesignSpec]) -> Result<Vec<C
     for &design in targets {
         for (name, item) in &named {
             let written = reader::text(item)?;
-            let statement = parser::parse(written).map_err(|error| {
-                in_expression(&item.origin, &error.span, error.message, error.help)
-            })?;
+            let statement = parsed(item, parser::parse)?;
             check_designs(&statement, item, designs)?;
             let of = if targets.len() > 1 {
                 designs[design].name.as_str()

@@ -12,6 +12,7 @@ use super::error::{Origin, Result, ScenarioError};
 use super::expression::{self, SetExpression};
 use super::reader;
 use super::release::Release;
+use super::syntax::Parsed;
 use crate::automaton::{Distribution, Nanos};
 use crate::data::parameters::Description;
 use releases::Releases;
@@ -336,13 +337,16 @@ impl Parameters {
     }
 }
 
+/// Parses the text of an item; an error points into that text.
+pub(super) fn parsed<T>(item: &Item, parse: fn(&str) -> Parsed<T>) -> Result<T> {
+    parse(reader::text(item)?)
+        .map_err(|error| in_expression(&item.origin, &error.span, error.message, error.help))
+}
+
 /// Parses the set expression that an item holds.
 pub fn located_set(item: &Item) -> Result<LocatedSet> {
-    let text = reader::text(item)?;
-    let expression = expression::parse_set(text)
-        .map_err(|error| in_expression(&item.origin, &error.span, error.message, error.help))?;
     Ok(LocatedSet {
-        expression,
+        expression: parsed(item, expression::parse_set)?,
         origin: item.origin.clone(),
     })
 }

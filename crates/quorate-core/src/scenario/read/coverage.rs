@@ -3,7 +3,6 @@
 use super::names::{Names, named_tables};
 use super::profile::Profile;
 use super::{ReadContext, environment};
-use crate::automaton::Distribution;
 use crate::scenario::coverage::{CoverageSpec, Ends};
 use crate::scenario::delay;
 use crate::scenario::document::Item;
@@ -31,10 +30,7 @@ pub fn coverages(
             of: located_set(table.required("of")?)?,
             healthy: table.item("healthy").map(located_set).transpose()?,
             works: works(&table, default)?,
-            switching: match table.item("switching") {
-                Some(item) => delay::distribution(item, context.files)?,
-                None => Distribution::Deterministic { value: 0.0 },
-            },
+            switching: delay::or_now(&table, "switching", context.files)?,
             intervenes: delay::distribution(table.required("intervenes")?, context.files)?,
             ends: table.word_if_any("ends", &ENDS)?.unwrap_or(Ends::Return),
             origin: origin.clone(),

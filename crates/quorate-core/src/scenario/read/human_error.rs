@@ -3,7 +3,6 @@
 use super::ReadContext;
 use super::names::{NodeNames, named_tables};
 use super::overlap::REPLACES;
-use crate::automaton::Distribution;
 use crate::scenario::delay;
 use crate::scenario::error::Result;
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
@@ -34,10 +33,7 @@ pub fn human_errors(
             nodes: resolver.resolve(table.item("nodes"))?,
             probability: reader::share(table.required("probability")?)?,
             hits,
-            after: match table.item("after") {
-                Some(item) => delay::distribution(item, context.files)?,
-                None => Distribution::Deterministic { value: 0.0 },
-            },
+            after: delay::or_now(&table, "after", context.files)?,
             lasts: match table.item("lasts") {
                 Some(item) => Some(delay::distribution(item, context.files)?),
                 None => None,

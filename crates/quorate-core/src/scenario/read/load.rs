@@ -259,12 +259,9 @@ fn level((name, origin, item): (&str, &Origin, &Item)) -> Result<Level> {
 /// `documented = { cpu = ["25%", ...], memory = [...] }`
 fn documented(item: &Item) -> Result<Documented> {
     let table = Reader::new(item, "the documented load")?;
-    let figures = |key| match table.item(key) {
-        None => Ok(Vec::new()),
-        Some(list) => reader::list_up_to(list, MAX_LIST)?
-            .iter()
-            .map(nodes_of_work)
-            .collect::<Result<Vec<_>>>(),
+    let figures = |key| -> Result<Vec<_>> {
+        let items = table.list_up_to(key, MAX_LIST)?;
+        items.iter().map(nodes_of_work).collect()
     };
     let documented = Documented {
         cpu: figures("cpu")?,

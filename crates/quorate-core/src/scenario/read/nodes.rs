@@ -5,14 +5,12 @@ use super::profile::Profile;
 use super::{MAX_ENTRIES, ReadContext};
 use super::{ages, pace, vm_tables, zones};
 use crate::automaton::{Distribution, MAX_NODES};
-use crate::scenario::ages::Ages;
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::document::{self, Item};
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::hours::Hours;
 use crate::scenario::mean_times::{MTBF, MTTR};
 use crate::scenario::nearest::suggestion;
-use crate::scenario::pace::PaceRule;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{
     Component, ComponentKind, Crew, CrewOrder, Group, NodeSpec, delay, shorthand,
@@ -63,15 +61,8 @@ struct NodeTable {
     beta: f64,
     /// Whether its failures and their common-cause share come from the profile.
     as_profile: bool,
-    failure: Distribution,
-    ages: Option<Ages>,
-    repair: Distribution,
-    boot: Distribution,
-    repair_hours: Option<Hours>,
-    crew: Option<usize>,
-    failure_pace: Vec<PaceRule>,
-    repair_pace: Vec<PaceRule>,
-    votes: u32,
+    /// Each of its nodes, without name and group, and with all causes of failure.
+    node: NodeSpec,
 }
 
 type NodesAndGroups = (Vec<NodeSpec>, Vec<Group>, Vec<Component>);
@@ -138,19 +129,12 @@ fn assemble(tables: Vec<NodeTable>) -> NodesAndGroups {
             table.node_names.len()
         };
         let beta = if peers > 1 { table.beta } else { 0.0 };
-        let failure = without_common_part(&table.failure, beta);
+        let failure = without_common_part(&table.node.failure, beta);
         nodes.extend(table.node_names.iter().map(|name| NodeSpec {
             name: name.clone(),
             group: groups.len(),
             failure: failure.clone(),
-            ages: table.ages,
-            repair: table.repair.clone(),
-            boot: table.boot.clone(),
-            repair_hours: table.repair_hours.clone(),
-            crew: table.crew,
-            failure_pace: table.failure_pace.clone(),
-            repair_pace: table.repair_pace.clone(),
-            votes: table.votes,
+            ..table.node.clone()
         }));
         let members: Vec<usize> = (first..nodes.len()).collect();
         if beta > 0.0 {
@@ -204,11 +188,9 @@ fn node_table(
         None => 0.0,
     };
     let repair = repair(&fields, profile, context)?;
-    let table = NodeTable {
-        name: name.to_owned(),
-        node_names,
-        beta,
-        as_profile: !own_failure && own_beta.is_none() && !vm_tables::is_vm(item),
+    let node = NodeSpec {
+        name: String::new(),
+        group: 0,
         failure: failure(&fields, profile, &repair, context)?,
         ages: match fields.item("ages").or(profile.node_default("ages")) {
             Some(item) => Some(ages::word(item)?),
@@ -232,7 +214,13 @@ fn node_table(
     let _ = fields.item("size");
     vm_tables::check_keys(&fields)?;
     fields.finish()?;
-    Ok(table)
+    Ok(NodeTable {
+        name: name.to_owned(),
+        node_names,
+        beta,
+        as_profile: !own_failure && own_beta.is_none() && !vm_tables::is_vm(item),
+        node,
+    })
 }
 
 /// The capacity of each node, in standard servers.
@@ -364,10 +352,10 @@ fn add_common_cause(causes: &mut Vec<Component>, table: &NodeTable, members: &[u
         nodes: members.to_vec(),
         failure: Distribution::Scaled {
             factor: 1.0 / beta,
-            base: Box::new(table.failure.clone()),
+            base: Box::new(table.node.failure.clone()),
         },
-        ages: table.ages,
-        repair: table.repair.clone(),
+        ages: table.node.ages,
+        repair: table.node.repair.clone(),
         battery: None,
         redundancy: None,
     });

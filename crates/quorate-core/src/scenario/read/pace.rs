@@ -5,7 +5,7 @@ use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::expression;
 use crate::scenario::maintenance::LocatedCondition;
 use crate::scenario::pace::{Applies, FactorSpec, PaceRule};
-use crate::scenario::parameters::{in_expression, located_set};
+use crate::scenario::parameters::{in_expression, located_set, parsed};
 use crate::scenario::reader::{self, Reader};
 
 /// The largest constant rate multiplier.
@@ -52,10 +52,8 @@ fn rule(item: &Item) -> Result<PaceRule> {
 
 /// Reads a condition with its place.
 pub fn condition(item: &Item) -> Result<LocatedCondition> {
-    let expression = expression::parse_condition(reader::text(item)?)
-        .map_err(|error| in_expression(&item.origin, &error.span, error.message, error.help))?;
     Ok(LocatedCondition {
-        expression,
+        expression: parsed(item, expression::parse_condition)?,
         origin: item.origin.clone(),
     })
 }

@@ -58,10 +58,7 @@ fn process(
         ("on-abnormal", RestartRule::OnAbnormal),
         ("always", RestartRule::Always),
     ];
-    let time = |key: &str| match table.item(key) {
-        Some(item) => delay::distribution(item, context.files),
-        None => Ok(Distribution::Deterministic { value: 0.0 }),
-    };
+    let time = |key: &str| delay::or_now(table, key, context.files);
     let words = |key: &str| -> Result<Vec<String>> {
         table.item(key).map_or(Ok(Vec::new()), |item| {
             Ok(reader::texts(item)?

@@ -7,9 +7,10 @@ use super::names::{Names, NodeNames, named_tables};
 use crate::data::words::Text;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
-use crate::scenario::expression::{self, Condition, Name, SyntaxError};
-use crate::scenario::parameters::{in_expression, located_set};
+use crate::scenario::expression::{self, Condition, Name};
+use crate::scenario::parameters::{in_expression, located_set, parsed};
 use crate::scenario::reader::{self, Reader};
+use crate::scenario::syntax::single_or;
 use crate::scenario::traffic::Traffic;
 use crate::scenario::{CLIENTS, Claim, ProtocolSpec, ServiceSpec, SignalSpec, TallySpec};
 use crate::scenario::{LoadSettings, label, path};
@@ -103,13 +104,17 @@ pub(super) fn labels(reader: &Reader<'_>) -> Result<BTreeMap<String, Text>> {
     Ok(labels)
 }
 
+/// The value of a key in each service that has it.
+fn values_of<'a>(reader: &Reader<'a>, key: &str) -> Result<Vec<(&'a str, &'a Item)>> {
+    let services = named_tables(reader, "service")?.into_iter();
+    let values = services.filter_map(|(name, _, item)| Some((name, item.child(key)?)));
+    Ok(values.collect())
+}
+
 /// Reads which service is the main one.
 pub(super) fn marked(reader: &Reader<'_>) -> Result<Option<String>> {
     let mut main: Option<String> = None;
-    for (name, _, item) in named_tables(reader, "service")? {
-        let Some(item) = item.child("main") else {
-            continue;
-        };
+    for (name, item) in values_of(reader, "main")? {
         if reader::flag(item)?
             && let Some(first) = main.replace(name.to_owned())
         {
@@ -124,10 +129,8 @@ pub(super) fn marked(reader: &Reader<'_>) -> Result<Option<String>> {
 
 pub(super) fn rpo_targets_s(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
     let mut targets = BTreeMap::new();
-    for (name, _, item) in named_tables(reader, "service")? {
-        if let Some(item) = Reader::new(item, "a service")?.item("rpo") {
-            targets.insert(name.to_owned(), reader::duration_s(item)?);
-        }
+    for (name, item) in values_of(reader, "rpo")? {
+        targets.insert(name.to_owned(), reader::duration_s(item)?);
     }
     Ok(targets)
 }
@@ -135,10 +138,7 @@ pub(super) fn rpo_targets_s(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>
 /// Reads the availability targets of services.
 pub(super) fn targets(reader: &Reader<'_>) -> Result<BTreeMap<String, f64>> {
     let mut targets = BTreeMap::new();
-    for (name, _, item) in named_tables(reader, "service")? {
-        let Some(item) = Reader::new(item, "a service")?.item("target") else {
-            continue;
-        };
+    for (name, item) in values_of(reader, "target")? {
         let target = reader::share(item)?;
         if target <= 0.0 || target >= 1.0 {
             let message = "an availability target must be above 0% and below 100%";
@@ -159,15 +159,10 @@ pub fn last_origin<'a>(reader: &Reader<'a>, key: &str) -> Option<&'a Origin> {
     }
 }
 
-fn syntax(item: &Item, error: SyntaxError) -> Box<ScenarioError> {
-    in_expression(&item.origin, &error.span, error.message, error.help)
-}
-
 /// A condition that can change: one that names nodes alone, and no signal,
 /// holds always or never, which is a mistake.
 pub fn changing_condition(item: &Item, resolver: &NodeNames<'_>) -> Result<Condition> {
-    let condition =
-        expression::parse_condition(reader::text(item)?).map_err(|error| syntax(item, error))?;
+    let condition = parsed(item, expression::parse_condition)?;
     let mut names = Vec::new();
     condition.names(&mut names);
     match names.first() {
@@ -204,10 +199,7 @@ fn service(
     .transpose()?;
     let with_needs = |mut parts: Vec<Condition>| {
         parts.extend(needs.clone());
-        match parts.len() {
-            1 => parts.remove(0),
-            _ => Condition::And(parts),
-        }
+        single_or(parts, Condition::And)
     };
     let (up, up_origin) = match (&path, table.item("up")) {
         (Some(path), None) => (path.up(), path.origin.clone()),
@@ -234,11 +226,7 @@ fn service(
         None => None,
     };
     let success = match table.item("success") {
-        Some(item) => {
-            let share = expression::parse_share(reader::text(item)?)
-                .map_err(|error| syntax(item, error))?;
-            Some((share, item.origin.clone()))
-        }
+        Some(item) => Some((parsed(item, expression::parse_share)?, item.origin.clone())),
         None => None,
     };
     let demand = table
@@ -267,7 +255,7 @@ fn tally(name: &str, item: &Item) -> Result<TallySpec> {
     let of = table.required("of")?;
     let tally = TallySpec {
         name: name.to_owned(),
-        of: expression::parse_count(reader::text(of)?).map_err(|error| syntax(of, error))?,
+        of: parsed(of, expression::parse_count)?,
         origin: of.origin.clone(),
         flow_per_s: table.item("flow").map(flow).transpose()?,
     };
@@ -289,10 +277,7 @@ fn flow(item: &Item) -> Result<f64> {
 /// Reads all `[[claim]]` tables.
 pub fn claims(reader: &Reader<'_>) -> Result<Vec<Claim>> {
     let mut claims: Vec<Claim> = Vec::new();
-    let Some(list) = reader.item("claim") else {
-        return Ok(claims);
-    };
-    for item in reader::list_up_to(list, MAX_ENTRIES)? {
+    for item in reader.list_up_to("claim", MAX_ENTRIES)? {
         let table = Reader::new(item, "a claim")?;
         let id_item = table.required("id")?;
         let id = reader::text(id_item)?.to_owned();

@@ -20,10 +20,7 @@ const MIN_PERIOD_S: f64 = 60.0;
 
 /// Reads the keys of `[load]` that belong to the traffic.
 pub(super) fn traffic(table: &Reader<'_>) -> Result<Traffic> {
-    let peaks = match table.item("peaks") {
-        Some(list) => reader::list_up_to(list, MAX_PEAKS)?,
-        None => &[],
-    };
+    let peaks = table.list_up_to("peaks", MAX_PEAKS)?;
     let peaks: Vec<Peak> = peaks.iter().map(peak).collect::<Result<_>>()?;
     let after = table.duration_if_any("after")?;
     let ahead = |peak: &Peak| peak.seen_from(after.unwrap_or(Nanos::ZERO));

@@ -47,7 +47,7 @@ impl SharedFaults {
         names: &mut Names,
         context: &ReadContext<'_>,
     ) -> Result<()> {
-        for item in tables(reader, "component")? {
+        for item in reader.list_up_to("component", MAX_ENTRIES)? {
             let table = Reader::new(item, "a component")?;
             let name = names.claim_field(&table, "a component")?;
             self.prices.extend(price(&table, &name)?);
@@ -60,14 +60,14 @@ impl SharedFaults {
             }
             table.finish()?;
         }
-        for item in tables(reader, "shock")? {
+        for item in reader.list_up_to("shock", MAX_ENTRIES)? {
             let table = Reader::new(item, "a correlated failure")?;
             let name = names.claim_field(&table, "a correlated failure")?;
             self.shocks.push(shock(&table, name, resolver, context)?);
             table.flag_if_any(REPLACES)?;
             table.finish()?;
         }
-        for item in tables(reader, "partition")? {
+        for item in reader.list_up_to("partition", MAX_ENTRIES)? {
             let table = Reader::new(item, "a partition")?;
             let name = names.claim_field(&table, "a partition")?;
             self.partitions.push(PartitionSpec {
@@ -91,12 +91,6 @@ pub(super) fn price(table: &Reader<'_>, name: &str) -> Result<Option<(String, f6
     })?;
     let cents = per_hour.map(|price| (100.0 * price * Nanos::SECONDS_PER_YEAR / 3600.0).round());
     Ok(cents.map(|cents| (name.to_owned(), cents / 100.0)))
-}
-
-fn tables<'a>(reader: &Reader<'a>, key: &str) -> Result<&'a [Item]> {
-    reader
-        .item(key)
-        .map_or(Ok(&[][..]), |item| reader::list_up_to(item, MAX_ENTRIES))
 }
 
 /// A component of kind `storage`. Those that use it name it, so it has no nodes.

@@ -13,7 +13,6 @@ use crate::scenario::read::maintenance::follows_runbook;
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{ProtocolSpec, delay};
 
-const NOW: Distribution = Distribution::Deterministic { value: 0.0 };
 /// A round is abandoned if the cluster is not healthy for this long, and retried after as long.
 const HEALTH_TIMEOUT: Distribution = Distribution::Deterministic { value: 86_400.0 };
 
@@ -83,8 +82,7 @@ fn releases(
         .item("bad")
         .map(|item| env.bad_release(item, &processes));
     let bad = bad.transpose()?;
-    let takes =
-        (table.item("takes")).map_or(Ok(NOW), |item| delay::distribution(item, env.files))?;
+    let takes = delay::or_now(table, "takes", env.files)?;
     let all = env.scenario.processes.iter();
     let released = all.filter(|spec| processes.contains(&spec.name));
     let mut nodes = env.managed_nodes();
@@ -199,8 +197,7 @@ impl Expansion<'_> {
         every: Distribution,
         nodes: Vec<usize>,
     ) -> Result<Option<MaintenanceSpec>> {
-        let pause =
-            (table.item("pause")).map_or(Ok(NOW), |item| delay::distribution(item, self.files))?;
+        let pause = delay::or_now(table, "pause", self.files)?;
         let batch = table
             .integer_if_any("batch", 1, MAX_NODES as i64)?
             .unwrap_or(1);
@@ -226,7 +223,7 @@ impl Expansion<'_> {
             nodes,
             work: Work::Reboot,
             processes: Vec::new(),
-            takes: NOW,
+            takes: delay::NOW,
             pause,
             begins_if: Some(check.clone()),
             check: Some(check),
