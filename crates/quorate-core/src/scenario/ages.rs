@@ -56,27 +56,13 @@ impl Scenario {
     /// The parts that fail at constant intervals from a random initial age. Failure biasing has
     /// nothing to act on for them.
     pub fn fails_by_calendar(&self) -> impl Iterator<Item = &str> {
-        let periodic = |life: &Distribution, ages: Option<Ages>| {
-            ages == Some(Ages::Mixed) && life.constant().is_some()
-        };
-        let nodes = self
-            .nodes
-            .iter()
-            .filter(move |node| periodic(&node.failure, node.ages));
-        let components = self
-            .components
-            .iter()
-            .filter(move |component| periodic(&component.failure, component.ages));
-        let processes = self
-            .processes
-            .iter()
-            .filter(move |process| periodic(&process.failure, process.ages));
-        let dependencies =
-            (self.dependencies.iter()).filter(move |spec| periodic(&spec.failure, spec.ages));
-        (nodes.map(|node| node.name.as_str()))
-            .chain(dependencies.map(|dependency| dependency.name.as_str()))
-            .chain(components.map(|component| component.name.as_str()))
-            .chain(processes.map(|process| process.name.as_str()))
+        let nodes = (self.nodes.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages));
+        nodes
+            .chain((self.dependencies.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
+            .chain((self.components.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
+            .chain((self.processes.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
+            .filter(|(_, life, ages)| *ages == Some(Ages::Mixed) && life.constant().is_some())
+            .map(|(name, ..)| name.as_str())
     }
 
     /// Whether a crashed process is restarted by its rule, an operator or a repaired node's boot.

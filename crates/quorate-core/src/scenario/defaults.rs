@@ -16,6 +16,13 @@ const KEYS: [&str; 6] = ["value", "source", "also", "unit", "limits", "since"];
 /// `[resource."*"]`.
 pub(super) const ANY_NAME: &str = "*";
 
+/// Whether a path fits a pattern, which may have [`ANY_NAME`] in place of a key.
+pub(super) fn matches_pattern(pattern: &str, path: &str) -> bool {
+    let mut pairs = pattern.split('.').zip(path.split('.'));
+    pattern.split('.').count() == path.split('.').count()
+        && pairs.all(|(wanted, key)| wanted == ANY_NAME || wanted == key)
+}
+
 /// By parameter, the unit in which the daemon's own files give it.
 pub(super) type Units = BTreeMap<String, String>;
 

@@ -113,37 +113,29 @@ fn read_bytes(path: &Path) -> Result<Vec<u8>, String> {
             .map(String::into_bytes)
             .ok_or_else(|| format!("there is no shipped design `{name}`"));
     }
-    let mut bytes = Vec::new();
     if path == Path::new(STANDARD_INPUT) {
         return standard_input();
     }
-    std::fs::File::open(path)
-        .and_then(|file| file.take(MAX_BYTES + 1).read_to_end(&mut bytes))
-        .map_err(|error| format!("cannot read {}: {error}", path.display()))?;
-    check_size(path, bytes)
+    read_limited(&path.display().to_string(), std::fs::File::open(path))
 }
 
 /// Reads standard input once and caches it, because a scenario may be read several times.
 fn standard_input() -> Result<Vec<u8>, String> {
     static READ: OnceLock<Result<Vec<u8>, String>> = OnceLock::new();
-    let read = || {
-        let mut bytes = Vec::new();
-        let read = std::io::stdin()
-            .lock()
-            .take(MAX_BYTES + 1)
-            .read_to_end(&mut bytes);
-        read.map_err(|error| format!("cannot read the standard input: {error}"))?;
-        check_size(Path::new("the standard input"), bytes)
-    };
+    let read = || read_limited("the standard input", Ok(std::io::stdin().lock()));
     READ.get_or_init(read).clone()
 }
 
-fn check_size(path: &Path, bytes: Vec<u8>) -> Result<Vec<u8>, String> {
+/// Reads at most [`MAX_BYTES`]. `name` stands for the source in messages.
+fn read_limited(name: &str, source: std::io::Result<impl Read>) -> Result<Vec<u8>, String> {
+    let mut bytes = Vec::new();
+    source
+        .and_then(|source| source.take(MAX_BYTES + 1).read_to_end(&mut bytes))
+        .map_err(|error| format!("cannot read {name}: {error}"))?;
     if bytes.len() as u64 > MAX_BYTES {
         let limit = MAX_BYTES >> 20;
         return Err(format!(
-            "{} is larger than {limit} MiB, the limit for scenarios, scripts and CSV files",
-            path.display()
+            "{name} is larger than {limit} MiB, the limit for scenarios, scripts and CSV files"
         ));
     }
     Ok(bytes)

@@ -136,7 +136,8 @@ fn dependencies(names: &Names) -> Option<String> {
     (!names.is_empty()).then(|| names.join(", "))
 }
 
-fn of_nodes(verb: Verb) -> &'static str {
+/// The word of a verb in fault scripts.
+pub(super) fn of_nodes(verb: Verb) -> &'static str {
     match verb {
         Verb::PowerOff => "power_off",
         Verb::Crash => "crash",

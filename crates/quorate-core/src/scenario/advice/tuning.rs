@@ -1,6 +1,7 @@
 //! The settings that shorten a timer, and the values to try (`[tuning]` in `models/*/advice.toml`).
 
 use super::Overrides;
+use crate::scenario::defaults::matches_pattern;
 use crate::scenario::document::Item;
 use crate::scenario::error::Result;
 use crate::scenario::read::settings::Setting;
@@ -195,11 +196,7 @@ impl<'t> Term<'t> {
     }
 
     fn matches(&self, path: &str) -> bool {
-        let (wanted, keys) = (self.pattern.split('.'), path.split('.'));
-        wanted.clone().count() == keys.clone().count()
-            && wanted
-                .zip(keys)
-                .all(|(want, key)| want == "*" || want == key)
+        matches_pattern(&self.pattern, path)
     }
 
     fn value(&self, setting: &Setting, factor: f64) -> Option<String> {

@@ -2,6 +2,7 @@
 
 use crate::automaton::{KillTarget, Nanos};
 use crate::scenario::error::Origin;
+use crate::scenario::fault_words;
 use crate::scenario::faults::{Action, Fault, FaultScript, Names, Verb, When};
 use crate::scenario::gray::read::{KINDS, Kind};
 use crate::scenario::gray::script::{Change, Injection};
@@ -50,13 +51,15 @@ fn action(action: &Action) -> String {
             nodes,
             process,
         } => {
-            let (word, which) = verb_word(*verb);
+            let word = fault_words::of_nodes(*verb);
             let mut text = format!("do = \"{word}\"\nnodes = {}", list(nodes));
             if let Some((process, _)) = process {
                 let _ = write!(text, "\nprocess = {}", quoted(process));
             }
-            if let Some(which) = which {
-                let _ = write!(text, "\nwhich = \"{which}\"");
+            match verb {
+                Verb::Kill(KillTarget::Parent) => text += "\nwhich = \"parent\"",
+                Verb::Kill(KillTarget::Child) => text += "\nwhich = \"child\"",
+                _ => {}
             }
             text
         }
@@ -168,21 +171,6 @@ fn effect_keys(
         .into_iter()
         .chain(keys)
         .collect()
-}
-
-fn verb_word(verb: Verb) -> (&'static str, Option<&'static str>) {
-    match verb {
-        Verb::PowerOff => ("power_off", None),
-        Verb::Crash => ("crash", None),
-        Verb::Kill(KillTarget::All) => ("kill", None),
-        Verb::Kill(KillTarget::Parent) => ("kill", Some("parent")),
-        Verb::Kill(KillTarget::Child) => ("kill", Some("child")),
-        Verb::Stop => ("stop", None),
-        Verb::Start => ("start", None),
-        Verb::Restart => ("restart", None),
-        Verb::Freeze => ("freeze", None),
-        Verb::Thaw => ("thaw", None),
-    }
 }
 
 fn link(a: &(String, Origin), b: &(String, Origin)) -> String {

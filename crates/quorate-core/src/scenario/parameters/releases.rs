@@ -3,7 +3,7 @@
 use super::{Parameter, Parameters, RELEASE};
 use crate::data::parameters::{Basis, Description, ReleaseOption};
 use crate::diagnostic::Diagnostic;
-use crate::scenario::defaults::ANY_NAME;
+use crate::scenario::defaults::matches_pattern;
 use crate::scenario::document::{self, Item, Value};
 use crate::scenario::error::{Origin, Result};
 use crate::scenario::release::Release;
@@ -60,13 +60,6 @@ fn item_of(value: &toml::Value) -> Result<Item> {
 
 fn is_same(a: &Item, b: &Item) -> bool {
     a.toml().eq_ignore_ascii_case(&b.toml())
-}
-
-/// `pattern` may have `*` for the name of a member of a family.
-fn is_named(pattern: &str, path: &str) -> bool {
-    let parts = || pattern.split('.').zip(path.split('.'));
-    pattern.split('.').count() == path.split('.').count()
-        && parts().all(|(wanted, part)| wanted == ANY_NAME || wanted == part)
 }
 
 /// Why a release lacks an option; none if it has it.
@@ -183,7 +176,7 @@ impl Parameters {
         defaults: &BTreeMap<String, Parameter>,
     ) -> Result<Vec<(String, Item)>> {
         let is_set = |(path, param): &(&str, &Parameter)| {
-            param.overridden && is_named(&option.parameter, path)
+            param.overridden && matches_pattern(&option.parameter, path)
         };
         let stated: Vec<_> = self.iter().filter(is_set).collect();
         let Some(default) = defaults
@@ -229,7 +222,7 @@ impl Parameters {
             .releases
             .added
             .iter()
-            .any(|added| is_named(added, path));
+            .any(|added| matches_pattern(added, path));
         (is_later || path == RELEASE && self.releases.is_added) && !self.is_own(path)
     }
 

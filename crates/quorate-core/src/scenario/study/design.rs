@@ -5,7 +5,7 @@ use crate::automaton::fnv::fnv1a;
 use crate::scenario::defaults::on_one_line;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
-use crate::scenario::range::is_range;
+use crate::scenario::range::{is_range, rounded};
 use crate::scenario::reader::{self, Reader};
 use crate::sort::Sort;
 use rand::{Rng, SeedableRng};
@@ -167,7 +167,7 @@ impl Range {
             at(share + 1.0 / (self.steps - 1) as f64) - at(share),
         );
         let decimals = (libm::log10(value.abs() / step).ceil() + 1.0).clamp(3.0, 15.0) as usize;
-        let short = rounded(value, decimals);
+        let short = rounded(value, decimals + 1);
         match &self.unit {
             Unit::Named(unit) => format!("{short}{unit}"),
             Unit::Whole => format!("{}", value.round()),
@@ -176,11 +176,6 @@ impl Range {
             Unit::Percent => format!("{short}%"),
         }
     }
-}
-
-/// Rounds to `decimals + 1` significant digits.
-fn rounded(value: f64, decimals: usize) -> f64 {
-    format!("{value:.decimals$e}").parse().unwrap_or(value)
 }
 
 /// A time in the unit in which people say it.
@@ -192,7 +187,7 @@ fn time(seconds: f64, decimals: usize) -> String {
     ];
     let unit = units.into_iter().find(|(from, ..)| seconds >= *from);
     let (size, name) = unit.map_or((1.0, "s"), |(_, size, name)| (size, name));
-    let short = rounded(seconds / size, decimals);
+    let short = rounded(seconds / size, decimals + 1);
     format!("{short}{name}")
 }
 
