@@ -10,7 +10,7 @@ use std::path::{Path, PathBuf};
 
 /// From the top to the bottom: a layer may use those after it. The compiler enforces this between
 /// crates, and this test within each.
-const LAYERS: [&str; 23] = [
+const LAYERS: [&str; 24] = [
     "main",
     "cli",
     "lab",
@@ -33,6 +33,7 @@ const LAYERS: [&str; 23] = [
     "scenario",
     "diagnostic",
     "data",
+    "grouping",
     "sort",
 ];
 

@@ -6,5 +6,6 @@
 pub mod automaton;
 pub mod data;
 pub mod diagnostic;
+pub mod grouping;
 pub mod scenario;
 pub mod sort;

@@ -5,5 +5,5 @@
 pub mod engine;
 pub mod estimate;
 
-use quorate_core::{automaton, diagnostic, scenario, sort};
+use quorate_core::{automaton, diagnostic, grouping, scenario, sort};
 use quorate_model::{model, protocol, world};

@@ -5,4 +5,4 @@
 pub mod configuration;
 pub mod data;
 
-use quorate_core::{diagnostic, scenario, sort};
+use quorate_core::{diagnostic, grouping, scenario, sort};

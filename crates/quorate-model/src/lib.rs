@@ -6,4 +6,4 @@ pub mod model;
 pub mod protocol;
 pub mod world;
 
-use quorate_core::{automaton, data, scenario, sort};
+use quorate_core::{automaton, data, grouping, scenario, sort};

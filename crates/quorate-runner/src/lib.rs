@@ -10,6 +10,6 @@ pub mod experiment;
 pub mod runner;
 pub mod sandbox;
 
-use quorate_core::{automaton, data, diagnostic, scenario, sort};
+use quorate_core::{automaton, data, diagnostic, grouping, scenario, sort};
 use quorate_engine::{engine, estimate};
 use quorate_model::{model, protocol, world};

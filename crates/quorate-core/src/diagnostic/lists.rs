@@ -1,6 +1,7 @@
 //! Keeps the `notes` and `warnings` of a result in step with its `diagnostics`.
 
 use super::{Diagnostic, Severity, Wording, template};
+use crate::grouping::push_new;
 
 /// A result with `diagnostics`, and with lists of sentences that are derived from them.
 /// [`diagnosed!`] implements it.
@@ -27,9 +28,7 @@ pub trait Diagnosed {
                     template::is_complete(&diagnostic),
                     "incomplete: {diagnostic:?}"
                 );
-                if !all.contains(&diagnostic) {
-                    all.push(diagnostic);
-                }
+                push_new(all, diagnostic);
             }
         });
     }

@@ -6,6 +6,7 @@
 use super::Scenario;
 use crate::automaton::Distribution;
 use crate::diagnostic::Diagnostic;
+use crate::grouping::push_new;
 
 /// With fewer samples, the standard error of the mean of exponential times is above 18%.
 const MIN_SAMPLES: usize = 30;
@@ -29,9 +30,7 @@ pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
             let warning = Diagnostic::warning("design-few-failure-samples")
                 .value("name", name)
                 .value("samples", samples);
-            if !warnings.contains(&warning) {
-                warnings.push(warning);
-            }
+            push_new(&mut warnings, warning);
         }
     }
     warnings

@@ -5,6 +5,7 @@ use super::nearest::suggestion;
 use super::template::{self, Answers, FAILS_EVERY, REPAIR, Template};
 use crate::data::parts::{self, Part, Tier};
 use crate::diagnostic::Diagnostic;
+use crate::grouping::push_new;
 use crate::sort::Sort;
 use minijinja::value::Serde;
 use serde_json::json;
@@ -137,9 +138,7 @@ impl Stack {
         // The servers that do the work come first, so that `nodes=N` resizes them.
         order.order_by_key(|index| parts[*index].tier.forwards());
         for group in order.into_iter().map(group_of) {
-            if !stack.groups.contains(&group) {
-                stack.groups.push(group);
-            }
+            push_new(&mut stack.groups, group);
         }
         stack
     }

@@ -4,6 +4,7 @@
 //! it, which costs one comparison per event. See `docs/explanation/methods.md`.
 
 use crate::automaton::{Nanos, Timer};
+use crate::grouping::distinct;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 /// Events between checks. Even at a millisecond per event, as with a thousand nodes, cancellation
@@ -116,12 +117,7 @@ impl<'s> Watchdog<'s> {
 
     /// Formats the names of the timers that fired during the livelock.
     pub fn round(&mut self, name: impl Fn(Timer) -> String) -> String {
-        let mut timers: Vec<Timer> = Vec::new();
-        for timer in self.round.drain(..) {
-            if !timers.contains(&timer) {
-                timers.push(timer);
-            }
-        }
+        let timers = distinct(self.round.drain(..));
         let named = timers.iter().take(MAX_NAMES);
         let named: Vec<String> = named.map(|timer| format!("`{}`", name(*timer))).collect();
         match timers.len() - named.len() {

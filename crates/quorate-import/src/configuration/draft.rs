@@ -16,6 +16,7 @@ use super::item::Item;
 use super::machines::{Machines, free_name, is_of_world};
 use super::site::{ClusterConfig, Host};
 use crate::data::import;
+use crate::grouping::push_new;
 use crate::scenario::library;
 use crate::scenario::template::replications;
 use crate::sort::Sort;
@@ -405,9 +406,7 @@ impl<'a> Draft<'a> {
     /// Says what is assumed where no file says anything; once.
     pub fn assume(&mut self, text: impl Into<String>) {
         let text = text.into();
-        if !self.assumed.contains(&text) {
-            self.assumed.push(text);
-        }
+        push_new(&mut self.assumed, text);
     }
 
     /// The names of machines, which are part of the cluster from now on.

@@ -2,6 +2,7 @@
 
 use crate::automaton::evaluate::{Count, Set, Test};
 use crate::automaton::{Automaton, NodeSet, Registry, SetId, State};
+use crate::grouping::distinct;
 use crate::sort::Sort;
 use crate::world::sets::union_of;
 
@@ -110,12 +111,8 @@ impl<const W: usize> Blame<W> {
             }
         }
         ranked.order_by(|a, b| a.0.cmp(&b.0));
-        let mut causes = vec![EVERY_NODE_DOWN.to_owned()];
-        for (_, text) in ranked {
-            if !causes.contains(&text) {
-                causes.push(text);
-            }
-        }
+        let texts = ranked.into_iter().map(|(_, text)| text);
+        let causes = distinct(std::iter::once(EVERY_NODE_DOWN.to_owned()).chain(texts));
         let number = |text: String| causes.iter().position(|cause| *cause == text).unwrap_or(0);
         let part = |test: &Test<W>| Part {
             test: test.clone(),

@@ -8,6 +8,7 @@ use crate::automaton::evaluate::{Groups, Set};
 use crate::automaton::gray::{Channel, Detector};
 use crate::automaton::registry::ManagedVms;
 use crate::automaton::{Automaton, Delay, Node, NodeSet, Registry, SetId, TimerClass};
+use crate::grouping::distinct;
 use crate::scenario::error::{Origin, Result, ScenarioError};
 use crate::scenario::nearest::suggestion;
 use crate::scenario::parameters::{LocatedSet, Parameters, in_expression};
@@ -271,15 +272,7 @@ pub struct Missing {
 impl Missing {
     /// Combines the missing processes into one error, if there are any.
     pub fn together(all: Vec<Missing>) -> Option<Box<ScenarioError>> {
-        let unique = |field: fn(&Missing) -> &str| {
-            let mut texts: Vec<&str> = Vec::new();
-            for text in all.iter().map(field) {
-                if !texts.contains(&text) {
-                    texts.push(text);
-                }
-            }
-            texts.join(", ")
-        };
+        let unique = |field: fn(&Missing) -> &str| distinct(all.iter().map(field)).join(", ");
         let (needs, tables) = (unique(|item| &item.needs), unique(|item| &item.table));
         let several = tables.contains(',');
         let first = all.into_iter().next()?.error;

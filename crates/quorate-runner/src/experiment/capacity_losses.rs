@@ -189,14 +189,8 @@ impl<const W: usize> LossSimulator<'_, W> {
         } else {
             distinct
         });
-        let mut unique = Vec::new();
-        for mut set in sets {
-            set.order();
-            if !unique.contains(&set) {
-                unique.push(set);
-            }
-        }
-        Ok((unique, is_sample))
+        sets.iter_mut().for_each(|set| set.order());
+        Ok((crate::grouping::distinct(sets), is_sample))
     }
 
     /// Classes of nodes that no group, signal or service tells apart while all nodes are up.

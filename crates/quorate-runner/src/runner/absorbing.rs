@@ -10,6 +10,7 @@
 use super::RunConfig;
 use crate::automaton::NodeSet;
 use crate::engine::loss;
+use crate::grouping::distinct;
 use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::scenario::Scenario;
@@ -40,13 +41,9 @@ pub fn unavailability_bound<const W: usize>(
         // An operator recovers the cluster within hours.
         return 0.0;
     }
-    let mut clusters: Vec<&[usize]> = Vec::new();
-    for protocol in &scenario.protocols {
-        let nodes = &protocol.nodes[..];
-        if (order + 1..=MAX_MEMBERS).contains(&nodes.len()) && !clusters.contains(&nodes) {
-            clusters.push(nodes);
-        }
-    }
+    let members = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
+    let clusters =
+        distinct(members.filter(|nodes| (order + 1..=MAX_MEMBERS).contains(&nodes.len())));
     let stays_down = |nodes: &[usize]| {
         let lost: NodeSet<W> = NodeSet::of_indices(nodes);
         let state = loss::after_return(model, lost, config.seed);

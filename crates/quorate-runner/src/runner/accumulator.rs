@@ -22,6 +22,7 @@ use crate::estimate::{
     Durations, Estimate, Moments, Totals, Unseen, mean, open_total, poisson_rate, proportion,
     rare_total,
 };
+use crate::grouping::grouped;
 use crate::model::Model;
 use crate::runner::method::MeanMethod;
 use crate::scenario::{Scenario, ServiceSpec};
@@ -408,18 +409,11 @@ impl Accumulator {
     /// Warnings about means that rest on few outages, or may lack long ones. Services with the same
     /// figures share a warning.
     fn warnings_about_means(&self) -> Vec<Diagnostic> {
-        let mut warnings: Vec<Diagnostic> = Vec::new();
-        for sum in &self.services {
-            let Some(new) = sum.down.diagnostic().or_else(|| self.unobserved(sum)) else {
-                continue;
-            };
-            let is_same = |old: &&mut Diagnostic| old.code == new.code && old.values == new.values;
-            match warnings.iter_mut().find(is_same) {
-                Some(same) => same.services.push(sum.spec.name.clone()),
-                None => warnings.push(new.service(&sum.spec.name)),
-            }
-        }
-        warnings
+        let groups = grouped(self.services.iter().filter_map(|sum| {
+            let warning = sum.down.diagnostic().or_else(|| self.unobserved(sum))?;
+            Some((warning, &sum.spec.name))
+        }));
+        Vec::from_iter((groups.into_iter()).map(|(warning, services)| warning.services(services)))
     }
 
     /// A warning if unobserved outages as long as a repair could change the mean much.

@@ -11,6 +11,7 @@ mod steady;
 use super::causes::Causes;
 use super::chain_causes::Traced;
 use crate::diagnostic::{Diagnosed, Diagnostic};
+use crate::grouping::group_entry;
 pub(crate) use error::SolveError;
 pub use numbers::SMALLEST;
 pub(super) use steady::steady_state;
@@ -234,10 +235,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         let mut groups: Vec<Group> = Vec::new();
         for measure in 0..count {
             let needed = self.whole.needed_by(measure);
-            match groups.iter_mut().find(|(key, _)| *key == needed) {
-                Some((_, measures)) => measures.push(measure),
-                None => groups.push((needed, vec![measure])),
-            }
+            group_entry(&mut groups, needed).push(measure);
         }
         groups
     }

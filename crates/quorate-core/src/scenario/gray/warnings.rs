@@ -4,6 +4,7 @@ use super::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
 use crate::automaton::gray::{Path, Quality};
 use crate::data::parameters::GrayKind;
 use crate::diagnostic::{Diagnostic, message};
+use crate::grouping::push_new;
 use crate::scenario::{ProtocolSpec, Scenario};
 
 /// A smaller share of late requests is not worth a warning.
@@ -129,9 +130,7 @@ pub fn all(faults: &[&GrayFault], scenario: &Scenario) -> Vec<Diagnostic> {
         .iter()
         .filter_map(|fault| of_clients(fault, scenario))
     {
-        if !warnings.contains(&warning) {
-            warnings.push(warning);
-        }
+        push_new(&mut warnings, warning);
     }
     warnings
 }

@@ -1,6 +1,7 @@
 //! Finds the values of a scenario that name single members of a group.
 
 use super::Resize;
+use crate::grouping::distinct;
 use crate::scenario::defaults::join;
 use crate::scenario::document::{Item, Value};
 use crate::scenario::expression::words;
@@ -161,12 +162,7 @@ impl Search<'_> {
         form: Form,
         role: &Role,
     ) {
-        let mut members = Vec::new();
-        for member in names.filter_map(|name| self.resize.index(name)) {
-            if !members.contains(&member) {
-                members.push(member);
-            }
-        }
+        let members = distinct(names.filter_map(|name| self.resize.index(name)));
         if !members.is_empty() {
             self.mentions.push(Mention {
                 path: path.to_owned(),

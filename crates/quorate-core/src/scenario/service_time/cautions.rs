@@ -2,6 +2,7 @@
 
 use super::{Balance, Basis};
 use crate::diagnostic::Diagnostic;
+use crate::grouping::group_entry;
 use crate::scenario::Scenario;
 use crate::scenario::traffic::{Clients, Serving};
 
@@ -57,10 +58,7 @@ impl Scenario {
             let further = behaviour.further.iter().map(|tier| tier.places);
             let queues = std::iter::once(demand.places).chain(further);
             for caution in cautions(behaviour.tiers().zip(queues), &behaviour.clients) {
-                match all.iter_mut().find(|(other, _)| *other == caution) {
-                    Some((_, names)) => names.push(&service.name),
-                    None => all.push((caution, vec![&service.name])),
-                }
+                group_entry(&mut all, caution).push(&service.name);
             }
         }
         let named = |(caution, names): (Diagnostic, Vec<&str>)| caution.services(names);

@@ -12,6 +12,7 @@ use super::distance::Event;
 use super::{Overflow, Phases, SuccessorGenerator, TimedState, Wait, Waiting};
 use crate::automaton::{Nanos, State, Timer, TimerClass};
 use crate::engine::budget;
+use crate::grouping::push_new;
 use crate::model::Model;
 use std::sync::atomic::{AtomicBool, Ordering};
 
@@ -154,9 +155,7 @@ impl<const W: usize> Search<'_, '_, W> {
         quiescent.truncate(MAX_ALTERNATIVES);
         for situation in &quiescent {
             for event in self.events_in(situation) {
-                if !self.events.contains(&event) {
-                    self.events.push(event);
-                }
+                push_new(&mut self.events, event);
             }
         }
         self.events

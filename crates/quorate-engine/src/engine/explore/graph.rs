@@ -8,6 +8,7 @@ use crate::automaton::{Disturbance, Nanos};
 use crate::engine::branch::hash::{Numbers, hash_of};
 use crate::engine::branch::{SuccessorGenerator, TimedState};
 use crate::engine::solve::stationary::Components;
+use crate::grouping::add_to_entry;
 
 /// The timed states reachable through clocks alone, with transition probabilities.
 pub(super) struct Graph<const W: usize> {
@@ -89,10 +90,7 @@ impl<const W: usize> Graph<W> {
                 for successor in successors {
                     graph.flags.add(&successor.disturbance);
                     let state = graph.number(&mut numbers, generator, successor.situation, after);
-                    match row.iter_mut().find(|(target, _)| *target == state) {
-                        Some((_, sum)) => *sum += successor.probability,
-                        None => row.push((state, successor.probability)),
-                    }
+                    add_to_entry(&mut row, state, successor.probability);
                 }
             }
             graph.rows.push(row);

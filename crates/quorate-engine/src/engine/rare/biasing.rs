@@ -18,6 +18,7 @@ use super::variates::Variates;
 use crate::automaton::{Nanos, Timer};
 use crate::engine::branch::{Overflow, Phases, SuccessorGenerator, TimedState, Wait, Waiting};
 use crate::engine::readings::ServiceReading;
+use crate::grouping::add_to_entry;
 use crate::model::Model;
 use crate::model::measure::{Condition, Reading};
 use crate::sort::Sort;
@@ -411,10 +412,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
                 return self.check_fits();
             };
             match situation.next_clock() {
-                None => match tangible.iter_mut().find(|(other, _)| *other == situation) {
-                    Some((_, sum)) => *sum += probability,
-                    None => tangible.push((situation, probability)),
-                },
+                None => add_to_entry(tangible, situation, probability),
                 Some((Nanos::ZERO, _)) => {
                     for next in self.generator.run_clock(&situation)? {
                         open.push((next.situation, probability * next.probability));

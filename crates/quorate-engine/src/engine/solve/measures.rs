@@ -7,6 +7,7 @@ use super::chain::Chain;
 use super::stationary::{Components, SteadyState, class_rows, visits};
 use super::stop::{NEVER_CANCELLED, Stopped};
 use super::transient::{self, Span};
+use crate::grouping::add_to_entry;
 use crate::model::measure::Condition;
 use crate::sort::Sort;
 use std::sync::atomic::AtomicBool;
@@ -283,10 +284,7 @@ fn renewed_row(
     if *to_outage > 0.0 {
         for (to, p) in start {
             let p = *to_outage * p / total;
-            match row.iter_mut().find(|(target, _)| target == to) {
-                Some((_, sum)) => *sum += p,
-                None => row.push((*to, p)),
-            }
+            add_to_entry(&mut row, *to, p);
         }
     }
     row.retain(|(to, _)| *to as usize != state);

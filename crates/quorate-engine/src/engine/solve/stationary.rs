@@ -8,6 +8,7 @@
 use super::chain::Chain;
 use super::eliminate::{Reduction, dense_visits};
 use super::stop::{NEVER_CANCELLED, Stopped, heed};
+use crate::grouping::add_to_entry;
 use crate::sort::sort_numbers;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -116,10 +117,7 @@ pub(super) fn sum_by(steps: &[(u32, f64)], joined: impl Fn(u32) -> u32) -> Vec<(
     let mut sums: Vec<(u32, f64)> = Vec::new();
     for (to, p) in steps {
         let to = joined(*to);
-        match sums.iter_mut().find(|(target, _)| *target == to) {
-            Some((_, sum)) => *sum += p,
-            None => sums.push((to, *p)),
-        }
+        add_to_entry(&mut sums, to, *p);
     }
     sums
 }

@@ -5,6 +5,7 @@ use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::shape::{Shape, extension, is_among};
+use crate::grouping::push_new;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -291,9 +292,7 @@ impl Inventory {
             .variables
             .extend(data::variables(variables));
         let members = &mut self.group(group).hosts;
-        if !members.contains(&index) {
-            members.push(index);
-        }
+        push_new(members, index);
         Some(())
     }
 

@@ -2,15 +2,14 @@
 
 use super::Draft;
 use crate::configuration::machines::port_of;
+use crate::grouping::push_new;
 use std::collections::{BTreeMap, BTreeSet};
 
 impl Draft<'_> {
     /// The node of the instance with this label, usually its port, on a machine.
     pub(crate) fn instance_on(&mut self, outer: usize, label: &str) -> usize {
         let inner = self.machines.instance(outer, label);
-        if !self.inside.contains(&(inner, outer)) {
-            self.inside.push((inner, outer));
-        }
+        push_new(&mut self.inside, (inner, outer));
         inner
     }
 

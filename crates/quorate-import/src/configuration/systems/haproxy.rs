@@ -16,6 +16,7 @@ use crate::configuration::formats::inherited;
 use crate::configuration::item::Item;
 use crate::configuration::machines::{dedup, is_self, port_of, whole};
 use crate::configuration::site::Host;
+use crate::grouping::group_entry;
 use std::collections::{BTreeMap, BTreeSet};
 
 pub const SYSTEM: System = System {
@@ -86,10 +87,7 @@ fn write(draft: &mut Draft<'_>) {
             .items("haproxy")
             .filter(|section| section.get("server").is_some());
         let names: BTreeSet<String> = sections.map(|section| section.name.clone()).collect();
-        match groups.iter_mut().find(|(known, _)| *known == names) {
-            Some((_, hosts)) => hosts.push(place),
-            None => groups.push((names, vec![place])),
-        }
+        group_entry(&mut groups, names).push(place);
     }
     let is_alone = groups.len() == 1;
     for (names, hosts) in groups {

@@ -2,6 +2,7 @@
 
 use super::{Builder, Set};
 use crate::automaton::{NodeSet, ProcessCommand, SetId};
+use crate::grouping::group_entry;
 use crate::scenario::environment::RECOVER;
 use crate::scenario::error::{Result, ScenarioError};
 use crate::scenario::expression::words;
@@ -52,10 +53,7 @@ pub(super) fn calendars(scenario: &Scenario) -> Vec<(Hours, Vec<usize>)> {
         let Some(hours) = &node.repair_hours else {
             continue;
         };
-        match calendars.iter_mut().find(|(existing, _)| existing == hours) {
-            Some((_, nodes)) => nodes.push(index),
-            None => calendars.push((hours.clone(), vec![index])),
-        }
+        group_entry(&mut calendars, hours.clone()).push(index);
     }
     calendars
 }

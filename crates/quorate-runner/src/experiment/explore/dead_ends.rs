@@ -15,6 +15,7 @@ use crate::engine::budget;
 use crate::engine::explore::rescue::{self, Remedy};
 use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{Act, ExploreError, Explorer, Limits, QuiescentStates};
+use crate::grouping::{distinct, grouped};
 use crate::model::measure::Condition;
 use crate::model::with_width;
 use crate::runner::{ProgressObserver, RunError};
@@ -81,20 +82,11 @@ impl DeadEnd {
     /// One warning per state, about all services that stay down in it.
     #[doc(hidden)]
     pub fn warnings(all: &[DeadEnd]) -> Vec<Diagnostic> {
-        let mut warnings: Vec<Diagnostic> = Vec::new();
-        for end in all {
-            let warning = Diagnostic::warning("dead-end")
-                .value("history", &end.history)
-                .value("remedy", end.remedy());
-            match warnings
-                .iter_mut()
-                .find(|existing| existing.values == warning.values)
-            {
-                Some(existing) => existing.services.push(end.service.clone()),
-                None => warnings.push(warning.service(&end.service)),
-            }
-        }
-        warnings
+        let groups = grouped(all.iter().map(|end| {
+            let warning = Diagnostic::warning("dead-end").value("history", &end.history);
+            (warning.value("remedy", end.remedy()), &end.service)
+        }));
+        Vec::from_iter((groups.into_iter()).map(|(warning, services)| warning.services(services)))
     }
 
     fn remedy(&self) -> Diagnostic {
@@ -385,14 +377,8 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
             }
         }
     }
-    let mut members: Vec<&[usize]> = Vec::new();
-    for protocol in &scenario.protocols {
-        let nodes = &protocol.nodes[..];
-        if (2..=MAX_NODES).contains(&nodes.len()) && !members.contains(&nodes) {
-            members.push(nodes);
-        }
-    }
-    for nodes in members {
+    let members = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
+    for nodes in distinct(members.filter(|nodes| (2..=MAX_NODES).contains(&nodes.len()))) {
         for (how, at_a_time, code) in [
             (LossOrder::InSequence, 1, "after-members-failed-in-sequence"),
             (

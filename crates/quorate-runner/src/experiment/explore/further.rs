@@ -14,6 +14,7 @@ use crate::engine::explore::cuts::{self, Cuts, Sequence, Stage};
 use crate::engine::explore::rescue::{after_repairs, works};
 use crate::engine::explore::survive::{self, Left, LossOrder};
 use crate::engine::explore::{Act, Explorer, QuiescentStates};
+use crate::grouping::distinct;
 use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::runner::RunError;
@@ -415,14 +416,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             return Vec::new();
         };
         let set = |left: &Left| -> NodeSet<W> { left.order.iter().copied().collect() };
-        let mut sets: Vec<NodeSet<W>> = Vec::new();
-        for left in left {
-            if !sets.contains(&set(left)) {
-                sets.push(set(left));
-            }
-        }
         let mut rows = Vec::new();
-        for lost in sets {
+        for lost in distinct(left.iter().map(set)) {
             let Some(initial) = initial.get(&(how, lost)) else {
                 continue;
             };

@@ -5,6 +5,7 @@ use super::outcome::{Possible, Survival};
 use crate::automaton::{Nanos, Node, NodeSet};
 use crate::engine::explore::survive::{self, Loss, LossOrder, Outcomes};
 use crate::engine::explore::{ExploreError, Explorer, QuiescentConditions, QuiescentStates};
+use crate::grouping::push_new;
 use crate::model::measure::Condition;
 use crate::sort::Sort;
 use std::cmp::Reverse;
@@ -276,9 +277,7 @@ fn ends(losses: &[&Loss], position: usize, names: &dyn Fn(Node) -> String) -> Ve
             match ends.iter_mut().find(|(other, ..)| *other == seen[position]) {
                 Some((_, sum, orders)) => {
                     *sum += share;
-                    if !orders.contains(&index) {
-                        orders.push(index);
-                    }
+                    push_new(orders, index);
                 }
                 None => ends.push((seen[position], share, vec![index])),
             }

@@ -24,6 +24,7 @@ use crate::diagnostic::Diagnostic;
 use crate::engine::budget;
 use crate::engine::explore::cuts;
 use crate::engine::explore::{ExploreError, Explorer, Limits, QuiescentStates};
+use crate::grouping::group_entry;
 use crate::model::{Model, build, with_width};
 use crate::runner::failover;
 use crate::runner::parallel;
@@ -169,10 +170,7 @@ fn groups<const W: usize>(
     let mut parts: Vec<(u128, Vec<usize>)> = Vec::new();
     for service in (0..scenario.services.len()).filter(is_selected) {
         let needed = whole.needed_by(service);
-        match parts.iter_mut().find(|(other, _)| *other == needed) {
-            Some((_, services)) => services.push(service),
-            None => parts.push((needed, vec![service])),
-        }
+        group_entry(&mut parts, needed).push(service);
     }
     parts
         .into_iter()

@@ -1,6 +1,7 @@
 //! The states and downtime of a service in one timeline, ignoring states of zero duration.
 
 use super::timeline::{Event, Timeline};
+use crate::grouping::distinct;
 use crate::model::measure::Condition;
 
 /// A service is in this state from a time on.
@@ -46,15 +47,11 @@ impl Course {
 impl Timeline {
     /// The names of all services, in the order of the scenario.
     pub fn services(&self) -> Vec<&str> {
-        let mut names = Vec::new();
-        for (_, event) in self.events().take_while(|(t_s, _)| *t_s <= 0.0) {
-            if let Event::Service(name, ..) = event
-                && !names.contains(&name.as_str())
-            {
-                names.push(name.as_str());
-            }
-        }
-        names
+        let initial = self.events().take_while(|(t_s, _)| *t_s <= 0.0);
+        distinct(initial.filter_map(|(_, event)| match event {
+            Event::Service(name, ..) => Some(name.as_str()),
+            _ => None,
+        }))
     }
 
     /// The states of a service, beginning with the initial one.

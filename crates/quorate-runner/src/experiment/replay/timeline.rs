@@ -7,6 +7,7 @@ use crate::engine::changes::{Change, Happening, Recording, Rule, RuleSource};
 use crate::engine::chronicle::Incident;
 use crate::engine::load::dynamics::Sample;
 use crate::engine::replay::{Losses, Plan};
+use crate::grouping::distinct;
 use crate::model::Model;
 use crate::runner::conditions;
 use crate::scenario::Scenario;
@@ -264,15 +265,10 @@ impl Timeline {
 
     /// The names of all signals in it.
     pub fn signals(&self) -> Vec<String> {
-        let mut names: Vec<String> = Vec::new();
-        for (_, event) in self.events() {
-            if let Event::Signal(name, _) = event
-                && !names.contains(name)
-            {
-                names.push(name.clone());
-            }
-        }
-        names
+        distinct(self.events().filter_map(|(_, event)| match event {
+            Event::Signal(name, _) => Some(name.clone()),
+            _ => None,
+        }))
     }
 
     /// Its end, in seconds.

@@ -10,6 +10,7 @@
 use crate::automaton::{Node, NodeSet, Timer};
 use crate::engine::branch::{CutLimits, Event};
 use crate::engine::loss;
+use crate::grouping::group_entry;
 use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::sort::Sort;
@@ -59,10 +60,7 @@ fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Pee
         if !runs.contains(&true) || !event.mean_s.is_finite() {
             continue;
         }
-        match groups.iter_mut().find(|(key, _)| *key == runs) {
-            Some((_, peers)) => peers.push((node, event)),
-            None => groups.push((runs, vec![(node, event)])),
-        }
+        group_entry(&mut groups, runs).push((node, event));
     }
     groups.into_iter().map(|(_, peers)| peers).collect()
 }

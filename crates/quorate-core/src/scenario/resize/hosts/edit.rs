@@ -2,6 +2,7 @@
 
 use super::{Cluster, with_value};
 use crate::diagnostic::Diagnostic;
+use crate::grouping::push_new;
 use crate::scenario::defaults::join;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::{Origin, Result, ScenarioError};
@@ -67,9 +68,7 @@ impl Edit<'_> {
     fn note(&mut self, code: &str, path: &str, value: &str) {
         let note = Diagnostic::note(code).value("parameter", path.trim_start_matches("protocol."));
         let note = note.value("value", value);
-        if !self.notes.contains(&note) {
-            self.notes.push(note);
-        }
+        push_new(&mut self.notes, note);
     }
 
     fn refusal(&self, path: &str, origin: &Origin, why: &str) -> Box<ScenarioError> {

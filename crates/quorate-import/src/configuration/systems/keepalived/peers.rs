@@ -4,6 +4,7 @@ use crate::configuration::draft::Draft;
 use crate::configuration::item::Item;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::File;
+use crate::grouping::push_new;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The machines of a daemon that runs beside the keepalived of `host`: those that are `known`, and the
@@ -45,9 +46,7 @@ pub fn routers(draft: &mut Draft<'_>, sections: &[&Item], mut machines: Vec<usiz
             .all(|one| one.get("unicast_src_ip").is_none());
     for peer in peers.into_iter().filter(|_| !is_complete) {
         let machine = draft.machines.meet(peer, 0);
-        if !machines.contains(&machine) {
-            machines.push(machine);
-        }
+        push_new(&mut machines, machine);
     }
     if let Some(stated) = stated(draft, &machines) {
         return stated;
