@@ -97,7 +97,7 @@ pub enum TimerClass {
 }
 
 /// An automaton, by its index in the model.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Owner(pub u32);
 
 /// Metadata of a node set variable.
@@ -138,7 +138,7 @@ pub struct StreamInfo {
 pub use Registry as Blueprint;
 
 /// The registry in which automata declare their variables and timers while a model is built.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Registry<const W: usize> {
     node_names: Vec<String>,
     sets: Vec<SetInfo<W>>,
@@ -218,24 +218,7 @@ impl<const W: usize> Registry<W> {
     pub fn new(node_names: Vec<String>) -> Self {
         Registry {
             node_names,
-            sets: Vec::new(),
-            by_name: BTreeMap::new(),
-            levels: BTreeMap::new(),
-            counters: Vec::new(),
-            timers: Vec::new(),
-            timer_streams: Vec::new(),
-            extra_streams: Vec::new(),
-            distributions: Vec::new(),
-            residuals: Vec::new(),
-            ages: None,
-            for_clients: Vec::new(),
-            external: Vec::new(),
-            sites: Vec::new(),
-            gray: Gray::default(),
-            subscriptions: Subscriptions::default(),
-            vm_managers: Vec::new(),
-            vms: NodeSet::EMPTY,
-            owner: Owner(0),
+            ..Registry::default()
         }
     }
 
@@ -604,6 +587,31 @@ impl<const W: usize> Registry<W> {
     /// The number of node set variables.
     pub fn set_count(&self) -> usize {
         self.sets.len()
+    }
+
+    /// All timers.
+    #[doc(hidden)]
+    pub fn timers(&self) -> impl Iterator<Item = Timer> + Clone + use<W> {
+        (0..self.timers.len() as u32).map(Timer)
+    }
+
+    /// Whether a timer is a random event, and no reaction of the software.
+    #[doc(hidden)]
+    #[inline]
+    pub fn is_random(&self, timer: Timer) -> bool {
+        self.timer_info(timer).class == TimerClass::Chance
+    }
+
+    /// All node set variables, including the private ones.
+    #[doc(hidden)]
+    pub fn sets(&self) -> impl Iterator<Item = SetId> + Clone + use<W> {
+        (0..self.sets.len() as u32).map(SetId)
+    }
+
+    /// The first node set variable with this name, public or private.
+    #[doc(hidden)]
+    pub fn set_named(&self, name: &str) -> Option<SetId> {
+        self.sets().find(|id| self.set_info(*id).name == name)
     }
 
     /// The registered distributions, by their id.

@@ -261,6 +261,24 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// The service with this name.
+    #[doc(hidden)]
+    pub fn service(&self, name: &str) -> Option<&ServiceSpec> {
+        self.services.iter().find(|spec| spec.name == name)
+    }
+
+    /// The index of the service with this name.
+    #[doc(hidden)]
+    pub fn service_index(&self, name: &str) -> Option<usize> {
+        self.services.iter().position(|spec| spec.name == name)
+    }
+
+    /// Whether any service has a demand.
+    #[doc(hidden)]
+    pub fn has_demand(&self) -> bool {
+        self.services.iter().any(|spec| spec.demand.is_some())
+    }
+
     /// The uncertain inputs, one for each name.
     #[doc(hidden)]
     pub fn ranges(&self) -> &[Range] {

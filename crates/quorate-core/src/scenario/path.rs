@@ -27,7 +27,7 @@ pub fn request_timeout(parameters: &Parameters, client_timeout: Nanos) -> Result
 
 /// The request timeout of a service, with or without a path.
 pub fn timeout_of(scenario: &Scenario, service: &str) -> Result<Nanos> {
-    let spec = scenario.services.iter().find(|spec| spec.name == service);
+    let spec = scenario.service(service);
     let default = scenario.gray.client_timeout;
     match spec.and_then(|spec| scenario.clients_of(spec)) {
         Some(clients) => request_timeout(&clients.parameters, default),

@@ -231,7 +231,7 @@ impl<'c, const W: usize> Watch<'c, W> {
 /// Finds a set by name, including private sets.
 fn set_named<const W: usize>(model: &Model<W>, name: &str) -> Option<SetId> {
     let registry = model.registry();
-    let ids = (0..registry.set_count()).map(|index| SetId(index as u32));
+    let ids = registry.sets();
     ids.into_iter()
         .find(|id| registry.set_info(*id).name == name)
 }

@@ -120,7 +120,7 @@ impl<const W: usize> CausalTrace<W> {
             any = true;
             readers |= model.readers(set);
         });
-        let is_random = model.registry().timer_info(timer).class == TimerClass::Chance;
+        let is_random = model.registry().is_random(timer);
         let lost = before.set(model.node_up()) - event_loop.state().set(model.node_up());
         let accident = match is_random && !lost.is_empty() {
             true => in_vain(&mut self.why, model, self.service, before),

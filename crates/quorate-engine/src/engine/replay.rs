@@ -14,7 +14,7 @@ use super::event_loop::{EventLoop, SimulationError};
 use super::replication_lag::{DataLoss, LagTracker};
 use crate::automaton::{
     Command, Delay, KillTarget, Nanos, Node, NodeCommand, NodeSet, ProcessCommand, SetId, StreamId,
-    Timer, TimerClass,
+    Timer,
 };
 use crate::model::Model;
 use crate::scenario::error::{Origin, Result as ScenarioResult, ScenarioError};
@@ -215,10 +215,8 @@ impl<const W: usize> Lookup<'_, W> {
     /// Resolves the name of a random timer.
     fn event(&self, (name, at): &(String, Origin)) -> ScenarioResult<Timer> {
         let registry = self.model.registry();
-        let timers = (0..registry.timer_count()).map(|i| Timer(i as u32));
-        let random: Vec<Timer> = timers
-            .filter(|timer| registry.timer_info(*timer).class == TimerClass::Chance)
-            .collect();
+        let timers = registry.timers();
+        let random: Vec<Timer> = timers.filter(|timer| registry.is_random(*timer)).collect();
         let has_name = |timer: &&Timer| registry.timer_info(**timer).name == *name;
         random.iter().find(has_name).copied().ok_or_else(|| {
             let names = random.iter().map(|timer| &registry.timer_info(*timer).name);

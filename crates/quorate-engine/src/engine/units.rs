@@ -40,7 +40,7 @@ impl<const W: usize> Units<W> {
     /// Finds the processes of a model.
     pub fn new(model: &Model<W>) -> Self {
         let registry = model.registry();
-        let sets = (0..registry.set_count()).map(|set| SetId(set as u32));
+        let sets = registry.sets();
         let process_sets: Vec<SetId> = sets
             .filter(|set| registry.set_info(*set).name.starts_with(PREFIX))
             .collect();

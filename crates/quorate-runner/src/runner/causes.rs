@@ -3,7 +3,7 @@
 //!
 //! See docs/explanation/methods.md#cause-attribution.
 
-use crate::automaton::{Timer, TimerClass};
+use crate::automaton::Timer;
 use crate::data::words::{self, Text};
 use crate::engine::causes::{CauseTimes, Kind, Manner, Mechanism, Root, Source, Sources};
 use crate::model::Model;
@@ -111,8 +111,7 @@ impl Names {
         let mut rules = BTreeMap::new();
         for &timer in sources.rows() {
             let rule = Rule::of(model, scenario, words, timer);
-            let is_repair = registry.timer_info(timer).class == TimerClass::Chance
-                || rule.timer == OPERATOR_WAIT;
+            let is_repair = registry.is_random(timer) || rule.timer == OPERATOR_WAIT;
             rules.insert(timer, (rule, is_repair));
         }
         Names {

@@ -69,9 +69,7 @@ struct Watch<const W: usize> {
 impl<const W: usize> Watch<W> {
     fn new(model: &Model<W>, name: &str, change: Change) -> Option<Self> {
         let registry = model.registry();
-        let set = (0..registry.set_count() as u32)
-            .map(SetId)
-            .find(|set| registry.set_info(*set).name == name)?;
+        let set = registry.set_named(name)?;
         Some(Watch {
             set,
             change,

@@ -65,7 +65,7 @@ impl Read {
         };
         (kept.counts_data_loss, kept.traces_causes) = (false, self.causes);
         // Requests of one service wait for those of another.
-        if self.names.is_empty() || kept.services.iter().any(|spec| spec.demand.is_some()) {
+        if self.names.is_empty() || kept.has_demand() {
             return kept;
         }
         kept.services.retain(|spec| self.names.contains(&spec.name));

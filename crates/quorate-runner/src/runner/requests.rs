@@ -31,7 +31,7 @@ pub(super) fn simulated(
     config: &RunConfig,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    if outcome.interrupted || !scenario.services.iter().any(|spec| spec.demand.is_some()) {
+    if outcome.interrupted || !scenario.has_demand() {
         return Ok(outcome);
     }
     // The requested precision applies to the downtime only.

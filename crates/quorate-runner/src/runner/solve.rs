@@ -55,7 +55,7 @@ pub(crate) fn try_run(
 
 /// A measure of this scenario that a simulation reports and a chain does not, if there is one.
 pub fn omission(scenario: &Scenario) -> Option<Diagnostic> {
-    if scenario.services.iter().any(|spec| spec.demand.is_some()) {
+    if scenario.has_demand() {
         return Some(Diagnostic::note("solve-omits-load"));
     }
     (!scenario.maintenances.is_empty()).then(|| Diagnostic::note("solve-omits-maintenance"))

@@ -1,7 +1,7 @@
 //! Takes the random causes of downtime out of a scenario, and keeps all that reacts to a failure:
 //! protocols, restarts, failovers that may fail, and operators.
 
-use crate::automaton::{Distribution, Timer, TimerClass};
+use crate::automaton::{Distribution, Timer};
 use crate::engine::EventLoop;
 use crate::model::{build, with_width};
 use crate::runner::RunError;
@@ -23,7 +23,7 @@ pub fn spontaneous_transitions(
         let registry = model.registry();
         let timers = (0..).map(Timer).zip(registry.timer_streams());
         Ok(timers
-            .filter(|(timer, _)| registry.timer_info(*timer).class == TimerClass::Chance)
+            .filter(|(timer, _)| registry.is_random(*timer))
             .filter(|(timer, stream)| {
                 stream.purpose == "happens" && event_loop.time_of(*timer).is_some()
             })

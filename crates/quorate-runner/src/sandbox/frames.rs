@@ -108,7 +108,7 @@ struct Step {
 impl<'a, const W: usize> FrameRecorder<'a, W> {
     fn new(model: &'a Model<W>, scenario: &'a Scenario, language: Language) -> Self {
         let registry = model.registry();
-        let sets = (0..registry.set_count()).map(|set| SetId(set as u32));
+        let sets = registry.sets();
         let gray = gray::entries(registry, scenario);
         let shown = sets.filter(|set| {
             let info = registry.set_info(*set);
@@ -367,7 +367,7 @@ impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
 
 /// The reactions of the software that are under way, the nearest first.
 fn running<const W: usize>(model: &Model<W>, event_loop: &EventLoop<'_, W>) -> Vec<(Nanos, Timer)> {
-    let timers = (0..model.registry().timer_count()).map(|index| Timer(index as u32));
+    let timers = model.registry().timers();
     let is_reaction =
         |timer: &Timer| model.registry().timer_info(*timer).class == TimerClass::Reaction;
     let mut pending: Vec<(Nanos, Timer)> = timers

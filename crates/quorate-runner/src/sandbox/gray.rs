@@ -12,7 +12,7 @@ pub(super) type Entries = BTreeMap<SetId, (&'static str, String)>;
 /// `gray` has the nodes of each fault, and `wired` the network without its gray failures, so that
 /// the board can tell a cut cable from one that is too lossy to use.
 pub(super) fn entries<const W: usize>(registry: &Registry<W>, scenario: &Scenario) -> Entries {
-    let sets = || (0..registry.set_count() as u32).map(SetId);
+    let sets = || registry.sets();
     let name = |id: &SetId| registry.set_info(*id).name.as_str();
     let mut entries = Entries::new();
     let begun = sets().filter(|id| name(id).starts_with("gray.") && name(id).ends_with(".begun"));

@@ -2,7 +2,7 @@
 //! cause can strike, it takes the one that keeps the service down longest.
 
 use super::SandboxError;
-use crate::automaton::{Nanos, Timer, TimerClass};
+use crate::automaton::{Nanos, Timer};
 use crate::engine::EventLoop;
 use crate::engine::causes::{Kind, Sources};
 use crate::engine::replay::{self, Plan, Witness};
@@ -153,13 +153,10 @@ impl<const W: usize> Search<'_, W> {
         let has_begun = healthy.begin(self.scenario.run.seed, 0).is_ok();
         let is_match = |timer: &Timer| {
             let source = &sources.list()[sources.source_of(*timer) as usize];
-            let can_happen = registry.timer_info(*timer).class == TimerClass::Chance
-                && healthy.time_of(*timer).is_some();
+            let can_happen = registry.is_random(*timer) && healthy.time_of(*timer).is_some();
             has_begun && can_happen && source.kind == kind && source.subject == subject
         };
-        let timers = (0..registry.timer_count() as u32)
-            .map(Timer)
-            .filter(is_match);
+        let timers = registry.timers().filter(is_match);
         timers
             .map(|timer| {
                 fault(

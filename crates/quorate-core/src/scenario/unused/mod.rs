@@ -60,10 +60,7 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
             warnings.push(warning.value("name", &spec.name));
         }
     }
-    let has_demand = scenario
-        .services
-        .iter()
-        .any(|service| service.demand.is_some());
+    let has_demand = scenario.has_demand();
     if document.child("load").is_some() && !has_demand && scenario.load.base.is_empty() {
         warnings.push(Diagnostic::warning("design-load-unused"));
     }

@@ -10,7 +10,7 @@
 
 use super::distance::Event;
 use super::{Overflow, Phases, SuccessorGenerator, TimedState, Wait, Waiting};
-use crate::automaton::{Nanos, State, Timer, TimerClass};
+use crate::automaton::{Nanos, State, Timer};
 use crate::engine::budget;
 use crate::grouping::push_new;
 use crate::model::Model;
@@ -169,7 +169,7 @@ impl<const W: usize> Search<'_, '_, W> {
     fn events_in(&self, situation: &TimedState<W>) -> Vec<Event> {
         let registry = self.generator.model().registry();
         (situation.pending.iter())
-            .filter(|pending| registry.timer_info(pending.timer).class == TimerClass::Chance)
+            .filter(|pending| registry.is_random(pending.timer))
             .filter(|pending| pending.pace() > 0.0)
             .filter_map(|pending| Some((pending.timer, self.mean_of(pending.wait)?)))
             .map(|(timer, mean_s)| Event { timer, mean_s })

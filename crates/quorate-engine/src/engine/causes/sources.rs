@@ -1,7 +1,7 @@
 //! Classification of timers into external events, which can be root causes, and reactions. See
 //! `docs/explanation/methods.md`.
 
-use crate::automaton::{Disturbance, Node, NodeSet, SetId, State, Timer, TimerClass};
+use crate::automaton::{Disturbance, Node, NodeSet, SetId, State, Timer};
 use crate::model::Model;
 use crate::scenario::Scenario;
 use crate::scenario::dependency::DEPENDENCY;
@@ -225,7 +225,7 @@ impl<const W: usize> Sources<W> {
                 && stream.component == registry.node_name(Node(position as u16 + 1));
             position = if is_next { position + 1 } else { 0 };
             let part = parts[model.owner(timer)];
-            let is_random = registry.timer_info(timer).class == TimerClass::Chance;
+            let is_random = registry.is_random(timer);
             let is_protocol = is_random && scenario.protocols.iter().any(|spec| spec.name == part);
             let (family, name) = part.split_once('.').unwrap_or((part, ""));
             let prefix = stream

@@ -5,7 +5,7 @@
 
 use super::quiescent::{Act, Explorer, QuiescentStates};
 use super::watchdog::ExploreError;
-use crate::automaton::{Command, NodeSet, ProcessCommand, SetId, Timer, TimerClass};
+use crate::automaton::{Command, NodeSet, ProcessCommand, SetId, Timer};
 use crate::engine::branch::Wait;
 use crate::model::Model;
 use crate::model::measure::Condition;
@@ -181,7 +181,7 @@ fn waits<const W: usize>(states: &QuiescentStates<W>) -> Vec<(Timer, Wait)> {
 }
 
 fn is_random<const W: usize>(explorer: &Explorer<'_, W>, timer: Timer) -> bool {
-    explorer.model().registry().timer_info(timer).class == TimerClass::Chance
+    explorer.model().registry().is_random(timer)
 }
 
 /// Whether a timer may be a response to an outage. Maintenance and hangs issue commands too, but

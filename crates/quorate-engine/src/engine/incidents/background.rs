@@ -2,7 +2,7 @@
 //!
 //! Any rule gives an unbiased estimate. A poor one only makes incidents too long or too short.
 
-use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer, TimerClass};
+use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer};
 use crate::engine::causes::{Kind, Sources};
 use crate::engine::delays::{Delays, pick};
 use crate::model::{Cause, Model};
@@ -45,8 +45,8 @@ impl Background {
     pub fn new<const W: usize>(model: &Model<W>, sources: &Sources<W>) -> Background {
         let registry = model.registry();
         let delays = Delays::new(registry.distributions());
-        let timers = || (0..registry.timer_count() as u32).map(Timer);
-        let is_random = |timer| registry.timer_info(timer).class == TimerClass::Chance;
+        let timers = || registry.timers();
+        let is_random = |timer| registry.is_random(timer);
 
         let mut initial = InitialTimers(vec![None; registry.timer_count()]);
         model.step(&mut registry.blank_state(), Cause::Begin, &mut initial);

@@ -9,7 +9,7 @@ use super::pilot::Pilot;
 use super::timers::{Timers, TrajectoryDriver};
 use super::transient::Transient;
 use super::variates::Variates;
-use crate::automaton::{Nanos, State, Timer, TimerClass};
+use crate::automaton::{Nanos, State, Timer};
 use crate::engine::SimulationError;
 use crate::engine::causes::{Origin, Sources, Tracer};
 use crate::engine::event_queue::FEW_TIMERS;
@@ -160,8 +160,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
         max_events: u64,
     ) -> Self {
         let registry = model.registry();
-        let timers = (0..registry.timer_count() as u32).map(Timer);
-        let is_random = |timer: &Timer| registry.timer_info(*timer).class == TimerClass::Chance;
+        let timers = registry.timers();
+        let is_random = |timer: &Timer| registry.is_random(*timer);
         let (random_timers, reactions) = timers.partition(is_random);
         Splitter {
             model,

@@ -152,10 +152,7 @@ pub fn run_from(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<ServiceSensitivity, RunError> {
-    let index = scenario
-        .services
-        .iter()
-        .position(|spec| spec.name == service);
+    let index = scenario.service_index(service);
     let Some(service) = index else {
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };

@@ -84,10 +84,7 @@ fn candidates<const W: usize>(
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Typical>, RunError> {
     let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
-    let service = scenario
-        .services
-        .iter()
-        .position(|spec| spec.name == service);
+    let service = scenario.service_index(service);
     let sources = Sources::new(&model, scenario);
     let mut classifier = Classifier::new(&model, &sources, config.max_events);
     let mut event_loop = EventLoop::new(&model, true, config.max_events);

@@ -24,7 +24,7 @@ const EXPANDED: usize = 2;
 
 /// Why `service` is down while `cause`, a part of its expression, is false.
 pub fn describe(scenario: &Scenario, service: &str, cause: &str) -> Text {
-    let spec = scenario.services.iter().find(|spec| spec.name == service);
+    let spec = scenario.service(service);
     let describer = Describer {
         scenario: Some(scenario),
     };

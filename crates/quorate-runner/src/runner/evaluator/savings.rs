@@ -131,7 +131,7 @@ impl<'a> Savings<'a> {
         scenario: &Scenario,
         progress: &dyn ProgressObserver,
     ) -> Result<(Vec<Saving>, u64), RunError> {
-        let exists = |name: &str| scenario.services.iter().any(|spec| spec.name == name);
+        let exists = |name: &str| scenario.service(name).is_some();
         let parts = || self.parts.iter().filter(|(name, _)| exists(name));
         let is_affected = |(name, part): &&(String, String)| {
             told(&Read::downtime_of(name).of(scenario, self.files)) != *part

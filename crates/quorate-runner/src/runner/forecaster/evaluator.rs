@@ -102,10 +102,7 @@ fn pairs_down(scenario: &Scenario) -> f64 {
 }
 
 fn index_of(service: &str, scenario: &Scenario) -> usize {
-    let index = scenario
-        .services
-        .iter()
-        .position(|spec| spec.name == service);
+    let index = scenario.service_index(service);
     index.expect("only services of the design are evaluated")
 }
 

@@ -204,7 +204,7 @@ impl Forecaster {
         observer: &dyn ProgressObserver,
     ) -> Result<Forecasts, RunError> {
         let (mut all, cases) = (Forecasts::default(), &self.cases(design.0));
-        let exists = |name: &str| design.0.services.iter().any(|spec| spec.name == name);
+        let exists = |name: &str| design.0.service(name).is_some();
         let (judged, measure) = match baseline {
             (_, Some(requests)) => (requests, Measure::FailedRequests),
             (downtime, None) => (downtime, Measure::Downtime),

@@ -57,7 +57,7 @@ impl<'a, const W: usize> Scope<'a, W> {
             "self" => self.prefix.clone(),
             _ => format!("{}.{name}", self.prefix),
         };
-        let mut all = (0..registry.set_count() as u32).map(SetId);
+        let mut all = registry.sets();
         let set = (registry.signal_named(&name))
             .or_else(|| all.find(|id| registry.set_info(*id).name == name));
         crate::data::debug_check(

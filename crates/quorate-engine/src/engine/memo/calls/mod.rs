@@ -94,7 +94,7 @@ impl<const W: usize> CallCache<W> {
     /// 64 nodes, where few calls repeat.
     pub fn new(model: &Model<W>) -> Option<Box<CallCache<W>>> {
         let automata = model.automata().count();
-        let timers = (0..model.registry().timer_count() as u32).map(Timer);
+        let timers = model.registry().timers();
         (W == 1 && automata < MAX_VIEWS).then(|| {
             Box::new(CallCache {
                 views: Views::new(model),

@@ -4,7 +4,7 @@
 //! Reference: Zobrist, "A new hashing method with application for game playing" (1970).
 
 use super::fingerprint::{self, Fingerprint, Word};
-use crate::automaton::{Counter, Driver, SetId, State, Timer};
+use crate::automaton::{Counter, Driver, SetId, State};
 use crate::model::Model;
 use std::ops::Range;
 
@@ -84,7 +84,7 @@ impl Views {
         for (index, value) in state.counters().iter().enumerate() {
             self.flip(Word::Counter(index as u32), *value);
         }
-        for timer in (0..model.registry().timer_count() as u32).map(Timer) {
+        for timer in model.registry().timers() {
             if clock.is_armed(timer) {
                 self.fingerprints[model.owner(timer)] ^= fingerprint::of_running(timer);
             }
