@@ -3,6 +3,7 @@
 use crate::automaton::Nanos;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
+use crate::engine::solve::stop::heed;
 use crate::model::{Model, build, with_width};
 use crate::runner::incidents::demand_of;
 use crate::runner::pool::Pool;
@@ -71,16 +72,11 @@ impl ShareSampler<'_> {
         } else {
             model.without_load().for_measures()
         };
-        let RunConfig { seed, horizon, .. } = *self.config;
-        let (warm_up, max_events) = (self.config.warm_up, self.config.max_events);
+        let horizon = self.config.horizon;
         let stop = self.counter.observer.stop();
-        let pool = Pool::new(|| {
-            Simulator::new(&model, seed, warm_up, horizon, max_events).cancellable(stop)
-        });
+        let pool = Pool::new(|| self.config.simulator(&model, stop));
         let run = |simulator: &mut Simulator<'_, W>, number: u64| {
-            if stop.load(Ordering::Relaxed) {
-                return Err(RunError::Interrupted);
-            }
+            heed(stop)?;
             let record = (simulator.replicate(number))
                 .map_err(|error| RunError::of_replication(number, error))?;
             let row = self

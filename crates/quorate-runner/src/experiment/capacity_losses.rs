@@ -3,6 +3,7 @@
 use crate::automaton::{Alike, Node, NodeSet, State};
 use crate::engine::budget;
 use crate::engine::loss::{self, Loss};
+use crate::engine::solve::stop::heed;
 use crate::experiment::choices::{self, binomial};
 use crate::experiment::loss_scope;
 use crate::experiment::lost::Lost;
@@ -13,7 +14,7 @@ use crate::scenario::{Files, Group, Scenario};
 use crate::sort::Sort;
 use crate::world::load::Load;
 use crate::world::workload::Workload;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
 /// Up to this many sets of lost nodes are all tried, whatever their symmetry.
 const MAX_EXHAUSTIVE: f64 = 12.0;
@@ -105,9 +106,7 @@ struct LossSimulator<'a, const W: usize> {
 impl<const W: usize> LossSimulator<'_, W> {
     fn state(&self, lost: &[usize]) -> Result<(State<W>, u64), RunError> {
         // One loss takes fewer events than the event loop's polling interval.
-        if self.stop.load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(self.stop)?;
         loss::after_with_work(
             &self.model,
             NodeSet::of_indices(lost),

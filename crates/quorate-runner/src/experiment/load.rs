@@ -16,6 +16,7 @@ use crate::engine::load::latency::{Percentiles, Route};
 use crate::engine::load::recovery::{self, Recovery};
 use crate::engine::load::steady::{Network, Steady};
 use crate::engine::loss::{self, Loss};
+use crate::engine::solve::stop::heed;
 use crate::experiment::choices::{self, binomial};
 use crate::experiment::load_latency::{LatencyAfterLoss, Worst};
 use crate::experiment::lost::Lost;
@@ -28,7 +29,7 @@ use crate::scenario::{Files, Group, Scenario};
 use crate::sort::Sort;
 use crate::world::load::{Load, NodeUsage, Resource};
 use serde::{Deserialize, Serialize};
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
 /// Maximum number of sets of lost nodes that are simulated for one row. Enough for any 2 of 45 nodes, or
 /// 3 of 19.
@@ -348,9 +349,7 @@ impl<const W: usize> Context<'_, W> {
     /// The load after one choice, and the work that it took.
     fn after(&self, lost: NodeSet<W>) -> Result<(LossLoad, u64), RunError> {
         // One loss takes fewer events than the event loop's polling interval, so check here.
-        if self.stop.load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(self.stop)?;
         let (how, seed) = (self.query.how, self.query.seed);
         let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
             .map_err(|error| RunError::of_replication(0, error))?;

@@ -4,6 +4,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::engine::event_loop::EventLoop;
 use crate::engine::replay::Plan;
+use crate::engine::solve::stop::heed;
 use crate::experiment::trajectory;
 pub use crate::experiment::trajectory::{Course, is_served};
 use crate::model::{Model, build, with_width};
@@ -18,7 +19,7 @@ use crate::scenario::{Files, Scenario, ServiceSpec};
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::AtomicBool;
 
 /// A design that claims refer to, ready to run.
 pub struct Design<'a> {
@@ -233,9 +234,7 @@ impl Task<'_> {
         plan: &Plan<W>,
         replication: u64,
     ) -> Result<Course, RunError> {
-        if self.stop.load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(self.stop)?;
         Ok(trajectory::play(event_loop, plan, self.seed, replication)?.swap_remove(0))
     }
 }

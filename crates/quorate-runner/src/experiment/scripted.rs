@@ -4,6 +4,7 @@
 use super::trajectory::{self, is_served};
 use crate::engine::event_loop::EventLoop;
 use crate::engine::replay::Plan;
+use crate::engine::solve::stop::heed;
 use crate::estimate::{Estimate, Moments, mean, proportion, sample_quantile};
 use crate::model::{build, with_width};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
@@ -11,7 +12,6 @@ use crate::scenario::claims::language::CourseTime;
 use crate::scenario::faults::FaultScript;
 use crate::scenario::{Files, Scenario};
 use crate::sort::sort_numbers;
-use std::sync::atomic::Ordering;
 
 /// The summary of all replays of one script on one design.
 pub struct Scripted {
@@ -59,9 +59,7 @@ fn run_with_width<const W: usize>(
     let mut seen = vec![(Moments::new(), Vec::new(), 0); model.services().len()];
     let mut events = 0;
     for replication in 0..config.replications {
-        if progress.stop().load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(progress.stop())?;
         let trajectories = trajectory::play(&mut event_loop, &plan, config.seed, replication)?;
         events += event_loop.events();
         for (trajectory, (interruptions, recoveries, served)) in trajectories.iter().zip(&mut seen)

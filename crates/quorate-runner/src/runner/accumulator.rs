@@ -9,9 +9,10 @@ use super::load_sum::LoadSum;
 use super::months::Months;
 use super::outcome::{
     EngineKind, PlannedOutcome, ReplicationRow, RoundsOutcome, RunOutcome, ServiceOutcome,
-    TallyLevel, TallyMean, unknown_share, worst_relative_error,
+    unknown_share, worst_relative_error,
 };
 use super::rare::{attribution, nodes_down};
+use super::tally_sum::TallySum;
 use super::trace_sampling::TraceSampling;
 use super::year;
 use crate::automaton::Nanos;
@@ -26,7 +27,6 @@ use crate::grouping::grouped;
 use crate::model::Model;
 use crate::runner::method::MeanMethod;
 use crate::scenario::{Scenario, ServiceSpec};
-use std::collections::BTreeMap;
 
 /// Points of an empirical distribution function kept for plots.
 const CURVE_POINTS: usize = 2000;
@@ -75,21 +75,6 @@ struct ServiceSum {
     exposure_s: f64,
 }
 
-struct TallySum {
-    name: String,
-    flow_per_s: Option<f64>,
-    levels: Vec<LevelSum>,
-    mean: Moments,
-}
-
-/// The share of time at one value of a tally, and at all others. The interval is computed from
-/// whichever of the two is rarer.
-#[derive(Clone, Default)]
-struct LevelSum {
-    here: Moments,
-    elsewhere: Moments,
-}
-
 impl Accumulator {
     /// An empty sum for a scenario.
     pub fn new<const W: usize>(
@@ -128,12 +113,7 @@ impl Accumulator {
             .tallies()
             .iter()
             .zip(&scenario.tallies)
-            .map(|(tally, spec)| TallySum {
-                name: tally.name.clone(),
-                flow_per_s: spec.flow_per_s,
-                levels: vec![LevelSum::default(); tally.limit as usize + 1],
-                mean: Moments::new(),
-            })
+            .map(|(tally, spec)| TallySum::new(tally.limit, spec))
             .collect();
         Accumulator {
             scenario: scenario.clone(),
@@ -231,7 +211,7 @@ impl Accumulator {
             }
         }
         for (tally, times) in self.tallies.iter_mut().zip(&record.tallies) {
-            tally.add(times, self.config.horizon);
+            tally.add_exact(times, self.config.horizon);
         }
         if let (Some(sum), Some(load)) = (&mut self.load, &record.load) {
             sum.add(load);
@@ -252,10 +232,11 @@ impl Accumulator {
 
     /// See [`super::outcome::RunOutcome::worst_relative_error`].
     pub fn worst_relative_error(&self) -> f64 {
-        let levels = self.tallies.iter().flat_map(|tally| &tally.levels);
+        let levels =
+            (self.tallies.iter()).flat_map(|tally| tally.shares(&self.config, self.assumed_s()));
         worst_relative_error(
             self.services.iter().map(|sum| self.unavailability(sum)),
-            levels.map(|level| self.share(level)),
+            levels.map(|level| level.share),
         )
     }
 
@@ -282,30 +263,6 @@ impl Accumulator {
 
     fn unavailability(&self, sum: &ServiceSum) -> Estimate {
         self.share_of_time(sum.down.moments())
-    }
-
-    /// The share of time at one value of a tally. For the usual value the interval comes from its
-    /// complement: a value that was never left in the sample may still be left.
-    fn share(&self, level: &LevelSum) -> Estimate {
-        let assumed = self.slowest_repair.seconds() / self.config.horizon.seconds();
-        let rare = |sum: &Moments| {
-            rare_total(sum, assumed.min(1.0), self.config.confidence).clamped(0.0, 1.0)
-        };
-        if level.here.sum() <= level.elsewhere.sum() {
-            rare(&level.here)
-        } else {
-            rare(&level.elsewhere).complement()
-        }
-    }
-
-    fn shares(&self, tally: &TallySum) -> Vec<TallyLevel> {
-        (0..)
-            .zip(&tally.levels)
-            .map(|(value, level)| TallyLevel {
-                value,
-                share: self.share(level),
-            })
-            .collect()
     }
 
     /// The result.
@@ -347,16 +304,6 @@ impl Accumulator {
                 )
             })
             .collect();
-        let tallies = self
-            .tallies
-            .iter()
-            .map(|tally| (tally.name.clone(), self.shares(tally)))
-            .collect::<BTreeMap<_, Vec<TallyLevel>>>();
-        let tally_means = self
-            .tallies
-            .iter()
-            .map(|tally| (tally.name.clone(), tally.mean(self.config.confidence)))
-            .collect();
         let mut outcome = RunOutcome {
             replications,
             simulated_years: self.config.horizon.years() * replications as f64,
@@ -368,10 +315,11 @@ impl Accumulator {
                 .collect(),
             load: self.load.as_ref().map(|load| load.nodes(self.assumed_s())),
             data_loss: self.losses.of_systems(&self.config, self.assumed_s()),
-            tallies,
-            tally_means,
             ..RunOutcome::empty(&self.scenario, &self.config, EngineKind::Simulate)
         };
+        for tally in &self.tallies {
+            tally.report(&self.config, self.assumed_s(), &mut outcome);
+        }
         let stopped = || Diagnostic::warning("run-interrupted").value("replications", replications);
         let stopped = interrupted.then(stopped).into_iter();
         let flapping = self.losses.warnings(replications);
@@ -498,34 +446,6 @@ impl Accumulator {
             yearly_downtime_s,
             months: sum.months.clone().with_unseen(self.assumed_s()),
             ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Simulate)
-        }
-    }
-}
-
-impl LevelSum {
-    fn add(&mut self, time: Nanos, horizon: Nanos) {
-        self.here.push(time.0 as f64 / horizon.0 as f64);
-        self.elsewhere
-            .push((horizon - time).0 as f64 / horizon.0 as f64);
-    }
-}
-
-impl TallySum {
-    fn add(&mut self, times_ns: &[u64], horizon: Nanos) {
-        let mut sum = 0.0;
-        for (value, (level, time)) in self.levels.iter_mut().zip(times_ns).enumerate() {
-            level.add(Nanos(*time), horizon);
-            sum += value as f64 * *time as f64;
-        }
-        self.mean.push(sum / horizon.0 as f64);
-    }
-
-    fn mean(&self, confidence: f64) -> TallyMean {
-        let largest = self.levels.len() as f64 - 1.0;
-        let mean = rare_total(&self.mean, largest, confidence).clamped(0.0, largest);
-        TallyMean {
-            mean,
-            mean_time_s: self.flow_per_s.map(|flow| mean.scaled(1.0 / flow)),
         }
     }
 }

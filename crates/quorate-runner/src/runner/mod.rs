@@ -50,6 +50,7 @@ pub mod saved;
 pub mod select;
 pub mod share;
 pub mod solve;
+mod tally_sum;
 pub mod target;
 #[cfg(test)]
 pub(crate) mod testing;
@@ -112,6 +113,31 @@ pub struct RunConfig {
 }
 
 impl RunConfig {
+    /// A simulator with these settings, which `stop` cancels.
+    pub(crate) fn simulator<'m, const W: usize>(
+        &self,
+        model: &'m Model<W>,
+        stop: &'m AtomicBool,
+    ) -> Simulator<'m, W> {
+        Simulator::new(
+            model,
+            self.seed,
+            self.warm_up,
+            self.horizon,
+            self.max_events,
+        )
+        .cancellable(stop)
+    }
+
+    /// A copy that aborts a replication after at most this many events.
+    pub(crate) fn limited_to(&self, events: u64) -> RunConfig {
+        let max_events = self.max_events.min(events);
+        RunConfig {
+            max_events,
+            ..*self
+        }
+    }
+
     /// A fixed sample size, with all other settings from the scenario.
     pub fn counted(run: &RunSettings, replications: u64) -> RunConfig {
         RunConfig {
@@ -289,11 +315,7 @@ fn run_with_width<const W: usize>(
     let mut expected = config.relative_error.map_or(target, |_| next_check);
     let mut interrupted = false;
     let sources = Arc::new(Sources::new(&model, scenario));
-    let simulator = || {
-        let (warm_up, horizon) = (config.warm_up, config.horizon);
-        Simulator::new(&model, config.seed, warm_up, horizon, config.max_events)
-            .cancellable(observer.stop())
-    };
+    let simulator = || config.simulator(&model, observer.stop());
     let (plain, tracing) = (
         Pool::new(simulator),
         Pool::new(|| simulator().tracing(sources.clone())),

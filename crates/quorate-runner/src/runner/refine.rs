@@ -29,10 +29,10 @@ const ROUNDING: f64 = 1e-9;
 
 /// Runs engines on parts of a scenario.
 pub struct Refiner<'a> {
-    scenario: &'a Scenario,
+    pub(super) scenario: &'a Scenario,
     files: &'a dyn Files,
     config: RunConfig,
-    observer: &'a dyn ProgressObserver,
+    pub(super) observer: &'a dyn ProgressObserver,
 }
 
 /// The result of the cut-set search for one service.

@@ -448,14 +448,7 @@ pub(super) fn by_incidents(
     if let Some(estimates) = estimates {
         estimates.refine(&mut run);
     }
-    refine_others(
-        &mut run,
-        &refiner,
-        scenario,
-        wanted,
-        effort.budget,
-        observer,
-    )?;
+    refine_others(&mut run, &refiner, wanted, effort.budget)?;
     Ok(run)
 }
 
@@ -496,7 +489,7 @@ pub fn refine(
     {
         estimates.refine(outcome);
     }
-    refine_others(outcome, &refiner, scenario, wanted, budget, observer)
+    refine_others(outcome, &refiner, wanted, budget)
 }
 
 /// [`refine`] for one service of one of many variants. With cluster software, splitting takes several
@@ -537,7 +530,7 @@ pub(super) fn refine_variant(
         .and_then(|result| result.unavailability_method)
     {
         Some(MeanMethod::Incidents) => Ok(()),
-        _ => refine_others(outcome, &refiner, scenario, wanted, &budget, observer),
+        _ => refine_others(outcome, &refiner, wanted, &budget),
     }
 }
 
@@ -545,11 +538,10 @@ pub(super) fn refine_variant(
 fn refine_others(
     outcome: &mut RunOutcome,
     refiner: &Refiner<'_>,
-    scenario: &Scenario,
     wanted: &dyn Fn(&str) -> bool,
     budget: &Budget,
-    observer: &dyn ProgressObserver,
 ) -> Result<(), RunError> {
+    let (scenario, observer) = (refiner.scenario, refiner.observer);
     if outcome.interrupted || outcome.replications == 0 {
         return Ok(());
     }

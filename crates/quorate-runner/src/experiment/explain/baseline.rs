@@ -10,6 +10,7 @@
 use crate::automaton::Nanos;
 use crate::engine::causes::Sources;
 use crate::engine::simulate::Simulator;
+use crate::engine::solve::stop::heed;
 use crate::estimate::{Moments, mean};
 use crate::model::{Model, build};
 use crate::runner::pool::Pool;
@@ -18,7 +19,6 @@ use crate::scenario::error::Result as ScenarioResult;
 use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 /// A variant is screened on the worst 1/`WORST` of the replications. A smaller screen is cheaper, but
 /// misses more settings that act only in the others.
@@ -82,7 +82,7 @@ impl<'a> Baseline<'a> {
         config: &'a RunConfig,
         progress: &'a dyn ProgressObserver,
     ) -> Result<Self, RunError> {
-        let pool = Pool::new(|| part.simulator(config, progress));
+        let pool = Pool::new(|| config.simulator(&part.model, progress.stop()));
         let simulate = |replication, horizon| {
             pool.with(|simulator| part.simulate(simulator, replication, horizon, progress))
         };
@@ -146,7 +146,7 @@ impl<'a> Baseline<'a> {
         &self,
         part: &ServiceModel<W>,
     ) -> Result<Downtimes, RunError> {
-        let mut simulator = part.simulator(self.config, self.progress);
+        let mut simulator = self.config.simulator(&part.model, self.progress.stop());
         let mut downtime = |replication, horizon| {
             Ok(part
                 .simulate(&mut simulator, replication, horizon, self.progress)?
@@ -276,22 +276,6 @@ impl<const W: usize> ServiceModel<W> {
         })
     }
 
-    fn simulator<'m>(
-        &'m self,
-        config: &RunConfig,
-        progress: &'m dyn ProgressObserver,
-    ) -> Simulator<'m, W> {
-        let (warm_up, horizon) = (config.warm_up, config.horizon);
-        Simulator::new(
-            &self.model,
-            config.seed,
-            warm_up,
-            horizon,
-            config.max_events,
-        )
-        .cancellable(progress.stop())
-    }
-
     /// Simulates one replication up to `horizon`, on the baseline's random numbers.
     fn simulate(
         &self,
@@ -300,9 +284,7 @@ impl<const W: usize> ServiceModel<W> {
         horizon: Nanos,
         progress: &dyn ProgressObserver,
     ) -> Result<Summary, RunError> {
-        if progress.stop().load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(progress.stop())?;
         simulator.set_horizon(horizon);
         let record = simulator.replicate(replication);
         let record = record.map_err(|error| RunError::of_replication(replication, error))?;

@@ -7,6 +7,7 @@ use crate::engine::EventLoop;
 use crate::engine::causes::Sources;
 use crate::engine::incidents::Classifier;
 use crate::engine::outage_timeline::{self, Outage, Replication};
+use crate::engine::solve::stop::heed;
 use crate::experiment::error::AnalysisError;
 use crate::model::{build, with_width};
 use crate::runner::evaluator::{Design, Evaluator};
@@ -15,7 +16,6 @@ use crate::runner::part::Read;
 use crate::runner::{ProgressObserver, RunConfig, RunError};
 use crate::scenario::{Files, Scenario};
 use crate::sort::Sort;
-use std::sync::atomic::Ordering;
 
 /// The search stops at this many candidates, at `ENOUGH_EVENTS` if it has any, and otherwise at
 /// `MAX_EVENTS`.
@@ -90,9 +90,7 @@ fn candidates<const W: usize>(
     let mut event_loop = EventLoop::new(&model, true, config.max_events);
     let (mut candidates, mut earlier, mut events) = (Vec::new(), 0, 0);
     for number in 0.. {
-        if progress.stop().load(Ordering::Relaxed) {
-            return Err(RunError::Interrupted);
-        }
+        heed(progress.stop())?;
         let failed = |error| RunError::of_replication(number, error);
         let replication = Replication {
             seed: config.seed,

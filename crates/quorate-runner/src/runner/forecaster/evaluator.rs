@@ -226,20 +226,7 @@ impl PointEvaluator<'_> {
         model: &'m Model<W>,
         max_events: u64,
     ) -> Simulator<'m, W> {
-        let RunConfig {
-            seed,
-            warm_up,
-            horizon,
-            ..
-        } = self.config;
-        Simulator::new(
-            model,
-            seed,
-            warm_up,
-            horizon,
-            max_events.min(self.config.max_events),
-        )
-        .cancellable(self.observer.stop())
+        (self.config.limited_to(max_events)).simulator(model, self.observer.stop())
     }
 
     fn sample<const W: usize>(
@@ -320,10 +307,7 @@ impl PointEvaluator<'_> {
         };
         // Other random numbers than those of the plain simulation that may take its place.
         let first = !first;
-        let config = RunConfig {
-            max_events: self.config.max_events.min(work.max_events),
-            ..self.config
-        };
+        let config = self.config.limited_to(work.max_events);
         let mut sampler = incidents::sampler((part, model, sources), &config, true)
             .measuring(incidents::mask(part, &self.services))
             .cancellable(self.observer.stop());

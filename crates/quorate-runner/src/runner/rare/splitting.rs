@@ -4,7 +4,7 @@
 //! Reference: Villén-Altamirano and Villén-Altamirano, RESTART: a method for accelerating rare
 //! event simulations, 1991.
 
-use super::sums::{self, Scale, ServiceSum, TallySum};
+use super::sums::{self, Scale, ServiceSum};
 use super::{empty_outcome, roles};
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnosed, Diagnostic};
@@ -12,6 +12,7 @@ use crate::engine::SimulationError;
 use crate::engine::branch::{CutLimits, Cuts, Distance, cuts, searcher};
 use crate::engine::causes::Sources;
 use crate::engine::rare::{Levels, Splitter, Totals, TreeError};
+use crate::engine::solve::stop::heed;
 use crate::estimate::Concentration;
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
@@ -20,6 +21,7 @@ use crate::runner::causes::Names;
 use crate::runner::outcome::{ReplicationRow, worst_relative_error};
 use crate::runner::parallel;
 use crate::runner::pool::Pool;
+use crate::runner::tally_sum::TallySum;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, max_rows, target};
 use crate::scenario::{Files, Scenario};
 use std::sync::Arc;
@@ -179,10 +181,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         let down = |state: &_| target.read(state).condition >= Condition::ReadOnly;
         let stop = self.observer.stop();
         let result = cuts(&mut generator, &down, limits, stop);
-        if stop.load(Ordering::Relaxed) {
-            // The search may have ended before it knew them all.
-            return Err(RunError::Interrupted);
-        }
+        // The search may have ended before it knew them all.
+        heed(stop)?;
         result.map_err(|overflow| RunError::Rare(overflow.to_string()))
     }
 
@@ -197,14 +197,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         let model = self.model(group.needed)?;
         let levels = self.untuned(group, &model);
         let levels = if levels.knows_anything() {
-            let max_events = events_each
-                .map_or(u64::MAX, |events| events * target / PILOT_DIVISOR)
-                .min(self.config.max_events);
-            let config = RunConfig {
-                max_events,
-                ..*self.config
-            };
-            splitter(&model, levels, &config)
+            let max_events = events_each.map_or(u64::MAX, |events| events * target / PILOT_DIVISOR);
+            splitter(&model, levels, &self.config.limited_to(max_events))
                 .cancellable(self.observer.stop())
                 .tune()
                 .map_err(|error| failed("the pilot run", error))?
@@ -262,13 +256,14 @@ impl<'a, const W: usize> Runner<'a, W> {
         levels: &Levels,
     ) -> Pass {
         let causes = |service: &usize| model.services()[*service].blame.causes().len();
-        let tallies = model.tallies().iter().filter(|_| with_tallies);
+        let tallies = model.tallies().iter().zip(&self.scenario.tallies);
         Pass {
             services: (group.services.iter())
                 .map(|service| (*service, ServiceSum::new(causes(service))))
                 .collect(),
             tallies: tallies
-                .map(|tally| TallySum::new(tally.limit as usize + 1))
+                .filter(|_| with_tallies)
+                .map(|(tally, spec)| TallySum::new(tally.limit, spec))
                 .collect(),
             rows: Vec::new(),
             events: Vec::new(),
@@ -354,7 +349,10 @@ impl<'a, const W: usize> Runner<'a, W> {
     fn worst_relative_error(&self, pass: &Pass) -> f64 {
         let scale = self.scale();
         let services = pass.services.iter();
-        let shares = pass.tallies.iter().flat_map(|tally| tally.shares(&scale));
+        let shares = pass
+            .tallies
+            .iter()
+            .flat_map(|tally| tally.shares(&scale.config, scale.assumed_s));
         worst_relative_error(
             services.map(|(_, sum)| sum.unavailability(&scale)),
             shares.map(|level| level.share),
@@ -402,10 +400,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         }
         outcome.method = Some("splitting".to_owned());
         outcome.diagnose(passes.iter().map(|pass| pass.note.clone()));
-        for (spec, tally) in self.scenario.tallies.iter().zip(&passes[0].tallies) {
-            (outcome.tallies).insert(spec.name.clone(), tally.shares(&scale));
-            let mean = tally.mean(spec.flow_per_s, &scale);
-            outcome.tally_means.insert(spec.name.clone(), mean);
+        for tally in &passes[0].tallies {
+            tally.report(&scale.config, scale.assumed_s, &mut outcome);
         }
         outcome
     }

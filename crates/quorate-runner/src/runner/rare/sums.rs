@@ -2,9 +2,7 @@
 //!
 //! See docs/explanation/methods.md#importance-splitting.
 
-use super::super::outcome::{
-    CauseShare, NodesDown, PlannedOutcome, ServiceOutcome, TallyLevel, TallyMean,
-};
+use super::super::outcome::{CauseShare, NodesDown, PlannedOutcome, ServiceOutcome};
 use crate::automaton::Nanos;
 use crate::engine::rare::{ServiceTotals, Totals};
 use crate::engine::record::LOST_LEVELS;
@@ -193,64 +191,6 @@ pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
         .collect();
     shares.order_by(|a, b| b.share.total_cmp(&a.share));
     shares
-}
-
-/// The running sums of one tally.
-pub struct TallySum {
-    /// For each value, the share of time at it and at all others. The interval is computed from the
-    /// rarer of the two.
-    levels: Vec<(Moments, Moments)>,
-    mean: Moments,
-}
-
-impl TallySum {
-    /// An empty sum of a tally with this number of values.
-    pub fn new(levels: usize) -> TallySum {
-        TallySum {
-            levels: vec![(Moments::new(), Moments::new()); levels],
-            mean: Moments::new(),
-        }
-    }
-
-    /// Adds the seconds at each level in a replication.
-    pub fn add(&mut self, seconds: &[f64], horizon_s: f64) {
-        let total: f64 = seconds.iter().sum();
-        let mut mean = 0.0;
-        for (value, ((here, elsewhere), seconds)) in self.levels.iter_mut().zip(seconds).enumerate()
-        {
-            here.push(seconds / horizon_s);
-            elsewhere.push((total - seconds).max(0.0) / horizon_s);
-            mean += value as f64 * seconds / horizon_s;
-        }
-        self.mean.push(mean);
-    }
-
-    /// The shares of time.
-    pub fn shares(&self, scale: &Scale) -> Vec<TallyLevel> {
-        let assumed = (scale.assumed_s / scale.config.horizon.seconds()).min(1.0);
-        let rare =
-            |sum: &Moments| rare_total(sum, assumed, scale.config.confidence).clamped(0.0, 1.0);
-        (self.levels.iter().enumerate())
-            .map(|(value, (here, elsewhere))| TallyLevel {
-                value: value as u64,
-                share: if here.sum() <= elsewhere.sum() {
-                    rare(here)
-                } else {
-                    rare(elsewhere).complement()
-                },
-            })
-            .collect()
-    }
-
-    /// The mean over time.
-    pub fn mean(&self, flow_per_s: Option<f64>, scale: &Scale) -> TallyMean {
-        let largest = self.levels.len() as f64 - 1.0;
-        let mean = rare_total(&self.mean, largest, scale.config.confidence).clamped(0.0, largest);
-        TallyMean {
-            mean,
-            mean_time_s: flow_per_s.map(|flow| mean.scaled(1.0 / flow)),
-        }
-    }
 }
 
 /// Seconds down, seconds of failed requests and outages of one service in one replication.
