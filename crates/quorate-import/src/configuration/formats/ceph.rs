@@ -9,17 +9,15 @@ use std::sync::Arc;
 
 /// Has one section `ceph`, with the settings of the daemons and each `monitor` and `osd`.
 pub const FORMAT: Format = Format {
-    name: "ceph",
-    says: "ceph.conf",
     is,
     read,
-    apart: false,
     times: &[
         ("osd_heartbeat_grace", Unit::Seconds),
         ("osd_beacon_report_interval", Unit::Seconds),
         ("mon_osd_report_timeout", Unit::Seconds),
         ("mon_osd_down_out_interval", Unit::Seconds),
     ],
+    ..Format::named("ceph", "ceph.conf")
 };
 
 const DIALECT: options::Dialect = options::Dialect {

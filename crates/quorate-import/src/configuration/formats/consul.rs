@@ -1,32 +1,22 @@
 //! The configuration of a Consul agent, in JSON or HCL.
 
 use super::{Format, Looks};
-use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::literals;
-use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "consul",
-    says: "Consul agent configuration",
     is,
-    read: |source| (items(source), Vec::new()),
-    apart: false,
-    times: &[],
+    read: super::plain::document,
+    ..Format::named("consul", "Consul agent configuration")
 };
 
 /// The options of one `consul agent` in a script, until it is known whether they add an agent.
-pub const COMMAND: Format = Format::derived("consul-command", "Consul agent options");
-
-fn items(source: &Arc<Source>) -> Vec<Item> {
-    literals::document(&source.text, &source.whole())
-}
+pub const COMMAND: Format = Format::named("consul-command", "Consul agent options");
 
 fn is(looks: &Looks<'_>) -> bool {
     if !looks.name.ends_with(".hcl") && !looks.name.ends_with(".json") {
         return false;
     }
-    let items = items(&Source::new("", looks.path, looks.text.to_owned()));
+    let (items, _) = super::plain::document(&Source::new("", looks.path, looks.text.to_owned()));
     let has = |keys: &[&str], is_block: bool| {
         items
             .iter()

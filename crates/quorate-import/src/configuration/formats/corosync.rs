@@ -8,11 +8,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "corosync",
-    says: "corosync.conf",
     is,
     read,
-    apart: false,
     times: &[
         ("token", Unit::Milliseconds),
         ("token_retransmit", Unit::Milliseconds),
@@ -27,6 +24,7 @@ pub const FORMAT: Format = Format {
         ("knet_ping_interval", Unit::Milliseconds),
         ("knet_ping_timeout", Unit::Milliseconds),
     ],
+    ..Format::named("corosync", "corosync.conf")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -8,11 +8,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "drbd",
-    says: "DRBD resources",
     is,
     read,
-    apart: false,
     times: &[
         ("timeout", Unit::Tenths),
         ("ping-timeout", Unit::Tenths),
@@ -23,6 +20,7 @@ pub const FORMAT: Format = Format {
         ("degr-wfc-timeout", Unit::Seconds),
         ("outdated-wfc-timeout", Unit::Seconds),
     ],
+    ..Format::named("drbd", "DRBD resources")
 };
 
 const DIALECT: Dialect = Dialect {

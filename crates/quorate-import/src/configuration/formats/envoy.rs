@@ -7,5 +7,5 @@ pub const FORMAT: Format = Format {
     is: |looks: &Looks<'_>| looks.key(&["static_resources"]),
     read: yaml::read,
     apart: true,
-    ..Format::derived("envoy", "envoy.yaml")
+    ..Format::named("envoy", "envoy.yaml")
 };

@@ -16,7 +16,7 @@ use std::sync::Arc;
 pub const FORMAT: Format = Format {
     is,
     read,
-    ..Format::derived("firewall", "firewall rules")
+    ..Format::named("firewall", "firewall rules")
 };
 
 const PROTOCOLS: &str = "tcp udp vrrp icmp icmpv6 ipv6-icmp igmp ah esp";

@@ -6,15 +6,13 @@ use crate::configuration::source::Source;
 use std::sync::Arc;
 
 pub const GARB: Format = Format {
-    name: "garb",
-    says: "Galera arbitrator configuration",
     is: |looks| {
         looks.directive(&["GALERA_NODES", "GALERA_GROUP"])
             || looks.directive(&["address"]) && looks.text.contains("gcomm://")
     },
     read,
     apart: true,
-    times: &[],
+    ..Format::named("garb", "Galera arbitrator configuration")
 };
 
 /// Options get the names of the equivalent variables.

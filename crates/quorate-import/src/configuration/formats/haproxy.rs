@@ -9,11 +9,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "haproxy",
-    says: "haproxy.cfg",
     is,
     read,
-    apart: false,
     times: &[
         ("timeout", Unit::Milliseconds),
         ("inter", Unit::Milliseconds),
@@ -22,6 +19,7 @@ pub const FORMAT: Format = Format {
         ("slowstart", Unit::Milliseconds),
         ("hard-stop-after", Unit::Milliseconds),
     ],
+    ..Format::named("haproxy", "haproxy.cfg")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -8,11 +8,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "heartbeat",
-    says: "Heartbeat ha.cf and haresources",
     is,
     read,
-    apart: false,
     times: &[
         ("keepalive", Unit::Seconds),
         ("deadtime", Unit::Seconds),
@@ -20,6 +17,7 @@ pub const FORMAT: Format = Format {
         ("initdead", Unit::Seconds),
         ("deadping", Unit::Seconds),
     ],
+    ..Format::named("heartbeat", "Heartbeat ha.cf and haresources")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -33,20 +33,17 @@ pub const FORMAT: Format = Format {
 /// Has a `topic` for each topic, with `partitions`, `replication.factor` and its own settings, and
 /// `under-replicated` at the first partition that has a replica out of sync.
 pub const TOPICS: Format = Format {
-    name: "kafka-setup",
-    says: "Kafka topics",
     is: |looks| {
         let is_topic =
             |line: &str| line.starts_with("Topic:") && line.contains("ReplicationFactor:");
         looks.text.lines().take(8).any(is_topic)
     },
     read: described,
-    apart: false,
-    times: &[],
+    ..Format::named("kafka-setup", "Kafka topics")
 };
 
 /// What a script sets with `sed` in the server.properties of the distribution.
-pub const EDITS: Format = Format::derived("kafka-edits", "edits of Kafka's settings");
+pub const EDITS: Format = Format::named("kafka-edits", "edits of Kafka's settings");
 
 /// The settings of a broker that a topic overrides, as far as they are modelled.
 pub const TOPIC_SETTINGS: [&str; 2] = ["min.insync.replicas", "unclean.leader.election.enable"];

@@ -9,11 +9,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "keepalived",
-    says: "keepalived.conf",
     is,
     read,
-    apart: false,
     times: &[
         ("advert_int", Unit::Seconds),
         ("interval", Unit::Seconds),
@@ -26,6 +23,7 @@ pub const FORMAT: Format = Format {
         ("delay_before_retry", Unit::Seconds),
         ("persistence_timeout", Unit::Seconds),
     ],
+    ..Format::named("keepalived", "keepalived.conf")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -8,8 +8,6 @@ use crate::configuration::syntax::yaml;
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "kubeadm",
-    says: "kubeadm configuration",
     is: |looks: &Looks<'_>| {
         // An indented one is inside a ConfigMap or a patch.
         let is_own =
@@ -17,7 +15,6 @@ pub const FORMAT: Format = Format {
         looks.is_manifest() && looks.text.trim_start().lines().any(is_own)
     },
     read: kubeadm,
-    apart: false,
     times: &[
         ("heartbeat-interval", Unit::Milliseconds),
         ("election-timeout", Unit::Milliseconds),
@@ -29,6 +26,7 @@ pub const FORMAT: Format = Format {
         ("default-unreachable-toleration-seconds", Unit::Seconds),
         ("nodeLeaseDurationSeconds", Unit::Seconds),
     ],
+    ..Format::named("kubeadm", "kubeadm configuration")
 };
 
 fn kubeadm(source: &Arc<Source>) -> Reading {

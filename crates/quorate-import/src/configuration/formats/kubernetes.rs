@@ -8,16 +8,13 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "kubernetes",
-    says: "Kubernetes manifests",
     is: |looks: &Looks<'_>| {
         // `kubectl get` prints the `kind` of a list after its items.
         let is_list = looks.key(&["apiVersion"]) && looks.key(&["items"]);
         looks.is_manifest() || is_list || is_kustomization(looks.name)
     },
     read,
-    apart: false,
-    times: &[],
+    ..Format::named("kubernetes", "Kubernetes manifests")
 };
 
 /// The memory that the documents of one file may take, after the expansion of aliases.

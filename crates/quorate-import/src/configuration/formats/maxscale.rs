@@ -7,8 +7,6 @@ use crate::configuration::syntax::options::{self, Dialect};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "maxscale",
-    says: "MaxScale configuration",
     is: |looks: &Looks<'_>| {
         let is_object = |line: &str| {
             [
@@ -24,12 +22,12 @@ pub const FORMAT: Format = Format {
             && looks.text.lines().any(is_object)
     },
     read,
-    apart: false,
     times: &[
         ("monitor_interval", Unit::Milliseconds),
         ("backend_connect_timeout", Unit::Seconds),
         ("master_failure_timeout", Unit::Seconds),
     ],
+    ..Format::named("maxscale", "MaxScale configuration")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -221,8 +221,9 @@ pub fn recognise(path: &str, text: &str) -> Option<&'static Format> {
 }
 
 impl Format {
-    /// A format that no file has: its settings are only derived from scripts or containers.
-    const fn derived(name: &'static str, says: &'static str) -> Format {
+    /// The defaults of a format. Without `is` and `read`, no file has it: its settings are only
+    /// derived from scripts or containers.
+    const fn named(name: &'static str, says: &'static str) -> Format {
         Format {
             name,
             says,

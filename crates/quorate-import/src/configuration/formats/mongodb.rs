@@ -12,8 +12,6 @@ use std::sync::Arc;
 
 /// The settings that matter have the names of their command-line options, in either syntax.
 pub const FORMAT: Format = Format {
-    name: "mongodb",
-    says: "mongod.conf",
     is: |looks| {
         let sections = ["storage", "replication", "sharding", "systemLog"];
         looks.key(&sections) && looks.any(&["replSetName", "configDB"])
@@ -23,14 +21,12 @@ pub const FORMAT: Format = Format {
     },
     read,
     apart: true,
-    times: &[],
+    ..Format::named("mongodb", "mongod.conf")
 };
 
 /// Has a `replica_set` with `members` and `settings` for each set. One without a name lists only the
 /// members that `rs.add()` adds. `changes` marks a script that changes members in ways that are not read.
 pub const REPLICA_SET: Format = Format {
-    name: "mongodb-setup",
-    says: "MongoDB replica set configuration",
     is: |looks| {
         looks
             .text
@@ -43,12 +39,12 @@ pub const REPLICA_SET: Format = Format {
             && !replica_sets(looks.text, &Source::new("", "", String::new()).whole()).is_empty()
     },
     read: |source| (replica_sets(&source.text, &source.whole()), Vec::new()),
-    apart: false,
     times: &[
         ("electionTimeoutMillis", Unit::Milliseconds),
         ("heartbeatIntervalMillis", Unit::Milliseconds),
         ("catchUpTimeoutMillis", Unit::Milliseconds),
     ],
+    ..Format::named("mongodb-setup", "MongoDB replica set configuration")
 };
 
 /// Section, key and option.

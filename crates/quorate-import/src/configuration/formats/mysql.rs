@@ -9,11 +9,8 @@ use crate::configuration::syntax::yaml;
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "mysql",
-    says: "MariaDB or MySQL option file",
     is,
     read,
-    apart: false,
     times: &[
         ("evs.suspect_timeout", Unit::Seconds),
         ("evs.inactive_timeout", Unit::Seconds),
@@ -36,6 +33,7 @@ pub const FORMAT: Format = Format {
         ("rpl_semi_sync_master_timeout", Unit::Milliseconds),
         ("rpl_semi_sync_source_timeout", Unit::Milliseconds),
     ],
+    ..Format::named("mysql", "MariaDB or MySQL option file")
 };
 
 pub const ROUTER: Format = Format {
@@ -52,10 +50,10 @@ pub const SETUP: Format = Format {
     is: is_status,
     read: read_status,
     times: super::proxysql::FORMAT.times,
-    ..Format::derived("mysql-setup", "MySQL setup commands or replica status")
+    ..Format::named("mysql-setup", "MySQL setup commands or replica status")
 };
 /// Marks a container that `runs` a server, with or without options.
-pub const CONTAINER: Format = Format::derived("mysql-container", "MariaDB or MySQL container");
+pub const CONTAINER: Format = Format::named("mysql-container", "MariaDB or MySQL container");
 
 /// The file of `SET PERSIST`, in JSON. It overrides the option files.
 const PERSISTED: &str = "mysqld-auto.cnf";

@@ -15,7 +15,7 @@ pub const FORMAT: Format = Format {
                 .all(|part| looks.text.contains(part))
     },
     read,
-    ..Format::derived("nginx", "nginx.conf")
+    ..Format::named("nginx", "nginx.conf")
 };
 
 const DIALECT: Dialect = Dialect {

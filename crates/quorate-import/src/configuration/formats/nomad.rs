@@ -3,20 +3,11 @@
 use super::{Format, Looks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::literals;
 
 pub const FORMAT: Format = Format {
-    name: "nomad",
-    says: "Nomad agent configuration",
     is,
-    read: |source| {
-        (
-            literals::document(&source.text, &source.whole()),
-            Vec::new(),
-        )
-    },
-    apart: false,
-    times: &[],
+    read: super::plain::document,
+    ..Format::named("nomad", "Nomad agent configuration")
 };
 
 fn is(looks: &Looks<'_>) -> bool {

@@ -28,14 +28,12 @@ pub const FORMAT: Format = Format {
 };
 
 pub(crate) const VIP_MANAGER: Format = Format {
-    name: "vip-manager",
-    says: "vip-manager configuration",
     is: |looks: &Looks<'_>| looks.key(&["trigger-key", "dcs-type"]) && looks.key(&["ip"]),
     read: yaml::read,
     apart: true,
-    times: &[],
+    ..Format::named("vip-manager", "vip-manager configuration")
 };
 
 /// Marks the saved settings of the store as read. They are part of each member's file.
 pub(crate) const STORED: Format =
-    Format::derived("patroni-stored", "Patroni's dynamic configuration");
+    Format::named("patroni-stored", "Patroni's dynamic configuration");

@@ -4,8 +4,14 @@ use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
 use crate::configuration::syntax::options::{self, Dialect};
-use crate::configuration::syntax::statements;
+use crate::configuration::syntax::{literals, statements};
 use std::sync::Arc;
+
+/// Reads HCL or JSON.
+pub(super) fn document(source: &Arc<Source>) -> Reading {
+    let items = literals::document(&source.text, &source.whole());
+    (items, Vec::new())
+}
 
 const ENVIRONMENT: Dialect = Dialect {
     comments: &['#', ';'],
@@ -30,12 +36,9 @@ pub fn environment(source: &Arc<Source>) -> Reading {
 pub(crate) const IN_INVENTORY: &str = "node";
 
 pub const HOSTS: Format = Format {
-    name: "hosts",
-    says: "hosts file",
     is: |looks: &Looks<'_>| looks.name == "hosts" && has_addresses(looks.text),
     read: hosts,
-    apart: false,
-    times: &[],
+    ..Format::named("hosts", "hosts file")
 };
 
 /// Does a line begin with an address? An inventory of Ansible has the same name and sections.
@@ -61,12 +64,9 @@ fn hosts(source: &Arc<Source>) -> Reading {
 }
 
 pub const FSTAB: Format = Format {
-    name: "fstab",
-    says: "fstab",
     is: |looks: &Looks<'_>| looks.name == "fstab",
     read: mounts,
-    apart: false,
-    times: &[],
+    ..Format::named("fstab", "fstab")
 };
 
 /// `files:/export /srv nfs defaults 0 0`
@@ -86,14 +86,11 @@ fn mounts(source: &Arc<Source>) -> Reading {
 }
 
 pub const EXPORTS: Format = Format {
-    name: "exports",
-    says: "NFS exports",
     is: |looks: &Looks<'_>| {
         looks.path.ends_with("etc/exports") || looks.path.contains("etc/exports.d/")
     },
     read: exports,
-    apart: false,
-    times: &[],
+    ..Format::named("exports", "NFS exports")
 };
 
 /// `/srv 10.0.0.0/24(rw,fsid=1)`, with its clients and the options of them all.
@@ -129,12 +126,9 @@ fn exports(source: &Arc<Source>) -> Reading {
 }
 
 pub const INTERFACES: Format = Format {
-    name: "interfaces",
-    says: "network interfaces",
     is: |looks: &Looks<'_>| looks.path.contains("etc/network/interfaces") && looks.any(&["iface"]),
     read: interfaces,
-    apart: false,
-    times: &[],
+    ..Format::named("interfaces", "network interfaces")
 };
 
 /// Each `iface` with its addresses and MTU. Other options may hold commands or keys.
@@ -152,8 +146,6 @@ fn interfaces(source: &Arc<Source>) -> Reading {
 }
 
 pub const SYSCTL: Format = Format {
-    name: "sysctl",
-    says: "sysctl settings",
     // One without settings tells something, too: that the defaults hold.
     is: |looks: &Looks<'_>| {
         looks.name == "sysctl.conf"
@@ -161,6 +153,5 @@ pub const SYSCTL: Format = Format {
             || looks.directive(&["net.ipv4.ip_nonlocal_bind", "net.ipv4.ip_forward"])
     },
     read: |source| options::read(source, &ENVIRONMENT),
-    apart: false,
-    times: &[],
+    ..Format::named("sysctl", "sysctl settings")
 };

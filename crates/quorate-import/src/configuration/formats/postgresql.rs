@@ -7,8 +7,6 @@ use crate::configuration::syntax::options::{self, Dialect};
 use std::sync::Arc;
 
 pub const SERVER: Format = Format {
-    name: "postgresql",
-    says: "PostgreSQL configuration",
     is: |looks: &Looks<'_>| {
         let own = [
             "listen_addresses",
@@ -23,12 +21,12 @@ pub const SERVER: Format = Format {
         looks.directive(&own) || looks.name == "postgresql.auto.conf" && looks.text.contains('=')
     },
     read,
-    apart: false,
     times: &[
         ("wal_sender_timeout", Unit::Milliseconds),
         ("wal_receiver_timeout", Unit::Milliseconds),
         ("recovery_min_apply_delay", Unit::Milliseconds),
     ],
+    ..Format::named("postgresql", "PostgreSQL configuration")
 };
 
 pub const REPMGR: Format = Format {
@@ -48,13 +46,13 @@ pub const REPMGR: Format = Format {
 };
 
 /// Marks a host on which a playbook registers a witness.
-pub(crate) const WITNESS: Format = Format::derived("repmgr-witness", "repmgr setup commands");
+pub(crate) const WITNESS: Format = Format::named("repmgr-witness", "repmgr setup commands");
 
 /// The settings that `pg_basebackup` writes for a standby.
-pub(crate) const CLONE: Format = Format::derived("postgresql-clone", "PostgreSQL setup commands");
+pub(crate) const CLONE: Format = Format::named("postgresql-clone", "PostgreSQL setup commands");
 
 pub(crate) const EVIDENCE: Format =
-    Format::derived("postgresql-hints", "hints about PostgreSQL servers");
+    Format::named("postgresql-hints", "hints about PostgreSQL servers");
 
 pub(crate) const PGBOUNCER: Format = Format {
     name: "pgbouncer",

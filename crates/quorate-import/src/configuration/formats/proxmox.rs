@@ -8,12 +8,9 @@ use std::sync::Arc;
 
 /// Has the sections `resource`, `group`, `node-affinity`, `storage`, `replication`, `guest` and `ceph`.
 pub const FORMAT: Format = Format {
-    name: "proxmox",
-    says: "Proxmox VE configuration",
     is,
     read,
-    apart: false,
-    times: &[],
+    ..Format::named("proxmox", "Proxmox VE configuration")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -9,22 +9,16 @@ use std::sync::Arc;
 
 /// In every syntax, each listed peer is a `cluster_nodes`.
 pub const FORMAT: Format = Format {
-    name: "rabbitmq",
-    says: "RabbitMQ configuration",
     is,
     read,
-    apart: false,
-    times: &[],
+    ..Format::named("rabbitmq", "RabbitMQ configuration")
 };
 
 /// Has a `queue_type` for each queue or policy, and the `join_cluster` commands of scripts.
 pub const DEFINITIONS: Format = Format {
-    name: "rabbitmq-setup",
-    says: "RabbitMQ definitions",
     is: |looks| looks.key(&["queues", "policies"]) && looks.text.contains("\"vhost\""),
     read: definitions,
-    apart: false,
-    times: &[],
+    ..Format::named("rabbitmq-setup", "RabbitMQ definitions")
 };
 
 fn is(looks: &Looks<'_>) -> bool {

@@ -51,9 +51,9 @@ pub const SENTINEL: Format = Format {
 };
 
 /// What calls of `redis-cli` in scripts say about the whole cluster.
-pub const SETUP: Format = Format::derived("redis-setup", "Redis setup commands");
+pub const SETUP: Format = Format::named("redis-setup", "Redis setup commands");
 /// Marks a container that `runs` a server or a Sentinel, with or without settings.
-pub const CONTAINER: Format = Format::derived("redis-container", "Redis container");
+pub const CONTAINER: Format = Format::named("redis-container", "Redis container");
 
 const DIALECT: Dialect = Dialect {
     line_comments: &['#'],

@@ -7,12 +7,10 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const FORMAT: Format = Format {
-    name: "cluster-nodes",
-    says: "Redis Cluster node list",
     is,
     read,
     apart: true,
-    times: &[],
+    ..Format::named("cluster-nodes", "Redis Cluster node list")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -4,8 +4,6 @@ use super::{Format, plain};
 use crate::configuration::amount::Unit;
 
 pub const FORMAT: Format = Format {
-    name: "sbd",
-    says: "SBD settings",
     is: |looks| {
         looks.directive(&[
             "SBD_DEVICE",
@@ -15,6 +13,6 @@ pub const FORMAT: Format = Format {
         ])
     },
     read: plain::environment,
-    apart: false,
     times: &[("SBD_WATCHDOG_TIMEOUT", Unit::Seconds)],
+    ..Format::named("sbd", "SBD settings")
 };

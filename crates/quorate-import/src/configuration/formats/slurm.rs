@@ -8,11 +8,8 @@ use crate::configuration::syntax::statements::{Dialect, Statement, statements};
 use std::sync::Arc;
 
 pub const SLURM: Format = Format {
-    name: "slurm",
-    says: "slurm.conf",
     is,
     read,
-    apart: false,
     times: &[
         ("SlurmctldTimeout", Unit::Seconds),
         ("SlurmdTimeout", Unit::Seconds),
@@ -24,18 +21,17 @@ pub const SLURM: Format = Format {
         ("ResumeTimeout", Unit::Seconds),
         ("SuspendTime", Unit::Seconds),
     ],
+    ..Format::named("slurm", "slurm.conf")
 };
 
 pub const SLURMDBD: Format = Format {
-    name: "slurmdbd",
-    says: "slurmdbd.conf",
     is: |looks| {
         let own = ["DbdHost", "DbdAddr", "StorageLoc", "StoragePass"];
         looks.directive(&own) || looks.name == "slurmdbd.conf"
     },
     read,
-    apart: false,
     times: &[("MessageTimeout", Unit::Seconds)],
+    ..Format::named("slurmdbd", "slurmdbd.conf")
 };
 
 const DIALECT: Dialect = Dialect {

@@ -10,7 +10,7 @@ pub const FORMAT: Format = Format {
     is: |looks| looks.all(&["listen", "servers"]) && looks.text.contains(" redis: true"),
     read,
     apart: true,
-    ..Format::derived("twemproxy", "nutcracker.yml")
+    ..Format::named("twemproxy", "nutcracker.yml")
 };
 
 /// The address in `HOST:PORT:WEIGHT NAME`.

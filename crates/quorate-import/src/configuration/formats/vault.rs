@@ -3,21 +3,12 @@
 use super::{Format, Looks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::literals;
 use crate::configuration::syntax::shape::{extension, is_among};
 
 pub const FORMAT: Format = Format {
-    name: "vault",
-    says: "Vault server configuration",
     is,
-    read: |source| {
-        (
-            literals::document(&source.text, &source.whole()),
-            Vec::new(),
-        )
-    },
-    apart: false,
-    times: &[],
+    read: super::plain::document,
+    ..Format::named("vault", "Vault server configuration")
 };
 
 /// The kind of its storage and the settings, if it is a kind that is modelled.

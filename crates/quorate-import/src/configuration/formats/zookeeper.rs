@@ -31,8 +31,6 @@ pub const FORMAT: Format = Format {
 };
 
 pub const MYID: Format = Format {
-    name: "zookeeper-id",
-    says: "ZooKeeper myid",
     is: |looks| looks.name == "myid" && looks.text.trim().parse::<u64>().is_ok(),
     read: |source| {
         let span = 0..source.text.trim_end().len();
@@ -42,7 +40,7 @@ pub const MYID: Format = Format {
         )
     },
     apart: true,
-    times: &[],
+    ..Format::named("zookeeper-id", "ZooKeeper myid")
 };
 
 /// Turns `server.1` into the key `server` with the name `1`.

@@ -44,8 +44,6 @@ const TIMES: &[(&str, Unit)] = &[
 ];
 
 pub const CIB: Format = Format {
-    name: "pacemaker",
-    says: "CIB of Pacemaker",
     is: |looks: &Looks<'_>| {
         let text = looks
             .text
@@ -56,13 +54,11 @@ pub const CIB: Format = Format {
                 .any(|tag| text.contains(tag))
     },
     read: cib::read,
-    apart: false,
     times: TIMES,
+    ..Format::named("pacemaker", "CIB of Pacemaker")
 };
 
 pub const PCS_CONFIG: Format = Format {
-    name: "pacemaker",
-    says: "pcs config",
     is: |looks: &Looks<'_>| {
         let sections = [
             "Corosync Nodes:",
@@ -76,27 +72,22 @@ pub const PCS_CONFIG: Format = Format {
             && (resource || lines.any(|line| sections.contains(&line.trim())))
     },
     read: config::read,
-    apart: false,
     times: TIMES,
+    ..Format::named("pacemaker", "pcs config")
 };
 
 /// A format of its own, because the audit must not miss settings that a status never shows.
 pub const STATUS: Format = Format {
-    name: "pacemaker-status",
-    says: "pcs status or crm_mon",
     is: |looks: &Looks<'_>| {
         let has = |part: &str| looks.text.contains(part) || looks.commands.contains(part);
         let configures = [" create ", "primitive ", "cluster setup", "stonith-enabled"];
         has("Current DC:") && has("Last updated:") && !configures.into_iter().any(has)
     },
     read: status::read,
-    apart: false,
-    times: &[],
+    ..Format::named("pacemaker-status", "pcs status or crm_mon")
 };
 
 pub const PCS_COMMANDS: Format = Format {
-    name: "pacemaker",
-    says: "pcs or crm commands",
     is: |looks: &Looks<'_>| {
         let commands = [
             "pcs resource",
@@ -124,13 +115,11 @@ pub const PCS_COMMANDS: Format = Format {
         })
     },
     read: commands::read,
-    apart: false,
     times: TIMES,
+    ..Format::named("pacemaker", "pcs or crm commands")
 };
 
 pub const CRM: Format = Format {
-    name: "pacemaker",
-    says: "crm configure show",
     is: |looks: &Looks<'_>| {
         let has_agent = |text: &str| {
             ["ocf:", "lsb:", "systemd:", "stonith:", " op monitor"]
@@ -143,8 +132,8 @@ pub const CRM: Format = Format {
                 && looks.any(&["primitive", "property", "group", "ms", "order"])
     },
     read: crm::read,
-    apart: false,
     times: TIMES,
+    ..Format::named("pacemaker", "crm configure show")
 };
 
 /// Sets parameters, meta attributes or operations of a resource that exists.
