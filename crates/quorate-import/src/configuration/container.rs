@@ -53,6 +53,11 @@ pub(crate) struct Container {
 }
 
 impl Container {
+    /// Whether it mounts a file of this format.
+    pub(crate) fn has_file(&self, format: &str) -> bool {
+        self.files.iter().any(|file| file.format.name == format)
+    }
+
     /// The name of its image without registry, owner and tag.
     pub fn image_name(&self) -> &str {
         let last = file_name(&self.image);

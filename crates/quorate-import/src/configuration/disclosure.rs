@@ -5,6 +5,7 @@ use super::amount::{self, Unit};
 use super::audit::keywords;
 use super::item::Item;
 use super::secret::{is_secret, is_secret_key};
+use crate::configuration::syntax::shape::contains_any;
 use crate::data::import::{self, Printable};
 use std::collections::HashSet;
 use std::sync::LazyLock;
@@ -189,7 +190,7 @@ fn is_public(section: &Item, item: &Item, context: Context) -> bool {
         false
     } else if is_quantity(value) {
         let last = setting.rsplit('_').next().unwrap_or_default();
-        let may_be_credential = CREDENTIAL.iter().any(|part| setting.contains(part));
+        let may_be_credential = contains_any(&setting, &CREDENTIAL);
         !may_be_credential && (context == Context::Settings || LISTS.quantities.has(last))
     } else {
         context == Context::Settings && LISTS.checks.has(&setting) && is_plain_check(value)

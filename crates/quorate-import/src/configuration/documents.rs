@@ -86,8 +86,7 @@ fn quoted(document: &Source) -> Vec<File> {
     }
     files.extend(systems::from_script(&code));
     files.retain(|file| {
-        let mut settings = 0;
-        file.root.walk(&mut |_, _| settings += 1);
+        let settings = file.root.count_inside();
         // The steps that read containers and manifests are over.
         let is_plain = !matches!(
             file.root.place.source.shape(),

@@ -368,9 +368,8 @@ impl Edited {
     /// Replaces files by their edited versions. One with includes stays, as these would be lost.
     pub fn replace(&mut self, files: &mut Vec<File>) {
         for file in files.iter() {
-            let mut has_includes = false;
-            file.root
-                .walk(&mut |_, item| has_includes |= item.place.source.path != file.path());
+            let has_includes =
+                (file.root).any_inside(&|item| item.place.source.path != file.path());
             if has_includes && self.files.remove(file.path()).is_some() {
                 self.doubtful.insert(file.path().to_owned());
             }

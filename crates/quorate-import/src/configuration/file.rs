@@ -61,9 +61,7 @@ impl File {
     #[doc(hidden)]
     pub fn has_more_settings_than(&self, limit: usize) -> bool {
         use super::syntax::shape::Shape;
-        let mut count = 0;
-        self.root.walk(&mut |_, _| count += 1);
-        count > limit
+        self.root.count_inside() > limit
             && self.format.name != "hosts"
             && !matches!(
                 self.root.place.source.shape(),

@@ -265,7 +265,7 @@ impl Reader<'_> {
         }
         let mut items = Vec::new();
         for mut file in files {
-            file.root.walk(&mut |_, _| self.bytes += ITEM_BYTES);
+            self.bytes += ITEM_BYTES * file.root.count_inside();
             self.open.push(file.path().to_owned());
             self.splice(&mut file.root.items, format, rule);
             self.included.extend(self.open.pop());

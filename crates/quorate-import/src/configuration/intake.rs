@@ -75,6 +75,25 @@ pub(crate) struct Intake<'a> {
 }
 
 impl Intake<'_> {
+    /// The files of a format.
+    pub fn of<'s>(&'s self, format: &'s str) -> impl Iterator<Item = &'s File> + Clone {
+        self.files
+            .iter()
+            .filter(move |file| file.format.name == format)
+    }
+
+    /// Whether there is a file of this format.
+    pub fn has(&self, format: &str) -> bool {
+        self.of(format).next().is_some()
+    }
+
+    /// Removes the files of a format.
+    pub fn take(&mut self, format: &str) -> Vec<File> {
+        self.files
+            .extract_if(.., |file| file.format.name == format)
+            .collect()
+    }
+
     /// Whether only its folder suggests the host of a file.
     pub fn is_unassigned(&self, file: &File) -> bool {
         let host = &file.root.place.source.host;

@@ -164,6 +164,18 @@ impl Item {
         self.used_as.get().map(String::as_str)
     }
 
+    /// Whether any item inside, at any depth, passes a test.
+    pub(crate) fn any_inside(&self, test: &dyn Fn(&Item) -> bool) -> bool {
+        self.items
+            .iter()
+            .any(|item| test(item) || item.any_inside(test))
+    }
+
+    /// The number of items inside, at any depth.
+    pub(crate) fn count_inside(&self) -> usize {
+        self.items.iter().map(|item| 1 + item.count_inside()).sum()
+    }
+
     /// Calls `visit` for each item inside, at any depth, with the keys and names that lead to it.
     pub fn walk<'a>(&'a self, visit: &mut dyn FnMut(&str, &'a Item)) {
         self.walk_below("", visit);

@@ -150,10 +150,7 @@ pub(super) fn read_documents(intake: &mut Intake<'_>) {
         files.extend(as_commands(&code));
         files.retain_mut(|file| {
             file.problems.clear();
-            let others = intake
-                .files
-                .iter()
-                .filter(|one| one.format.name == file.format.name);
+            let others = intake.of(file.format.name);
             let known = BTreeSet::from_iter(
                 others
                     .flat_map(|one| &one.root.items)

@@ -21,6 +21,11 @@ impl Host {
             .filter(move |file| file.format.name == format)
     }
 
+    /// Whether it has a file of this format.
+    pub(crate) fn has(&self, format: &str) -> bool {
+        self.of(format).next().is_some()
+    }
+
     /// What a path of keys leads to in the last of its files of one format that has it.
     pub fn setting<'a>(&'a self, format: &'a str, path: &[&str]) -> Option<&'a Item> {
         self.of(format)
@@ -119,9 +124,26 @@ impl ClusterConfig {
         self.hosts.iter().flat_map(|host| &host.files)
     }
 
+    /// The top-level settings of all files of a format.
+    pub(crate) fn items<'a>(&'a self, format: &'a str) -> impl Iterator<Item = &'a Item> {
+        self.hosts.iter().flat_map(move |host| host.items(format))
+    }
+
+    /// A setting on the first host that has it.
+    pub(crate) fn setting<'a>(&'a self, format: &'a str, path: &[&str]) -> Option<&'a Item> {
+        self.hosts
+            .iter()
+            .find_map(|host| host.setting(format, path))
+    }
+
+    /// Whether any host has a file of this format.
+    pub(crate) fn has(&self, format: &str) -> bool {
+        self.hosts.iter().any(|host| host.has(format))
+    }
+
     /// Hosts with files of one format, by their places.
     pub fn with<'a>(&'a self, format: &'a str) -> impl Iterator<Item = (usize, &'a Host)> {
         let hosts = self.hosts.iter().enumerate();
-        hosts.filter(move |(_, host)| host.of(format).next().is_some())
+        hosts.filter(move |(_, host)| host.has(format))
     }
 }

@@ -4,7 +4,7 @@ use super::data::{self, Variables};
 use crate::configuration::limits::Limited;
 use crate::configuration::machines::is_self;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{Shape, extension, is_among};
+use crate::configuration::syntax::shape::{Shape, contains_any, extension, is_among};
 use crate::grouping::push_new;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
@@ -79,12 +79,8 @@ impl Inventory {
     pub fn read(source: &Arc<Source>, shape: Shape) -> Option<Inventory> {
         let mut last = source.path.rsplit('/').take(3);
         let is_likely = last.any(|part| part.contains("inventor"))
-            || ["host", "prod", "stag"]
-                .iter()
-                .any(|word| source.name().contains(word))
-            || ["ansible_", ":children]", ":vars]"]
-                .iter()
-                .any(|word| source.text.contains(word));
+            || contains_any(source.name(), &["host", "prod", "stag"])
+            || contains_any(&source.text, &["ansible_", ":children]", ":vars]"]);
         let mut inventory = Inventory::default();
         match shape {
             _ if !is_likely || is_among(extension(&source.path), "bak old orig cnf conf") => {

@@ -2,6 +2,7 @@
 
 use super::filters::UNKNOWN;
 use super::scope::Scope;
+use crate::configuration::syntax::shape::contains_any;
 use serde_json::{Value, json};
 
 const PRINT_ADDRESS: [&str; 5] = ["hostname -i", "ip a", "ip -4 a", "ip -o -4 a", "ifconfig"];
@@ -10,12 +11,8 @@ const PRINT_ADDRESS: [&str; 5] = ["hostname -i", "ip a", "ip -4 a", "ip -o -4 a"
 pub(super) fn set(task: &Value, command: &str, scope: &Scope) -> Option<()> {
     let name = task["register"].as_str()?;
     let command = command.trim().to_lowercase();
-    let is_extracted = ["hostname", "awk", "cut"]
-        .iter()
-        .any(|tool| command.contains(tool));
-    let is_address = ["hostname", "inet"]
-        .iter()
-        .any(|word| command.contains(word))
+    let is_extracted = contains_any(&command, &["hostname", "awk", "cut"]);
+    let is_address = contains_any(&command, &["hostname", "inet"])
         && PRINT_ADDRESS.iter().any(|start| command.starts_with(start));
     let fact = match command.as_str() {
         "hostname" | "hostname -s" => "{{ ansible_hostname }}",

@@ -6,7 +6,7 @@ use super::filters::{self, Bounded, UNKNOWN};
 use super::inventory::Inventory;
 use crate::configuration::secret::has_secret;
 use crate::configuration::source::Generated;
-use crate::configuration::syntax::shape::{has_deployment_variable, is_among};
+use crate::configuration::syntax::shape::{contains_any, has_deployment_variable, is_among};
 use crate::scenario::jinja::has_long_chain;
 use crate::sort::Sort;
 use minijinja::value::{Enumerator, Object, Serde};
@@ -291,12 +291,11 @@ impl Scope {
             return true;
         };
         let mut words = line.split(|c: char| !c.is_alphanumeric() && c != '_');
-        !["defined", "default(", "default (", "| d(", "|d(", ".get("]
-            .iter()
-            .any(|guard| line.contains(guard))
-            && words.any(|word| {
-                missing.contains(word) && !template.contains(&format!("{word} is defined"))
-            })
+        !contains_any(
+            line,
+            &["defined", "default(", "default (", "| d(", "|d(", ".get("],
+        ) && words
+            .any(|word| missing.contains(word) && !template.contains(&format!("{word} is defined")))
     }
 
     pub fn evaluate(&self, expression: &str) -> Option<Value> {
@@ -350,9 +349,7 @@ impl Scope {
         let decides_settings = |line: &&str| {
             let text = line.splitn(3, MARK).last().unwrap_or_default();
             text.trim_start().starts_with(['$', '{'])
-                || ["{%", " if ", "ternary", "join"]
-                    .iter()
-                    .any(|mark| text.contains(mark))
+                || contains_any(text, &["{%", " if ", "ternary", "join"])
         };
         let known = match doubtful.iter().any(decides_settings) || scope.is_open(FAILED, "") {
             true => Known::Part,

@@ -4,6 +4,7 @@ use super::keywords::UNFIT;
 use super::{Finding, Severity};
 use crate::configuration::secret::is_secret_key;
 use crate::configuration::site::ClusterConfig;
+use crate::configuration::syntax::shape::contains_any;
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
@@ -17,9 +18,7 @@ pub(super) fn findings(site: &ClusterConfig) -> Vec<Finding> {
         file.root.walk(&mut |_, item| {
             if let Some(address) = mistyped(&item.value).or_else(|| mistyped(&item.name))
                 && !is_secret_key(&item.key)
-                && !["image", "version", "tag"]
-                    .iter()
-                    .any(|word| item.key.to_lowercase().contains(word))
+                && !contains_any(&item.key.to_lowercase(), &["image", "version", "tag"])
                 && seen.insert((&item.place.source.path, address))
             {
                 found.push(Finding {

@@ -90,12 +90,7 @@ fn shown(item: &Item) -> String {
 
 /// Do several files of a host set this?
 fn says_twice(host: &Host, format: &str, key: &str) -> bool {
-    let sets = |file: &&File| {
-        let mut found = false;
-        file.root
-            .walk(&mut |_, item| found |= context::key(&item.key) == key);
-        found
-    };
+    let sets = |file: &&File| file.root.any_inside(&|item| context::key(&item.key) == key);
     // The files of a container are in the order in which they apply.
     host.of(format)
         .filter(|file| !file.root.is_in_container)
@@ -116,8 +111,8 @@ fn said<'a>(
         let mut is_out =
             !agreement.different.is_empty() && says_twice(host, &agreement.format, key);
         if let Some(without) = &agreement.without {
-            let roots = host.of(&agreement.format).map(|file| &file.root);
-            roots.for_each(|root| root.walk(&mut |_, item| is_out |= item.is(without)));
+            let mut files = host.of(&agreement.format);
+            is_out |= files.any(|file| file.root.any_inside(&|item| item.is(without)));
         }
         if is_out {
             continue;

@@ -6,6 +6,7 @@ use super::{Finding, Severity, context};
 use crate::configuration::ansible::UNKNOWN;
 use crate::configuration::secret::has_secret;
 use crate::configuration::syntax::placeholders::is_placeholder;
+use crate::configuration::syntax::shape::contains_any;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Whether a condition names a setting whose value a rendered template left unknown.
@@ -21,9 +22,7 @@ pub(super) fn lacks_value(text: &str, condition: &str) -> bool {
 
 fn is_template(text: &str) -> bool {
     if text.trim_start().starts_with('<') {
-        return ["{{", "{%", "<%", "${"]
-            .iter()
-            .any(|mark| text.contains(mark));
+        return contains_any(text, &["{{", "{%", "<%", "${"]);
     }
     // `NODE_ID` as a value is left for `sed`.
     let is_blank = |word: &str| word.contains('_') && !word.contains(char::is_lowercase);

@@ -1,6 +1,7 @@
 //! Compares the secret files that hosts must share. Only a hash of each is kept, and rules never see it.
 
 use crate::configuration::source::file_name;
+use crate::configuration::syntax::shape::contains_any;
 use crate::sort::Sort;
 use minijinja::Environment;
 use std::collections::BTreeMap;
@@ -16,9 +17,7 @@ impl KeyFiles {
         const MAX_BYTES: u64 = 8 << 10;
         let path = format!("/{}", file.display());
         let name = file_name(&path).to_owned();
-        if ["key", "cookie", "secret"]
-            .iter()
-            .any(|word| name.to_lowercase().contains(word))
+        if contains_any(&name.to_lowercase(), &["key", "cookie", "secret"])
             && file.metadata().is_ok_and(|one| one.len() <= MAX_BYTES)
             && let Ok(mut bytes) = std::fs::read(file)
         {

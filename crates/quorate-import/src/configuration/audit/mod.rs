@@ -33,6 +33,7 @@ use super::item::Item;
 use super::site::{ClusterConfig, File, Host};
 use super::source::{Place, Source};
 use super::syntax::yaml;
+use crate::configuration::syntax::shape::contains_any;
 use crate::sort::Sort;
 use language::environment;
 use minijinja::value::Serde;
@@ -208,7 +209,7 @@ fn add_rule_findings(
         }
     }
     for (format, files) in &commands {
-        if !files.is_empty() && site.with(format).next().is_none() {
+        if !files.is_empty() && !site.has(format) {
             let look = Look::new(site, files, roots(files, rules), &around, 0);
             look.apply(format, rules, &environment, found)?;
         }
@@ -302,14 +303,8 @@ fn is_closed(site: &ClusterConfig, container: &Item) -> bool {
     let mut is_open = ["network_mode", "dns", "dns_search", "external_links"]
         .iter()
         .any(|key| container.get(key).is_some());
-    for item in site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("compose"))
-        .filter(|item| item.is("networks"))
-    {
-        item.walk(&mut |_, one| is_open |= one.is("external"));
-    }
+    let mut networks = site.items("compose").filter(|item| item.is("networks"));
+    is_open |= networks.any(|item| item.any_inside(&|setting| setting.is("external")));
     !is_open && site.with("compose").count() == 1
 }
 
@@ -459,11 +454,7 @@ impl<'a> Look<'a> {
                 || certainty::lacks_value(&file.root.place.source.text, &rule.when)
                 || rule.at.is_empty() && super::includes::lacks_part(file)
         };
-        let tests_absence = || {
-            ["undefined", "not ", "default("]
-                .iter()
-                .any(|test| rule.when.contains(test))
-        };
+        let tests_absence = || contains_any(&rule.when, &["undefined", "not ", "default("]);
         let is_invalid = |file: &&File| {
             file.problems
                 .iter()

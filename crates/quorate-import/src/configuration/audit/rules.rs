@@ -218,7 +218,7 @@ fn expand(text: &str, definitions: &BTreeMap<String, String>, depth: usize) -> S
 }
 
 /// All rules.
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub struct Rules {
     rules: Vec<Rule>,
     pub agreements: Vec<Agreement>,
@@ -285,16 +285,7 @@ impl Rules {
             about_data: written.data,
             shows: written.shows,
         };
-        let mut all = Rules {
-            rules: Vec::new(),
-            agreements: Vec::new(),
-            stories: BTreeMap::new(),
-            daemons: BTreeMap::new(),
-            guesses: BTreeMap::new(),
-            drift: Drift::default(),
-            confirmed: BTreeMap::new(),
-            retired: BTreeMap::new(),
-        };
+        let mut all = Rules::default();
         for file in files {
             all.guesses.extend(file.rule.iter().filter_map(|rule| {
                 let unmodelled = rule.unmodelled.then_some("risk-not-modelled");

@@ -132,10 +132,7 @@ fn mentions(container: &Container, daemon: &str) -> bool {
         .chain(container.programs());
     let mut words = names.flat_map(|name| name.split(|c: char| !c.is_alphabetic()));
     words.any(|word| word.contains(daemon) || import::system_in(&[word]) == system)
-        || container
-            .files
-            .iter()
-            .any(|file| file.format.name == daemon)
+        || container.has_file(daemon)
         || container
             .scripts
             .iter()

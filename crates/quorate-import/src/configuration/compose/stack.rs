@@ -168,14 +168,12 @@ impl Stack {
             .members
             .iter()
             .flat_map(|one| compose::names(&one.item));
-        let (names, mut found) = (BTreeSet::from_iter(names), false);
-        for file in self.files() {
-            file.root.walk(&mut |_, item| {
-                let mut words = item.value.split([',', ':', '/', '@', ' ']);
-                found |= words.any(|word| names.contains(word));
-            });
-        }
-        found
+        let names = BTreeSet::from_iter(names);
+        let refers = |item: &Item| {
+            let mut words = item.value.split([',', ':', '/', '@', ' ']);
+            words.any(|word| names.contains(word))
+        };
+        self.files().any(|file| file.root.any_inside(&refers))
     }
 
     pub fn has_external_network(&self) -> bool {
@@ -339,11 +337,8 @@ fn spans_hosts(members: &[Member]) -> bool {
         .iter()
         .filter(|one| !one.files.is_empty())
         .any(|member| {
-            let mut found = member.item.text("network_mode") == Some("host")
-                || member.item.all("extra_hosts").any(is_foreign);
-            for file in &member.files {
-                file.root.walk(&mut |_, item| found |= is_foreign(item));
-            }
-            found
+            member.item.text("network_mode") == Some("host")
+                || member.item.all("extra_hosts").any(is_foreign)
+                || (member.files.iter()).any(|file| file.root.any_inside(&is_foreign))
         })
 }

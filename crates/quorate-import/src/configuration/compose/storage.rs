@@ -9,7 +9,7 @@ use crate::configuration::intake::joined;
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::source::file_name;
-use crate::configuration::syntax::shape::is_among;
+use crate::configuration::syntax::shape::{contains_any, is_among};
 use crate::data::import::{self, Store};
 use std::path::Path;
 
@@ -218,11 +218,9 @@ fn verdict(
     };
     let has_unread_settings = stated.is_none()
         && files.iter().all(|file| file.root.is_from_variable)
-        && mounts.iter().any(|one| {
-            ["conf", ".cnf", ".cfg", ".properties"]
-                .iter()
-                .any(|part| one.target.contains(part))
-        });
+        && mounts
+            .iter()
+            .any(|one| contains_any(one.target, &["conf", ".cnf", ".cfg", ".properties"]));
     let may_be_used = |mount: &Mount<'_>| {
         mount.target.contains('$')
             || folders.iter().any(|folder| is_within(mount.target, folder))

@@ -5,6 +5,7 @@ use crate::configuration::assumption::{ABSENT_HOSTS, Assumption, Guess};
 use crate::configuration::formats::plain::IN_INVENTORY;
 use crate::configuration::hints::{Hint, Members};
 use crate::configuration::intake::abridged;
+use crate::configuration::item::Item;
 use crate::configuration::machines::is_self;
 use crate::configuration::site::File;
 use crate::data::import::{is_audit_only, placement};
@@ -36,6 +37,12 @@ impl Draft<'_> {
             self.assume(assumption.text(Language::English));
             self.assumptions.push(assumption);
         }
+    }
+
+    /// The same for an assumption about machines, which thereby take part in the scenario.
+    pub(crate) fn assume_about_nodes(&mut self, key: &'static str, machines: &[usize]) {
+        let names = self.nodes(machines).join(", ");
+        self.assume_about(key, names);
     }
 
     /// Removes an assumption that later evidence contradicts. Returns whether it was made.
@@ -94,11 +101,8 @@ impl Draft<'_> {
         for (index, host) in self.site.hosts.iter().enumerate() {
             let daemons = Vec::from_iter(host.files.iter().filter(|file| is_of_machine(file)));
             // Files with an effect may stand for machines that have other names.
-            let mut has_effect = false;
-            for file in &daemons {
-                file.root
-                    .walk(&mut |_, item| has_effect |= item.used_as().is_some());
-            }
+            let is_used = |item: &Item| item.used_as().is_some();
+            let has_effect = daemons.iter().any(|file| file.root.any_inside(&is_used));
             if !daemons.is_empty() && !has_effect {
                 expected.insert(self.machines.of_host(index));
             }

@@ -35,14 +35,38 @@ impl Draft<'_> {
         (self.roles).insert((machine, process.to_owned()), role.to_owned());
     }
 
+    /// Gives all these machines the same role.
+    pub(crate) fn roles(&mut self, machines: &[usize], process: &str, role: &str) {
+        for machine in machines {
+            self.role(*machine, process, role);
+        }
+    }
+
+    /// Gives the first `leaders` machines the first role, and the others the second.
+    pub(crate) fn ranks(
+        &mut self,
+        machines: &[usize],
+        process: &str,
+        leaders: usize,
+        roles: [&str; 2],
+    ) {
+        for (index, machine) in machines.iter().enumerate() {
+            self.role(*machine, process, roles[usize::from(index >= leaders)]);
+        }
+    }
+
     /// Whether a process has a role on any machine.
     pub(crate) fn has_roles(&self, process: &str) -> bool {
         self.roles.keys().any(|(_, name)| name == process)
     }
 
-    /// Marks it as a guess that a process runs on a machine, or has its role there.
-    pub(crate) fn mark_guessed(&mut self, machine: usize, process: &str) {
-        self.guessed.insert((machine, process.to_owned()));
+    /// Marks it as a guess that a process runs on these machines, or has its role there.
+    pub(crate) fn mark_guessed(&mut self, machines: &[usize], process: &str) {
+        self.guessed.extend(
+            machines
+                .iter()
+                .map(|machine| (*machine, process.to_owned())),
+        );
     }
 
     pub(in crate::configuration) fn overview(&self) -> Vec<ImportedMachine> {

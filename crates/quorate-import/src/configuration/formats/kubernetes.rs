@@ -3,6 +3,7 @@
 use super::{Format, Looks, Reading};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Source};
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::syntax::yaml;
 use std::ops::Range;
 use std::sync::Arc;
@@ -51,19 +52,15 @@ fn read(source: &Arc<Source>) -> Reading {
             .iter()
             .find(|one| !one.message.starts_with("duplicate"))
         {
-            let is_certain = [
+            let is_certain = contains_any(&problem.message, &[
                 "mapping values are not allowed",
                 "did not find expected key",
                 "simple key expect",
                 "did not find expected '-'",
-            ]
-            .iter()
-            .any(|part| problem.message.contains(part))
+            ])
                 // These end a line in YAML 1.1, which kubectl reads.
                 && !text.contains(['\u{85}', '\u{2028}', '\u{2029}'])
-                && !["{{", "{%", "${", "<%", "..."]
-                    .iter()
-                    .any(|mark| text.contains(mark));
+                && !contains_any(text, &["{{", "{%", "${", "<%", "..."]);
             let place = source.unquoted(unread.place.line() + problem.place.line() - 1);
             found.push(unread.with(Vec::from_iter(
                 is_certain.then(|| Item::at("invalid_yaml", "", &place)),

@@ -3,7 +3,7 @@
 use super::{Format, Looks};
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{extension, is_among};
+use crate::configuration::syntax::shape::{contains_any, extension, is_among};
 
 pub const FORMAT: Format = Format {
     is,
@@ -27,8 +27,6 @@ pub fn storage(items: &[Item]) -> Option<(&'static str, &Item)> {
 
 fn is(looks: &Looks<'_>) -> bool {
     is_among(extension(looks.name), "hcl json conf")
-        && ["listener", "disable_mlock"]
-            .iter()
-            .any(|word| looks.text.contains(word))
+        && contains_any(looks.text, &["listener", "disable_mlock"])
         && storage(&(FORMAT.read)(&Source::new("", looks.path, looks.text.to_owned())).0).is_some()
 }

@@ -1,7 +1,8 @@
 //! Folders that hold alternative or unrelated clusters, such as `dev` and `prod`.
 
 use super::daemons::Daemon;
-use super::paths::{is_like_machine, is_variant, label, shown, words};
+use super::paths::{is_like_machine, is_variant, label, shown};
+use crate::configuration::container::words_of;
 use crate::configuration::intake::Intake;
 use crate::configuration::machines::bare;
 use crate::data::import::placement;
@@ -93,7 +94,7 @@ fn are_alternatives(a: &Branch<'_>, b: &Branch<'_>) -> bool {
     let (first, second) = (members(a), members(b));
     // `test1` and `test2`, or `prod-db1` and `prod-db2`, may be machines.
     let is_marked = |name: &str| is_variant(name) && !name.ends_with(|c: char| c.is_ascii_digit());
-    let marks = |name: &str| String::from_iter(words(name).filter(|word| is_variant(word)));
+    let marks = |name: &str| String::from_iter(words_of(name).filter(|word| is_variant(word)));
     let is_named = (is_marked(a.0) || is_marked(b.0)) && marks(a.0) != marks(b.0);
     // `archive` or `legacy` may also be a tier that is in use.
     b.0 == "old" && !first.is_empty()

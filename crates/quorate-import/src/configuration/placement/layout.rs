@@ -1,7 +1,8 @@
 //! Groups daemons by the machine that they run on.
 
 use super::daemons::Daemon;
-use super::paths::{is_like_machine, is_weak, label, shown, words};
+use super::paths::{is_like_machine, is_weak, label, shown};
+use crate::configuration::container::words_of;
 use crate::configuration::intake::Intake;
 use crate::configuration::machines::{free_name, is_address};
 use crate::configuration::site::File;
@@ -285,7 +286,7 @@ impl Layout {
         }
         said.make_ascii_lowercase();
         let mut present = companions(format).filter(|name| formats.contains_key(name));
-        let is_named = |name: &&str| words(&said).any(|word| word.contains(name));
+        let is_named = |name: &&str| words_of(&said).any(|word| word.contains(name));
         let named = present.clone().find(is_named);
         // Scripts keep their names when they are copied, so only a whole word rules out the usual partner.
         let has_usual = companions(format)

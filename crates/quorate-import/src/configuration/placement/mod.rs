@@ -12,6 +12,7 @@ use super::intake::Intake;
 use super::machines::{instance_host, is_address, is_self, placeholder_host, whole};
 use super::site::{File, Host};
 use super::systems;
+use crate::configuration::container::words_of;
 use crate::data::import::placement;
 use daemons::Daemon;
 use layout::{LOCALHOST, Layout, Placed, folder_tag};
@@ -107,7 +108,7 @@ fn copies_of_hosts(intake: &Intake<'_>) -> BTreeSet<String> {
     let is_copy = |(path, host): &(&String, &String)| {
         path.split('/')
             .any(|name| ["etc", "sos_commands"].contains(&name))
-            && !paths::words(host).all(|word| placement(|lists| &lists.folders, word))
+            && !words_of(host).all(|word| placement(|lists| &lists.folders, word))
     };
     let hosts = intake.tree.hosts.iter().filter(is_copy);
     hosts.map(|(_, host)| host.clone()).collect()

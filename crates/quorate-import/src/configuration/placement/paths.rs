@@ -1,13 +1,9 @@
 //! What the names of folders and files suggest about machines.
 
+use crate::configuration::container::words_of;
 use crate::configuration::formats::FORMATS;
 use crate::data::import::placement;
 use std::net::Ipv4Addr;
-
-pub fn words(name: &str) -> impl Iterator<Item = &str> {
-    let all = name.split(|c: char| !c.is_alphanumeric());
-    all.filter(|word| !word.is_empty())
-}
 
 fn letters(word: &str) -> &str {
     word.trim_end_matches(|c: char| c.is_ascii_digit())
@@ -24,7 +20,7 @@ fn is_general(word: &str) -> bool {
 /// `patroni01.yml` gives `1`.
 pub fn label(name: &str) -> String {
     let name = name.to_lowercase();
-    let kept = words(&name).filter_map(|word| {
+    let kept = words_of(&name).filter_map(|word| {
         let stem = letters(word);
         match stem.is_empty() || is_general(stem) {
             _ if is_general(word) => None,
@@ -37,19 +33,19 @@ pub fn label(name: &str) -> String {
 
 /// Whether a label is only a number or a role, which each daemon may give to a different machine.
 pub fn is_weak(label: &str) -> bool {
-    let mut stems = words(label).map(letters);
+    let mut stems = words_of(label).map(letters);
     stems.all(|stem| stem.is_empty() || placement(|lists| &lists.roles, stem))
 }
 
 /// Whether a label is written like that of a machine, with a number or a role.
 pub fn is_like_machine(label: &str) -> bool {
     let is_mark = |word: &str| letters(word) != word || word.len() == 1 || is_weak(word);
-    !is_variant(label) && words(label).any(is_mark)
+    !is_variant(label) && words_of(label).any(is_mark)
 }
 
 /// Whether a name marks one of several environments or examples.
 pub fn is_variant(name: &str) -> bool {
-    words(&name.to_lowercase()).any(|word| placement(|lists| &lists.variants, letters(word)))
+    words_of(&name.to_lowercase()).any(|word| placement(|lists| &lists.variants, letters(word)))
 }
 
 /// The IPv4 address in the name of a folder or file.

@@ -49,6 +49,11 @@ const TEMPLATES: &str = "j2 jinja jinja2 erb epp tpl tmpl gotmpl ctmpl tftpl tem
 const COMMANDS: &str = "sudo apt apt-get yum dnf systemctl echo cat mkdir chown chmod wget curl vi vim nano \
     docker kubectl cd fi esac";
 
+/// Whether the text contains one of these parts.
+pub(crate) fn contains_any(text: &str, parts: &[&str]) -> bool {
+    parts.iter().any(|part| text.contains(part))
+}
+
 /// Whether a list of words separated by whitespace has this one.
 pub(crate) fn is_among(word: &str, list: &str) -> bool {
     list.split_whitespace()
@@ -146,7 +151,7 @@ fn declared(path: &str, text: &str) -> Option<Shape> {
         Some(Shape::Document)
     } else if is_among(extension, CODE) {
         Some(Shape::Code)
-    } else if is_among(extension, SCRIPTS) || SCRIPT_NAMES.iter().any(|one| name.contains(one)) {
+    } else if is_among(extension, SCRIPTS) || contains_any(&name, &SCRIPT_NAMES) {
         Some(Shape::Script)
     } else {
         interpreter.map(|line| {
@@ -178,7 +183,7 @@ fn is_article(path: &str, text: &str) -> bool {
 }
 
 fn has_placeholder(text: &str) -> bool {
-    content(text).any(|line| ["{{", "{%", "<%"].iter().any(|mark| line.contains(mark)))
+    content(text).any(|line| contains_any(line, &["{{", "{%", "<%"]))
 }
 
 /// Some daemons expand `{{ }}` themselves, so a placeholder alone makes no template.

@@ -5,6 +5,7 @@ use super::branches::{Branches, Jump};
 use super::statements::{Dialect, Statement, Word, statements};
 use super::{arithmetic, chains};
 use crate::configuration::source::Source;
+use crate::configuration::syntax::shape::contains_any;
 use std::collections::HashMap;
 use std::sync::Arc;
 
@@ -251,10 +252,7 @@ impl Shell {
         let first = words.next().unwrap_or_default();
         if ["read", "let", "(("].contains(&first) {
             words.for_each(|word| self.forget(variable(word)));
-        } else if ["((", "+=", "=$(", "=`"]
-            .iter()
-            .any(|mark| first.contains(mark))
-        {
+        } else if contains_any(first, &["((", "+=", "=$(", "=`"]) {
             self.forget(variable(first));
         }
     }

@@ -5,6 +5,7 @@ use super::shell;
 use super::variables::{Lookup, Substitution};
 use crate::configuration::item::Item;
 use crate::configuration::source::{Place, Source};
+use crate::configuration::syntax::shape::contains_any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -137,12 +138,12 @@ pub fn of(source: &Arc<Source>, outer: Lookup<'_>) -> Vec<Token> {
 /// functions. Scripts for later changes of roles have none.
 pub fn of_setup(source: &Arc<Source>, outer: Lookup<'_>) -> Vec<Token> {
     let name = source.name().to_lowercase();
-    if [
-        "failover", "failback", "promot", "switch", "recover", "rejoin",
-    ]
-    .iter()
-    .any(|word| name.contains(word))
-    {
+    if contains_any(
+        &name,
+        &[
+            "failover", "failback", "promot", "switch", "recover", "rejoin",
+        ],
+    ) {
         return Vec::new();
     }
     let mut tokens = of(source, outer);

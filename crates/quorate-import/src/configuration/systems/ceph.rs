@@ -72,11 +72,8 @@ fn write(draft: &mut Draft<'_>) {
         for number in stores.len() + 1..=hosts_needed {
             stores.push(draft.machines.invent(&format!("osd{number}")));
         }
-        stores
-            .iter()
-            .for_each(|store| draft.mark_guessed(*store, OSD));
-        let names = draft.nodes(&stores).join(", ");
-        draft.assume_about("ceph-osd-hosts", names);
+        draft.mark_guessed(&stores, OSD);
+        draft.assume_about_nodes("ceph-osd-hosts", &stores);
     }
     draft.assume_that("ceph-pool");
     draft.process(OSD, &stores);
@@ -116,10 +113,7 @@ fn write(draft: &mut Draft<'_>) {
         protocol.time(key, file.get(key));
     }
     draft.add(Part::Protocols, protocol.table);
-    draft.services.push((
-        "pool".to_owned(),
-        format!("any({name}.available & net.clients)"),
-    ));
+    draft.service("pool", format!("any({name}.available & net.clients)"));
 }
 
 /// Those of the [mon.ID] sections or of `mon_initial_members`, and any more that `mon_host` has.

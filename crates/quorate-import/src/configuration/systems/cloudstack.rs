@@ -50,13 +50,13 @@ fn write(draft: &mut Draft<'_>) {
         known.find(|backend| backend.port == 3306).cloned()
     });
     if let Some(backend) = behind {
-        draft.services.push((
-            "management".to_owned(),
+        draft.service(
+            "management",
             format!(
                 "any(proc.management & net.clients) and any({})",
                 backend.writes
             ),
-        ));
+        );
         return;
     }
     let mut databases: Vec<usize> = named
@@ -72,10 +72,10 @@ fn write(draft: &mut Draft<'_>) {
             format!(" and any(proc.mariadb & {set})")
         }
     };
-    draft.services.push((
-        "management".to_owned(),
+    draft.service(
+        "management",
         format!("any(proc.management & net.clients){database}"),
-    ));
+    );
 }
 
 fn own_names(host: &Host) -> Vec<&str> {

@@ -189,12 +189,8 @@ fn from_script(script: &Arc<Source>) -> Vec<File> {
 
 /// Makes agents of the commands in scripts and units, unless files or containers describe them.
 fn refine(intake: &mut Intake<'_>) {
-    let mut commands = Vec::from_iter(
-        intake
-            .files
-            .extract_if(.., |file| file.format.name == COMMAND.name),
-    );
-    let files = Vec::from_iter(intake.files.iter().filter(|file| file.format.name == NAME));
+    let mut commands = intake.take(COMMAND.name);
+    let files = Vec::from_iter(intake.of(NAME));
     if files.is_empty() {
         let sections = intake.files.iter().flat_map(|file| &file.root.items);
         commands.extend(
@@ -420,9 +416,7 @@ fn write_datacenter<'a>(draft: &mut Draft<'a>, label: &str, agents: &[Instance<'
         draft.process(NAME, &[client]);
         draft.role(client, NAME, "client");
     }
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "server"));
+    draft.roles(&machines, NAME, "server");
     let name = draft.name("consul_raft");
     let mut protocol = draft.protocol(&name, NAME, &machines);
     let replicas = servers
@@ -434,9 +428,7 @@ fn write_datacenter<'a>(draft: &mut Draft<'a>, label: &str, agents: &[Instance<'
         .collect();
     if !replicas.is_empty() {
         protocol.put("learners", quoted(&draft.set(&replicas)), "read replicas");
-        replicas
-            .iter()
-            .for_each(|machine| draft.role(*machine, NAME, "read replica"));
+        draft.roles(&replicas, NAME, "read replica");
     }
     servers
         .iter()

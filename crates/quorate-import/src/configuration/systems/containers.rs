@@ -88,11 +88,7 @@ pub fn write(draft: &mut Draft<'_>) {
     for (place, service) in site.started() {
         let (machine, system) = (draft.container(service, place), compose::system(service));
         let is_process = service.get(compose::HOST).is_some();
-        let files = draft
-            .machines
-            .get(machine)
-            .host
-            .map_or(&[][..], |host| &site.hosts[host].files);
+        let files = draft.files_of(machine).map_or(&[][..], |host| &host.files);
         let is_read = !is_process
             || files
                 .iter()
@@ -159,15 +155,14 @@ fn is_application(draft: &Draft<'_>, service: &Item) -> bool {
             || import::lists(|lists| &lists.monitors, word)
             || import::lists(|lists| &lists.jobs, word)
     });
-    let mut names_member = false;
-    service.walk(&mut |_, item| {
+    let names_member = service.any_inside(&|item| {
         let words = item
             .value
             .split([',', ':', '/', '@', ' ', '=', ';'])
             .chain([item.key.as_str()]);
-        names_member |= words
+        words
             .filter_map(|word| draft.machines.find(word))
-            .any(|one| draft.takes_part(one));
+            .any(|one| draft.takes_part(one))
     });
     let signs = [
         names_member,
@@ -238,9 +233,7 @@ fn write_processes(draft: &mut Draft<'_>) {
             Some(true) => draft.container(service, place),
             _ => draft.machines.of_host(place),
         };
-        let name = free_name(&service.name, "container", |name| {
-            draft.processes.iter().any(|one| one.name == name)
-        });
+        let name = free_name(&service.name, "container", |name| draft.has_process(name));
         let process = draft.process(&name, &[machine]);
         if let Some(item) = restart_policy(&site.hosts[place], service) {
             let word = quoted(restart_word(item));
@@ -251,9 +244,7 @@ fn write_processes(draft: &mut Draft<'_>) {
         }
         if let Some(ports) = service.get("ports") {
             ports.used(format!("service.{name}"));
-            draft
-                .services
-                .push((name.clone(), format!("any(proc.{name} & net.clients)")));
+            draft.service(name.clone(), format!("any(proc.{name} & net.clients)"));
         }
     }
 }

@@ -128,7 +128,7 @@ fn complete(draft: &mut Draft<'_>, found: &mut Vec<usize>) {
     }
     while found.len() < count {
         let node = draft.machines.invent(&format!("node{}", found.len() + 1));
-        draft.mark_guessed(node, "corosync");
+        draft.mark_guessed(&[node], "corosync");
         found.push(node);
     }
 }
@@ -145,8 +145,7 @@ fn note_other_clusters(draft: &mut Draft<'_>, found: &[usize]) {
         BTreeSet::from_iter(lists.filter(|list| !list.is_empty())).len() > 1
     };
     if differ("corosync") || differ("pacemaker") {
-        let names = draft.nodes(found).join(", ");
-        draft.assume_about("corosync-several", names);
+        draft.assume_about_nodes("corosync-several", found);
     }
 }
 

@@ -69,7 +69,7 @@ pub fn write(
     primary: &str,
 ) -> String {
     let site = draft.site;
-    let all = || site.hosts.iter().flat_map(|host| host.items("drbd"));
+    let all = || site.items("drbd");
     let resource = all().find(|item| item.is("resource") && item.name == wanted);
     let resource = resource.or_else(|| all().find(|item| item.is("resource")));
     let name = draft.name(wanted);
@@ -103,21 +103,17 @@ pub fn write(
         .table
         .put("alive", quoted(alive), "")
         .put("primary", quoted(primary), "");
-    for machine in machines {
-        draft.role(*machine, "drbd", "replica");
-    }
+    draft.roles(machines, "drbd", "replica");
     let without = resource.into_iter().flat_map(|item| item.all("on"));
     let without: Vec<&Item> = without.filter(|on| is_diskless(on)).collect();
     if !without.is_empty() && without.len() < machines.len() {
         let found = without.iter().map(|on| draft.machines.meet(&on.name, 0));
         let set = found.collect::<Vec<usize>>();
-        for machine in &set {
-            draft.role(*machine, "drbd", "diskless");
-        }
+        draft.roles(&set, "drbd", "diskless");
         let set = draft.set(&set);
         protocol.from("diskless", quoted(&set), without[0]);
     }
-    if draft.processes.iter().any(|one| one.name == "pacemaker") {
+    if draft.has_process("pacemaker") {
         let stopped = quoted("proc.pacemaker.stopped");
         protocol.table.put("stopped", stopped, "");
     }
@@ -153,14 +149,12 @@ pub fn resource_of<'a>(draft: &Draft<'a>, device: &'a str) -> Option<&'a str> {
         return path.split('/').next();
     }
     let number = device.rsplit("drbd").next();
-    let mut all = draft.site.hosts.iter().flat_map(|host| host.items("drbd"));
+    let mut all = draft.site.items("drbd");
     let resource = all.find(|resource| {
-        let mut found = false;
-        resource.walk(&mut |_, item| {
+        resource.any_inside(&|item| {
             let mut minors = item.words().map(|word| word.rsplit("/drbd").next());
-            found |= item.key == "device" && minors.any(|minor| minor == number);
-        });
-        found
+            item.key == "device" && minors.any(|minor| minor == number)
+        })
     });
     resource.map(|item| item.name.as_str())
 }
@@ -168,15 +162,13 @@ pub fn resource_of<'a>(draft: &Draft<'a>, device: &'a str) -> Option<&'a str> {
 /// Records a disk that is primary on all these machines, which the model cannot simulate.
 pub fn note_dual_primary(draft: &mut Draft<'_>, machines: &[usize]) {
     draft.assume_that("drbd-dual-primary");
-    for machine in machines {
-        draft.role(*machine, "drbd", "primary");
-    }
+    draft.roles(machines, "drbd", "primary");
 }
 
 /// Writes the resources, unless Pacemaker has taken charge of DRBD.
 fn alone(draft: &mut Draft<'_>) {
     let site = draft.site;
-    let all = || site.hosts.iter().flat_map(|host| host.items("drbd"));
+    let all = || site.items("drbd");
     if draft.has_roles("drbd") {
         return;
     }
@@ -195,8 +187,8 @@ fn alone(draft: &mut Draft<'_>) {
             draft.assume_that("drbd-not-managed");
         } else if first.is_some_and(|item| item.value == "both") {
             note_dual_primary(draft, &machines);
-            let up = format!("any(node.running & {} & net.clients)", draft.set(&machines));
-            draft.services.push((format!("disk_{}", resource.name), up));
+            let up = draft.reachable("node.running", &machines);
+            draft.service(format!("disk_{}", resource.name), up);
         } else if let Some(index) = promoting_address(draft, resource, &machines) {
             write_floating(draft, resource, &machines, index);
         } else {
@@ -282,7 +274,7 @@ fn offer_disks(draft: &mut Draft<'_>) {
         draft
             .offered
             .extend(address.addresses.iter().map(|ip| (ip.clone(), up.clone())));
-        draft.services.push((format!("disk_{disk}"), up));
+        draft.service(format!("disk_{disk}"), up);
     }
 }
 
@@ -304,16 +296,14 @@ fn write_fixed(draft: &mut Draft<'_>, resource: &Item, machines: &[usize], state
     }
     draft.role(primary, "drbd", "primary");
     draft.assume_that("drbd-no-failover");
-    draft.services.push((
+    draft.service(
         format!("disk_{name}"),
         format!("any({name}.writable & net.clients)"),
-    ));
+    );
 }
 
 fn write_settings(protocol: &mut Protocol, settings: &Settings<'_>) {
-    if let Some(item) = settings.get("net", "protocol") {
-        protocol.from("protocol", quoted(&item.value), item);
-    }
+    protocol.text("protocol", settings.get("net", "protocol"));
     // In seconds; `timeout` has to be the shortest, which `audit` tells.
     let seconds = |key: &str, otherwise: f64| {
         let item = settings.get("net", key);
@@ -351,21 +341,21 @@ fn write_settings(protocol: &mut Protocol, settings: &Settings<'_>) {
         }
     }
     // DRBD 8 has it in `disk`, DRBD 9 in `net`.
-    if let Some(item) = settings
-        .get("net", "fencing")
-        .or_else(|| settings.get("disk", "fencing"))
-    {
-        protocol.from("disk.fencing", quoted(&item.value), item);
-    }
-    if let Some(item) = settings.get("options", "quorum") {
-        protocol.from("quorum.votes", quoted(&item.value), item);
-    }
-    if let Some(item) = settings.get("options", "quorum-minimum-redundancy") {
-        protocol.from("quorum.minimum_redundancy", quoted(&item.value), item);
-    }
-    if let Some(item) = settings.get("options", "on-no-quorum") {
-        protocol.from("quorum.on_no_quorum", quoted(&item.value), item);
-    }
+    protocol.text(
+        "disk.fencing",
+        settings
+            .get("net", "fencing")
+            .or_else(|| settings.get("disk", "fencing")),
+    );
+    protocol.text("quorum.votes", settings.get("options", "quorum"));
+    protocol.text(
+        "quorum.minimum_redundancy",
+        settings.get("options", "quorum-minimum-redundancy"),
+    );
+    protocol.text(
+        "quorum.on_no_quorum",
+        settings.get("options", "on-no-quorum"),
+    );
 }
 
 fn aliases(host: &Host) -> Vec<BTreeSet<String>> {

@@ -350,9 +350,7 @@ pub fn settle(
             Doubt::Count => draft.assume_about("ensemble-count", label),
             Doubt::Contradictory => draft.assume_about("ensemble-contradictory", label),
         }
-        found
-            .iter()
-            .for_each(|machine| draft.mark_guessed(*machine, process));
+        draft.mark_guessed(found, process);
     }
     let machines = stated.unwrap_or_else(|| found.to_vec());
     if !machines.is_empty() {

@@ -164,7 +164,7 @@ fn listed(host: &Host) -> Vec<(&str, &str)> {
 /// An image whose tag is a release, such as `quay.io/coreos/etcd:v3.4.23`.
 fn image(site: &ClusterConfig) -> Option<&Item> {
     let containers = site.hosts.iter().flat_map(Host::containers);
-    let pods = site.hosts.iter().flat_map(|host| host.items("kubeadm"));
+    let pods = site.items("kubeadm");
     let mut images = containers.chain(pods).filter_map(|one| one.get("image"));
     images.find(|image| {
         image.value.contains("etcd:") && parameters::release("etcd", &image.value).is_some()
@@ -204,7 +204,7 @@ fn client_list(draft: &mut Draft<'_>) -> Vec<usize> {
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
     let is_member = |host: &Host| {
-        let has_files = host.of("etcd").next().is_some()
+        let has_files = host.has("etcd")
             || setting(host, "initial-cluster")
                 .or(setting(host, "listen-client-urls"))
                 .is_some();

@@ -89,18 +89,16 @@ fn write(draft: &mut Draft<'_>) {
         if hosts.iter().any(|host| is_server(&site.hosts[*host])) {
             draft.assume_that("galera-without-options");
         }
-        let views = lists.into_iter().map(|peers| Cluster {
-            name: None,
-            hosts: hosts.clone(),
-            peers,
-        });
+        let views = lists
+            .into_iter()
+            .map(|peers| Cluster::of(hosts.clone(), peers));
         for cluster in members::clusters(draft, views.collect()) {
             write_cluster(draft, &cluster, &arbitrators(draft));
         }
     }
-    let units = site.hosts.iter().flat_map(|host| host.items("systemd"));
+    let units = site.items("systemd");
     let mut commands = units.filter_map(|section| section.text("ExecStart"));
-    if site.with("garb").next().is_none() && commands.any(|command| command.contains("garbd")) {
+    if !site.has("garb") && commands.any(|command| command.contains("garbd")) {
         draft.assume_about("unread-system", "garbd");
     }
     for cluster in &clusters {
@@ -133,7 +131,7 @@ fn monitored(site: &ClusterConfig) -> Vec<Vec<String>> {
 
 /// Whether a proxy's pool or check script is named after Galera, and nothing else describes its servers.
 fn is_suggested(site: &ClusterConfig) -> bool {
-    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let sections = site.items("haproxy");
     let scripts = routed::rows(site, "scheduler")
         .into_iter()
         .filter_map(|row| row.text("filename"));
@@ -155,11 +153,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
             .iter()
             .find_map(|host| option(&site.hosts[*host], key))
     };
-    let voters = Cluster {
-        name: None,
-        hosts: [hosts, arbitrators].concat(),
-        peers: cluster.peers.clone(),
-    };
+    let voters = Cluster::of([hosts, arbitrators].concat(), cluster.peers.clone());
     // An arbitrator is among the peers only if they outnumber the servers.
     let is_listed = hosts.len() > 1 && cluster.peers.len() > hosts.len();
     let (mut machines, is_doubtful) = if is_listed { &voters } else { cluster }.machines(draft);
@@ -177,9 +171,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: &Cluster<'_>, arbitrators: &[us
         0 => "mariadb".to_owned(),
         others => format!("mariadb{}", others + 1),
     };
-    for machine in &machines {
-        draft.role(*machine, &server, "Galera member");
-    }
+    draft.roles(&machines, &server, "Galera member");
     let name = draft.name("galera");
     let process = draft.process(&server, &machines);
     process.settings.extend([

@@ -77,13 +77,8 @@ fn write_clients(draft: &mut Draft<'_>) {
     }
     if !clients.is_empty() {
         draft.assume_about("gluster-clients", MAX_CLIENTS);
-        up.insert(format!(
-            "any(node.running & {} & net.clients)",
-            draft.set(&clients)
-        ));
-        draft
-            .services
-            .push(("mounts".to_owned(), Vec::from_iter(up).join(" and ")));
+        up.insert(draft.reachable("node.running", &clients));
+        draft.service("mounts", Vec::from_iter(up).join(" and "));
     }
 }
 
@@ -156,9 +151,7 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usiz
         }
         protocol.time("network.ping_timeout", volume.get("network.ping-timeout"));
         protocol.time("cluster.heal_timeout", volume.get("cluster.heal-timeout"));
-        if let Some(item) = volume.get("cluster.quorum-type") {
-            protocol.from("cluster.quorum_type", quoted(&item.value), item);
-        }
+        protocol.text("cluster.quorum_type", volume.get("cluster.quorum-type"));
         protocol.number("cluster.quorum_count", volume.get("cluster.quorum-count"));
         if let Some(item) = server_quorum.filter(|_| machines.len() == pool.len()) {
             simulates_pool = true;
@@ -187,7 +180,7 @@ fn write_volume(draft: &mut Draft<'_>, volume: &Item, pool: &[usize], host: usiz
     }
     let name = draft.name(&format!("files_{}", volume.name));
     draft.volumes.insert(volume.name.clone(), up.join(" and "));
-    draft.services.push((name, up.join(" and ")));
+    draft.service(name, up.join(" and "));
 }
 
 /// The condition that a set accepts writes. `servers` has the server of each brick, and `data` is

@@ -27,10 +27,7 @@ fn own<'a>(host: &'a Host, key: &str) -> Option<&'a Item> {
 
 /// MySQL Router's section for an InnoDB Cluster.
 fn metadata_cache(site: &ClusterConfig) -> Option<&Item> {
-    let cache = site
-        .hosts
-        .iter()
-        .find_map(|host| host.setting("mysqlrouter", &["metadata_cache"]));
+    let cache = site.setting("mysqlrouter", &["metadata_cache"]);
     cache.filter(|cache| {
         cache.text("cluster_type") != Some("rs") && facts(site, "replica_set").next().is_none()
     })
@@ -60,7 +57,7 @@ fn named_members(site: &ClusterConfig) -> Vec<&str> {
     let instances = instances
         .filter(|who| is_host(who) && !is_self(who) && seen.insert(bare(who)))
         .collect();
-    let routers = site.hosts.iter().flat_map(|host| host.items("mysqlrouter"));
+    let routers = site.items("mysqlrouter");
     let lists = routers
         .filter_map(|section| section.get("bootstrap_server_addresses"))
         .chain(facts(site, "group_replication_group_seeds"));
@@ -165,17 +162,9 @@ fn hosts_among(draft: &Draft<'_>, hosts: &[usize], peers: &[&str]) -> Vec<usize>
 /// The groups of a ClusterSet, if its commands name their servers. Each `addInstance` belongs to the
 /// cluster that was created last.
 fn cluster_set<'a>(draft: &Draft<'a>, all: &Cluster<'a>) -> Option<Vec<Cluster<'a>>> {
-    let commands = draft
-        .site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items(SETUP.name));
+    let commands = draft.site.items(SETUP.name);
     let commands = commands.filter(|item| item.is("added") || item.is("replica_cluster"));
-    let mut groups = vec![Cluster {
-        name: None,
-        hosts: all.hosts.clone(),
-        peers: all.peers.clone(),
-    }];
+    let mut groups = vec![Cluster::of(all.hosts.clone(), all.peers.clone())];
     let mut seen = BTreeSet::new();
     for item in commands
         .filter(|item| is_host(&item.value) && seen.insert(bare(&item.value)))
@@ -216,11 +205,7 @@ fn write_group(draft: &mut Draft<'_>, hosts: &[usize], machines: Vec<usize>) {
     let mut weights = Vec::new();
     for (machine, node) in machines.iter().zip(draft.nodes(&machines)) {
         draft.role(*machine, "mysql", "group member");
-        let weight = draft
-            .machines
-            .get(*machine)
-            .host
-            .and_then(|host| own(&site.hosts[host], "member_weight"));
+        let weight = (draft.files_of(*machine)).and_then(|host| own(host, "member_weight"));
         let weight = weight.and_then(|item| {
             item.used("protocol.group.member_weight")
                 .value

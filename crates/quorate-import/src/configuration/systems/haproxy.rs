@@ -109,11 +109,11 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
         return managed;
     }
     let host = draft.host(hosts[0]);
-    if host.of("keepalived").next().is_some() {
+    if host.has("keepalived") {
         // A peer whose files are missing takes over the address in order to balance as well.
         machines = keepalived::with_absent_peers(draft, hosts[0], machines);
         if let Some(peer) = draft.stand_in.filter(|peer| machines.contains(peer)) {
-            draft.mark_guessed(peer, "haproxy");
+            draft.mark_guessed(&[peer], "haproxy");
         }
         if !hosts::are_complete(draft, hosts[0]) {
             hosts::add_peers(draft, "haproxy", hosts[0], &mut machines);
@@ -132,7 +132,7 @@ fn balancers(draft: &mut Draft<'_>, hosts: &[usize]) -> Vec<usize> {
             != Some(true)
     {
         draft.assume_that("haproxy-machine");
-        draft.mark_guessed(only, "haproxy");
+        draft.mark_guessed(&[only], "haproxy");
     }
     dedup(&mut machines);
     machines
@@ -569,9 +569,7 @@ fn write_pool(protocol: &mut Protocol, pool: &Pool<'_>, servers: &Servers, work:
     );
     protocol.time("timeout.server", limited("server"));
     protocol.number("maxconn", pool.of_first("maxconn"));
-    if let Some(item) = pool.of_any("on-marked-down") {
-        protocol.from("on_marked_down", quoted(&item.value), item);
-    }
+    protocol.text("on_marked_down", pool.of_any("on-marked-down"));
     write_check(protocol, pool, work);
 }
 

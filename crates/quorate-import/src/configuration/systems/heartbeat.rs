@@ -53,7 +53,7 @@ fn write(draft: &mut Draft<'_>) {
     } else if machines.len() == 1 {
         draft.assume_that("heartbeat-peer");
         machines.push(draft.machines.invent("node2"));
-        draft.mark_guessed(machines[1], "heartbeat");
+        draft.mark_guessed(&[machines[1]], "heartbeat");
     }
     draft.unknown.push("Heartbeat".to_owned());
     draft.process("heartbeat", &machines);

@@ -1,11 +1,10 @@
 //! How a container or a script starts a program: its options and variables as settings.
 
-use crate::configuration::container::Container;
+use crate::configuration::container::{Container, commands_in};
 use crate::configuration::formats::Format;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::{Source, file_name};
-use crate::configuration::syntax::shell;
 use crate::configuration::syntax::variables::Substitution;
 use std::collections::HashMap;
 use std::sync::Arc;
@@ -15,15 +14,7 @@ pub fn script_commands(script: &Arc<Source>, programs: &[&str]) -> Vec<Vec<Item>
     if !programs.iter().any(|program| script.text.contains(program)) {
         return Vec::new();
     }
-    let commands = shell::of(script).into_iter();
-    commands
-        .map(|words| {
-            words
-                .into_iter()
-                .map(|word| Item::new("", &word.text, script, word.span))
-                .collect()
-        })
-        .collect()
+    commands_in(script)
 }
 
 /// The commands of a container and of the scripts that they name.

@@ -34,12 +34,7 @@ struct Start<'a> {
 impl Daemon {
     /// Its files; none if one of them already has a host, or there are too many.
     pub fn files<'a>(&self, intake: &'a Intake<'_>) -> Option<Vec<&'a File>> {
-        let own = Vec::from_iter(
-            intake
-                .files
-                .iter()
-                .filter(|file| file.format.name == self.format.name),
-        );
+        let own = Vec::from_iter(intake.of(self.format.name));
         let is_loose = |file: &&File| intake.is_unassigned(file) && !is_in_etc(file.path());
         let has_containers = intake.files.iter().any(|file| file.root.is_in_container);
         (!has_containers && own.len() <= MAX_MEMBERS && own.iter().all(is_loose)).then_some(own)

@@ -202,12 +202,7 @@ fn databases(
     }
     let endpoints = routed::endpoints(servers);
     let peers = endpoints.iter().map(String::as_str).collect();
-    let (mut machines, _) = Cluster {
-        name: None,
-        hosts,
-        peers,
-    }
-    .machines(draft);
+    let (mut machines, _) = Cluster::of(hosts, peers).machines(draft);
     if machines.is_empty() {
         machines = draft.instances_at(&Vec::from_iter(endpoints.iter().map(String::as_str)), host);
     }
@@ -307,7 +302,7 @@ fn write(draft: &mut Draft<'_>) {
     let Some((first, host)) = site.with("maxscale").next() else {
         return write_unconfigured(draft);
     };
-    let mut sections = site.hosts.iter().flat_map(|host| host.items("maxscale"));
+    let mut sections = site.items("maxscale");
     if sections.any(|one| one.name.contains(' ') && !one.name.contains(['{', '<'])) {
         draft.assume_that("maxscale-names");
     }
@@ -367,8 +362,7 @@ fn write(draft: &mut Draft<'_>) {
         let readers = subset(draft, host, &servers, true);
         let writers = subset(draft, host, &servers, false);
         if let Some(writers) = &writers {
-            let names = draft.nodes(writers).join(", ");
-            draft.assume_about("maxscale-writers", names);
+            draft.assume_about_nodes("maxscale-writers", writers);
         }
         let name = route(
             draft,

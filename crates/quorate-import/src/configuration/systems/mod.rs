@@ -217,7 +217,7 @@ fn has_role(process: &str, role: Role) -> bool {
 
 /// Whether the files show servers that take turns on one disk.
 fn shares_disks(site: &ClusterConfig) -> bool {
-    let has_files = |system: &System| site.with(system.name).next().is_some();
+    let has_files = |system: &System| site.has(system.name);
     SYSTEMS
         .iter()
         .any(|system| system.shares_disks && has_files(system))

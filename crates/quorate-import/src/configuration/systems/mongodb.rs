@@ -15,6 +15,7 @@ use crate::configuration::machines::{bare, free_name, is_self};
 use crate::configuration::site::{File, Host};
 use crate::configuration::source::{Place, Source};
 use crate::configuration::syntax::literals::without_comments;
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::syntax::variables::Substitution;
 use crate::sort::Sort;
 use std::collections::BTreeSet;
@@ -74,9 +75,7 @@ fn set_up(text: &str, place: &Place) -> Vec<Item> {
     launch::fill_assigned(&mut sets, text);
     let code = without_comments(text, &["#", "//"]);
     if has(&code, "rs.remove(")
-        || ["members.push(", "members.splice(", "members.pop("]
-            .iter()
-            .any(|call| code.contains(call))
+        || contains_any(&code, &["members.push(", "members.splice(", "members.pop("])
     {
         sets.push(Item::at("changes", "true", place));
     }
@@ -108,10 +107,7 @@ fn from_container(container: &Container) -> Vec<File> {
             );
             items.extend(launch::variables(container, &VARIABLES));
         }
-        if is_image
-            || !items.is_empty()
-            || container.files.iter().any(|file| file.format.name == NAME)
-        {
+        if is_image || !items.is_empty() || container.has_file(NAME) {
             files.push(launch::daemon_file(container, &FORMAT, items));
         }
     }
@@ -221,12 +217,7 @@ fn find_sets<'a>(draft: &mut Draft<'a>, servers: Vec<Instance<'a>>) -> Vec<Set<'
         }
     }
     let site = draft.site;
-    let mut lists = ensemble::limited(
-        draft,
-        site.hosts
-            .iter()
-            .flat_map(|host| host.items(REPLICA_SET.name)),
-    );
+    let mut lists = ensemble::limited(draft, site.items(REPLICA_SET.name));
     let has_changes = lists.extract_if(.., |item| item.is("changes")).count() > 0;
     if has_changes && !(sets.is_empty() && lists.is_empty()) {
         draft.assume_that("mongodb-changes");
@@ -657,9 +648,7 @@ fn write_routers(
         &found,
         is_template.then_some(Doubt::Unlisted),
     );
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, "mongos", "router"));
+    draft.roles(&machines, "mongos", "router");
     for item in routers.iter().filter_map(|one| one.get("configdb")) {
         item.used("process.mongos.on");
     }

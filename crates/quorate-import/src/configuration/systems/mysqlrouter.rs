@@ -33,7 +33,7 @@ fn from_container(container: &Container) -> Vec<File> {
         || names::has_word(&container.name, "router mysqlrouter")
             && names::has_word(container.image_name(), "mysql innodb")
         || container.programs().any(|name| name == NAME);
-    if !is_router || container.files.iter().any(|file| file.format.name == NAME) {
+    if !is_router || container.has_file(NAME) {
         return Vec::new();
     }
     let variables = [

@@ -110,10 +110,7 @@ fn upstream_names(file: &File) -> impl Iterator<Item = String> {
 /// Drops the files that are not modelled, and reports the routes that the scenario lacks.
 fn select_files(intake: &mut Intake<'_>) -> Vec<File> {
     remove_disabled(intake);
-    let files = intake
-        .files
-        .iter()
-        .filter(|file| file.format.name == "nginx");
+    let files = intake.of("nginx");
     let defined = BTreeSet::from_iter(files.clone().flat_map(upstream_names));
     let kept = modelled_paths(intake);
     let incomplete = files.filter(|file| {

@@ -28,7 +28,7 @@ pub const SYSTEM: System = System {
 };
 
 fn from_container(container: &Container) -> Vec<File> {
-    let is_agent = container.files.iter().any(|file| file.format.name == NAME);
+    let is_agent = container.has_file(NAME);
     Vec::from_iter(is_agent.then(|| launch::daemon_file(container, &FORMAT, Vec::new())))
 }
 
@@ -123,9 +123,7 @@ fn write_region<'a>(draft: &mut Draft<'a>, label: &str, agents: &[Instance<'a>])
     if machines.is_empty() {
         return;
     }
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "server"));
+    draft.roles(&machines, NAME, "server");
     for client in agents.iter().filter(|one| role(one, "client").is_some()) {
         let machine = draft.machines.of_host(client.host);
         if machines.contains(&machine) {

@@ -56,12 +56,7 @@ fn managers(draft: &mut Draft<'_>, hosts: Vec<usize>, first: &Host) -> String {
         let peers = nodes
             .map(|item| item.used("protocol.orchestrator_raft.on").value.as_str())
             .collect();
-        Cluster {
-            name: None,
-            hosts,
-            peers,
-        }
-        .machines(draft)
+        Cluster::of(hosts, peers).machines(draft)
     } else {
         (
             hosts

@@ -115,8 +115,7 @@ pub fn behind(draft: &mut Draft<'_>, name: &str, port: u16, machines: &[usize]) 
     let is_stranger = |one: &usize| system.is_some_and(|system| !system.machines.contains(one));
     let strangers = Vec::from_iter(machines.iter().copied().filter(is_stranger));
     if !strangers.is_empty() {
-        let names = draft.nodes(&strangers).join(", ");
-        draft.assume_about("backend-not-member", names);
+        draft.assume_about_nodes("backend-not-member", &strangers);
     }
     if let Some(program) = program.filter(|_| machines.len() > 1) {
         draft.assume_about("backend-without-files", program);
@@ -150,10 +149,8 @@ pub fn program(port: u16) -> Option<&'static str> {
 
 /// The web server whose unit is among the files of these machines.
 fn web_server(draft: &Draft<'_>, machines: &[usize]) -> Option<String> {
-    let hosts = machines
-        .iter()
-        .filter_map(|machine| draft.machines.get(*machine).host);
-    let files = hosts.flat_map(|host| draft.host(host).of("systemd"));
+    let hosts = machines.iter().filter_map(|index| draft.files_of(*index));
+    let files = hosts.flat_map(|host| host.of("systemd"));
     let units = files.flat_map(|file| file.root.place.source.installed_path().split('/'));
     let mut names = units.filter_map(|part| processes::named(part.trim_end_matches(".d")));
     let name = names.find(|name| has_role(name, Role::WebServer));

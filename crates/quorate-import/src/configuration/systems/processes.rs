@@ -41,7 +41,7 @@ pub fn of_program(draft: &mut Draft<'_>, program: &str, machines: &[usize]) -> S
         .map(|one| one.process)
         .find(runs);
     let name = running.or(named(name)).map_or(own, str::to_owned);
-    if !draft.processes.iter().any(|one| one.name == name) {
+    if !draft.has_process(&name) {
         draft.process(&name, machines);
     }
     name
@@ -64,10 +64,8 @@ fn table(draft: &mut Draft<'_>, process: &Process) -> Table {
     let stem = process.name.trim_end_matches(|c: char| c.is_ascii_digit());
     let known = programs().find(|one| one.process == process.name || one.process == stem);
     let units = known.map_or(&[][..], |one| one.units);
-    let hosts = machines
-        .iter()
-        .filter_map(|machine| draft.machines.get(*machine).host);
-    let mut settings = hosts.map(|host| unit(draft.host(host), units, &process.name));
+    let hosts = machines.iter().filter_map(|index| draft.files_of(*index));
+    let mut settings = hosts.map(|host| unit(host, units, &process.name));
     let found = settings.find(|(_, found)| !found.is_empty());
     let (is_whole, settings) = found.unwrap_or_default();
     let last = |key: &str| settings.iter().rfind(|item| item.is(key)).copied();

@@ -45,14 +45,10 @@ fn write(draft: &mut Draft<'_>) {
     let Some((host, _)) = site.with(NAME).next() else {
         return;
     };
-    let mut items: Vec<&Item> = site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items(NAME))
-        .collect();
+    let mut items: Vec<&Item> = site.items(NAME).collect();
     // /etc/pve/qemu-server repeats guests without saying whose they are.
     items.order_by_key(|item| item.get("node").is_some());
-    let machines = if site.with("corosync").next().is_some() {
+    let machines = if site.has("corosync") {
         let found = corosync::machines(draft, &[]);
         ensemble::settle(draft, NAME, LRM, &found, None)
     } else {

@@ -33,10 +33,7 @@ const MONITORED: [&str; 4] = [
 /// A container without a file of its own runs with the defaults, and is configured by SQL.
 fn from_container(container: &Container) -> Vec<File> {
     let is_one = ["proxysql", "proxysql2"].contains(&container.image_name());
-    let has_file = container
-        .files
-        .iter()
-        .any(|file| file.format.name == FORMAT.name);
+    let has_file = container.has_file(FORMAT.name);
     Vec::from_iter((is_one && !has_file).then(|| container.file(&FORMAT, Vec::new())))
 }
 

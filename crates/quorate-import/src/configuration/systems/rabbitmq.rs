@@ -191,7 +191,7 @@ fn peers<'a>(draft: &mut Draft<'a>, node: &Instance<'a>, joins: &[&'a Item]) -> 
     let own = Some(draft.machines.of_host(node.host));
     let mut items = [node.all("cluster_nodes"), node.all(JOIN)].concat();
     // A host of an inventory is a node of its own, and no template for the one that it joins.
-    let listed = draft.site.hosts.iter().flat_map(|host| host.items("hosts"));
+    let listed = draft.site.items("hosts");
     let name = listed
         .map(|item| item.name.as_str())
         .find(|name| node.roots.is_empty() && ensemble::known(draft, name) == own);
@@ -230,11 +230,7 @@ fn joining_hosts(draft: &mut Draft<'_>) -> Vec<usize> {
 
 fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
-    let setup: Vec<&Item> = site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items(DEFINITIONS.name))
-        .collect();
+    let setup: Vec<&Item> = site.items(DEFINITIONS.name).collect();
     let joins = ensemble::limited(draft, setup.iter().copied().filter(|item| item.is(JOIN)));
     let mut nodes = ensemble::instances(draft, NAME, instance);
     if nodes.iter().any(Instance::is_container) {

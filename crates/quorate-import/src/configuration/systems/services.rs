@@ -240,8 +240,7 @@ pub fn write(draft: &mut Draft<'_>) {
         });
         match served.map(|one| one.name.clone()) {
             None if has_services && !address.signal.contains(".writable") => {
-                let names = draft.nodes(&address.machines).join(", ");
-                draft.assume_about("virtual-ip-apart", names);
+                draft.assume_about_nodes("virtual-ip-apart", &address.machines);
             }
             None => draft.assume_that("service-behind-virtual-ip"),
             // The process may belong to a service that does not use the address.
@@ -354,8 +353,7 @@ fn entrance(draft: &mut Draft<'_>, proxy: &Proxy, used: &mut BTreeSet<String>) -
         };
     }
     if proxy.machines.len() > 1 && !draft.addresses.is_empty() {
-        let names = draft.nodes(&proxy.machines).join(", ");
-        draft.assume_about("balancers-without-address", names);
+        draft.assume_about_nodes("balancers-without-address", &proxy.machines);
     } else if proxy.machines.len() > 1 {
         draft.assume_that("clients-find-load-balancer");
     }

@@ -89,15 +89,12 @@ pub fn nfs_server(draft: &mut Draft<'_>, setting: &Item) -> Option<String> {
     setting.used(format!("node.{node}"));
     if is_unknown {
         draft.assume_about("nfs-address", node);
-        draft.mark_guessed(machine, "nfs");
+        draft.mark_guessed(&[machine], "nfs");
     }
     draft.role(machine, "nfs", "server");
     draft.withdraw_unread("NFS server");
     draft.assume_that("nfs-server");
-    Some(format!(
-        "any(node.running & {} & net.clients)",
-        draft.set(&[machine])
-    ))
+    Some(draft.reachable("node.running", &[machine]))
 }
 
 /// The condition that a mounted file system works.

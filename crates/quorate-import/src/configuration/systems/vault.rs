@@ -33,8 +33,7 @@ pub const SYSTEM: System = System {
 fn from_container(container: &Container) -> Vec<File> {
     let local = container.variable("VAULT_LOCAL_CONFIG");
     let items = local.map_or(Vec::new(), |one| literals::document(&one.value, &one.place));
-    let is_server =
-        storage(&items).is_some() || container.files.iter().any(|file| file.format.name == NAME);
+    let is_server = storage(&items).is_some() || container.has_file(NAME);
     Vec::from_iter(is_server.then(|| launch::daemon_file(container, &FORMAT, items)))
 }
 
@@ -100,9 +99,7 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, servers: &[Instance<'a>
         &found,
         is_open.then_some(Doubt::Unlisted),
     );
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "server"));
+    draft.roles(&machines, NAME, "server");
     blocks
         .iter()
         .for_each(|block| _ = block.used(format!("process.{NAME}.on")));
@@ -136,12 +133,7 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, servers: &[Instance<'a>
 
 /// The condition that Consul has a leader, and that some server reaches the agent that it names.
 fn needs_consul(draft: &mut Draft<'_>, machines: &[usize], blocks: &[&Item]) -> Option<String> {
-    let Some(store) = draft
-        .backends
-        .iter()
-        .find(|one| one.process == "consul")
-        .cloned()
-    else {
+    let Some(store) = draft.backend_of("consul").cloned() else {
         draft.assume_that("vault-storage");
         return None;
     };

@@ -294,9 +294,7 @@ fn begin(
 ) -> (String, Vec<usize>, Protocol) {
     let machines = ensemble::settle(draft, label, NAME, found, doubt);
     let name = draft.name("ensemble");
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "voter"));
+    draft.roles(&machines, NAME, "voter");
     draft.backends.push(Backend::new(
         NAME,
         port,

@@ -459,7 +459,7 @@ fn install(
 
 /// Records a guess if the scenario has more or fewer machines than the Vagrantfile.
 pub(super) fn compare(site: &ClusterConfig, draft: &mut Draft<'_>) {
-    let entries = site.hosts.iter().flat_map(|host| host.items("hosts"));
+    let entries = site.items("hosts");
     let guests = entries.filter(|one| one.is(GUEST));
     let guests = Vec::from_iter(guests.map(|one| label(one.words().last().unwrap_or(&one.name))));
     let machines = draft

@@ -7,7 +7,7 @@ use crate::configuration::intake::{Tree, folder, joined};
 use crate::configuration::source::{Generated, Place, Source};
 use crate::configuration::sourced;
 use crate::configuration::syntax::sed::{Call, Edit};
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_among};
 use crate::configuration::syntax::{data, redirects, shell};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet, HashMap};
@@ -151,9 +151,7 @@ impl Machine<'_> {
             && ["ip", "addr", "address"]
                 .iter()
                 .any(|end| variable.to_lowercase().ends_with(end))
-            && OWN_ADDRESS
-                .iter()
-                .any(|one| command.to_lowercase().contains(one))
+            && contains_any(&command.to_lowercase(), &OWN_ADDRESS)
         {
             return format!("{variable}={address}");
         }

@@ -161,9 +161,7 @@ impl Reader<'_> {
             ),
             tag @ ("clone" | "master") => {
                 let inside = self.inside(node);
-                let promotable = inside
-                    .iter()
-                    .any(|item| item.name == "promotable" && item.is_on());
+                let promotable = super::is_promotable(&inside);
                 let key = if tag == "master" || promotable {
                     "ms"
                 } else {

@@ -298,9 +298,7 @@ impl Command<'_> {
             }
             ["resource", kind @ ("clone" | "promotable"), of] => {
                 let meta = self.pairs(3, "meta");
-                let promotable = meta
-                    .iter()
-                    .any(|one| one.name == "promotable" && one.is_on());
+                let promotable = super::is_promotable(&meta);
                 let key = if kind == "clone" && !promotable {
                     "clone"
                 } else {

@@ -178,10 +178,7 @@ impl<'a> Reader<'a> {
                 part => pair(&word, &mut resource.items, part, self.source),
             }
         }
-        let promotable = resource
-            .items
-            .iter()
-            .any(|item| item.name == "promotable" && item.is_on());
+        let promotable = super::is_promotable(&resource.items);
         if resource.key == "clone" && promotable {
             "ms".clone_into(&mut resource.key);
         }

@@ -174,9 +174,7 @@ fn definition_of(words: &[Word], key: &str, source: &Arc<Source>) -> Option<Item
                 .count();
             let (members, more) = rest(2).split_at(members);
             let more = definition(more, source).0;
-            let promotable = more
-                .iter()
-                .any(|one| one.name == "promotable" && one.is_on());
+            let promotable = super::is_promotable(&more);
             let key = match key {
                 "master" => "ms",
                 "clone" if promotable => "ms",

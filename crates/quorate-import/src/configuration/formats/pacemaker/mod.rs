@@ -22,7 +22,7 @@ use super::{Format, Looks};
 use crate::configuration::amount::Unit;
 use crate::configuration::item::Item;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_among};
 use crate::configuration::syntax::statements::Word;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -48,10 +48,7 @@ pub const CIB: Format = Format {
         let text = looks
             .text
             .trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
-        text.starts_with('<')
-            && ["<cib", "<crm_config", "<primitive"]
-                .iter()
-                .any(|tag| text.contains(tag))
+        text.starts_with('<') && contains_any(text, &["<cib", "<crm_config", "<primitive"])
     },
     read: cib::read,
     times: TIMES,
@@ -122,9 +119,10 @@ pub const PCS_COMMANDS: Format = Format {
 pub const CRM: Format = Format {
     is: |looks: &Looks<'_>| {
         let has_agent = |text: &str| {
-            ["ocf:", "lsb:", "systemd:", "stonith:", " op monitor"]
-                .iter()
-                .any(|part| text.contains(part))
+            contains_any(
+                text,
+                &["ocf:", "lsb:", "systemd:", "stonith:", " op monitor"],
+            )
         };
         looks.directive(&["primitive"]) && has_agent(looks.text)
             || looks.directive(&["property"]) && looks.text.contains("cib-bootstrap-options")
@@ -135,6 +133,13 @@ pub const CRM: Format = Format {
     times: TIMES,
     ..Format::named("pacemaker", "crm configure show")
 };
+
+/// Whether these meta attributes make a clone promotable.
+fn is_promotable(settings: &[Item]) -> bool {
+    settings
+        .iter()
+        .any(|item| item.name == "promotable" && item.is_on())
+}
 
 /// Sets parameters, meta attributes or operations of a resource that exists.
 fn amend(items: &mut [Item], id: &str, settings: Vec<Item>) {

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 pub fn report_other_pools(draft: &mut Draft<'_>, daemon: &str, hosts: &[usize]) {
     let site = draft.site;
     if keepalived::sharing_address(site, hosts[0])
-        .any(|peer| !hosts.contains(&peer) && site.hosts[peer].of(daemon).next().is_some())
+        .any(|peer| !hosts.contains(&peer) && site.hosts[peer].has(daemon))
     {
         draft.assume_about("proxy-pools-differ", daemon);
     }

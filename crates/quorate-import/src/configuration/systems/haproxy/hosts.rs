@@ -13,11 +13,7 @@ pub fn managed(draft: &mut Draft<'_>, daemon: &str, found: &[usize]) -> Option<V
         .into_iter()
         .find_map(|name| draft.processes.iter().find(|one| one.name == name))?;
     let nodes = Vec::from_iter(cluster.machines.iter().copied());
-    let mut resources = draft
-        .site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("pacemaker"));
+    let mut resources = draft.site.items("pacemaker");
     if resources.any(|item| item.key == "primitive" && item.value.contains(daemon)) {
         return Some(nodes);
     }
@@ -36,7 +32,7 @@ pub fn managed(draft: &mut Draft<'_>, daemon: &str, found: &[usize]) -> Option<V
 pub fn add_peers(draft: &mut Draft<'_>, daemon: &str, host: usize, machines: &mut Vec<usize>) {
     for peer in keepalived::peers_without(draft, host, daemon, machines) {
         draft.assume_about("proxy-on-peer", daemon);
-        draft.mark_guessed(peer, daemon);
+        draft.mark_guessed(&[peer], daemon);
         machines.push(peer);
     }
 }

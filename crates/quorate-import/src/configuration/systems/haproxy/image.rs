@@ -8,10 +8,7 @@ use crate::configuration::site::File;
 
 /// The haproxy.cfg that the image writes, unless the container brings its own.
 pub fn from_container(container: &Container) -> Vec<File> {
-    let has_file = container
-        .files
-        .iter()
-        .any(|file| file.format.name == FORMAT.name);
+    let has_file = container.has_file(FORMAT.name);
     let is_generated = container.image_name() == "haproxy" && !has_file;
     let Some(backends) = container.variable("BACKENDS").filter(|_| is_generated) else {
         return Vec::new();

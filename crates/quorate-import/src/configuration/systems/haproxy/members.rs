@@ -9,7 +9,7 @@ use crate::configuration::systems::ensemble::MAX_MEMBERS;
 
 /// The enabled servers of the largest pool on a port.
 pub fn balanced(site: &ClusterConfig, port: u16) -> Vec<&str> {
-    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let sections = site.items("haproxy");
     let pools = sections.map(|section| {
         let servers = section
             .all("server")

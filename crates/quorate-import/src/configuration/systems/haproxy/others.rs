@@ -57,9 +57,7 @@ impl Balancer {
         let site = draft.site;
         let machines = self.machines(draft, hosts);
         draft.process(self.daemon, &machines);
-        for machine in &machines {
-            draft.role(*machine, self.daemon, "proxy");
-        }
+        draft.roles(&machines, self.daemon, "proxy");
         draft.assume_about("proxy-approximated", self.daemon);
         report_other_pools(draft, self.daemon, hosts);
         let versions = BTreeSet::from_iter(hosts.iter().map(|host| {
@@ -90,7 +88,7 @@ impl Balancer {
         if let Some(managed) = hosts::managed(draft, self.daemon, &machines) {
             return managed;
         }
-        if draft.host(hosts[0]).of("keepalived").next().is_some() {
+        if draft.host(hosts[0]).has("keepalived") {
             hosts::add_peers(draft, self.daemon, hosts[0], &mut machines);
             return keepalived::with_absent_peers(draft, hosts[0], machines);
         }
@@ -108,9 +106,7 @@ impl Balancer {
                 },
                 self.daemon,
             );
-            for machine in &machines {
-                draft.mark_guessed(*machine, self.daemon);
-            }
+            draft.mark_guessed(&machines, self.daemon);
         }
         machines
     }

@@ -6,7 +6,7 @@ use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::Shape;
+use crate::configuration::syntax::shape::{Shape, contains_any};
 use crate::configuration::systems::launch;
 use regex::Regex;
 use std::sync::{Arc, LazyLock};
@@ -50,9 +50,7 @@ pub(super) fn evidence(intake: &Intake<'_>) -> Vec<File> {
 fn highest_factor(source: &Arc<Source>) -> Option<Item> {
     let text = Some(source.text.to_lowercase()).filter(|text| text.contains("topic"))?;
     let factors = text.lines().zip(1..).filter_map(|(line, number)| {
-        let is_internal = ["offset", "storage", "transaction", "keyspace"]
-            .iter()
-            .any(|word| line.contains(word));
+        let is_internal = contains_any(line, &["offset", "storage", "transaction", "keyspace"]);
         let is_read = !is_internal && !line.trim_start().starts_with(['#', '/', '*']);
         Some((
             FACTOR.captures(line).filter(|_| is_read)?.get(1)?.as_str(),

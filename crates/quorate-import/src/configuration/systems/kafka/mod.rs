@@ -105,10 +105,7 @@ fn store(draft: &mut Draft<'_>, node: &Instance<'_>) -> Option<String> {
         .iter()
         .all(|key| node.get(key).is_none())
     {
-        let store = draft
-            .backends
-            .iter()
-            .find(|one| one.process == "zookeeper")?;
+        let store = draft.backend_of("zookeeper")?;
         let name = store.writes.trim_end_matches(".writable").to_owned();
         draft.assume_that("kafka-without-quorum");
         return Some(name);
@@ -309,7 +306,7 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>
         .then(|| repository::likely_brokers(draft, cluster, &found, store.as_deref()))
         .flatten();
     for machine in likely.iter().flatten() {
-        draft.mark_guessed(*machine, NAME);
+        draft.mark_guessed(&[*machine], NAME);
     }
     for list in cluster
         .iter()
@@ -325,9 +322,7 @@ fn write_cluster<'a>(draft: &mut Draft<'a>, label: &str, cluster: &[Instance<'a>
         likely.as_ref().unwrap_or(&found),
         (is_partial && likely.is_none()).then_some(Doubt::Unlisted),
     );
-    brokers
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "broker"));
+    draft.roles(&brokers, NAME, "broker");
     let uses_zookeeper = store.is_some();
     let controller = store.or_else(|| {
         let voters = ensemble::settle(

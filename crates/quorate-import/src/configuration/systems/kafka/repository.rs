@@ -15,9 +15,7 @@ const LISTED: &str = "x-brokers";
 
 pub fn refine(intake: &mut Intake<'_>) {
     add_edited(intake);
-    let mut own = intake
-        .files
-        .iter()
+    let mut own = (intake.files.iter())
         .filter(|file| file.format.name == NAME)
         .peekable();
     if own.peek().is_none() || !own.all(|file| intake.is_unassigned(file)) {
@@ -41,12 +39,8 @@ pub fn refine(intake: &mut Intake<'_>) {
 
 /// Where no broker has a file, each machine whose scripts set an id in that of the distribution is one.
 fn add_edited(intake: &mut Intake<'_>) {
-    let mut edits = Vec::from_iter(
-        intake
-            .files
-            .extract_if(.., |file| file.format.name == EDITS.name),
-    );
-    let has_files = intake.files.iter().any(|file| file.format.name == NAME);
+    let mut edits = intake.take(EDITS.name);
+    let has_files = intake.has(NAME);
     edits.retain(|file| !has_files && !intake.is_unassigned(file) && !file.root.is_in_container);
     let mut by_host: BTreeMap<String, Vec<Item>> = BTreeMap::new();
     for file in edits {
@@ -73,7 +67,7 @@ fn add_edited(intake: &mut Intake<'_>) {
 /// Removes the stock file of a broker that has an edited one or whose peers use another ZooKeeper,
 /// and further copies of the file of the only ZooKeeper server.
 fn remove_leftovers(intake: &mut Intake<'_>) {
-    let brokers = || intake.files.iter().filter(|file| file.format.name == NAME);
+    let brokers = || intake.of(NAME);
     let is_first = |file: &File| {
         id(&file.root) == Some("0")
             && addresses(&file.root).all(|one| one.ends_with(":9092"))

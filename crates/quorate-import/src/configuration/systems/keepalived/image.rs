@@ -8,10 +8,7 @@ use crate::configuration::site::File;
 /// The keepalived.conf that the image writes, unless the container brings its own.
 pub fn from_container(container: &Container) -> Vec<File> {
     let addresses = list(container, "virtual_ipaddress", "KEEPALIVED_VIRTUAL_IP");
-    let has_file = container
-        .files
-        .iter()
-        .any(|file| file.format.name == FORMAT.name);
+    let has_file = container.has_file(FORMAT.name);
     if has_file || addresses.items.is_empty() {
         return Vec::new();
     }

@@ -176,7 +176,7 @@ fn report_unread(draft: &mut Draft<'_>) {
         .filter(|(_, one)| compose::system(one) == Some("keepalived"))
     {
         let machine = draft.container(service, host);
-        if draft.takes_part(machine) && site.with("keepalived").next().is_none() {
+        if draft.takes_part(machine) && !site.has("keepalived") {
             draft.assume_about("unread-system", "Keepalived");
         }
     }
@@ -354,7 +354,7 @@ pub fn sharing_address(site: &ClusterConfig, host: usize) -> impl Iterator<Item 
 /// The machines that share a host's virtual IP, have no file of a daemon, and are not `known` to run it.
 pub fn peers_without(draft: &Draft<'_>, host: usize, daemon: &str, known: &[usize]) -> Vec<usize> {
     sharing_address(draft.site, host)
-        .filter(|peer| draft.host(*peer).of(daemon).next().is_none())
+        .filter(|peer| !draft.host(*peer).has(daemon))
         .map(|peer| draft.machines.of_host(peer))
         .filter(|machine| !known.contains(machine))
         .collect()

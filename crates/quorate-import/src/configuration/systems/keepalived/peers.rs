@@ -109,7 +109,7 @@ fn guess(draft: &mut Draft<'_>, only: usize) -> Vec<usize> {
         }
     };
     for machine in machines.iter().filter(|one| **one != only) {
-        draft.mark_guessed(*machine, "keepalived");
+        draft.mark_guessed(&[*machine], "keepalived");
     }
     machines
 }

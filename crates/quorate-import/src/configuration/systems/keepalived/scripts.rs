@@ -6,6 +6,7 @@ use crate::configuration::draft::{Draft, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::port_of;
 use crate::configuration::source::file_name;
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::systems::descriptor::{Role, Script};
 use crate::configuration::systems::processes::{self, of_program};
 use crate::configuration::systems::{check_script, has_role, pools};
@@ -58,9 +59,7 @@ pub fn write(
         // Scripts for a balancer are often named for nginx, or for the servers behind it.
         let is_misnamed = tested.is_none()
             && !command.value.contains(' ')
-            && ["nginx", "apiserver"]
-                .iter()
-                .any(|name| command.value.contains(name));
+            && contains_any(&command.value, &["nginx", "apiserver"]);
         // Otherwise the name may tell more than the first test, such as a role of a database.
         let ok = balancer(draft, machines)
             .filter(|name| is_balanced || is_misnamed || tested == Some(name.as_str()))

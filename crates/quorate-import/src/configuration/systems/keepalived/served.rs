@@ -18,10 +18,7 @@ const APPLICATION_SERVERS: &str = "http.server SimpleHTTPServer gunicorn uvicorn
 /// Adds [`INSTALLED`] where the other files show one balancer, or else one web server or an application.
 pub fn attach(intake: &mut Intake<'_>) {
     let tree = intake.tree;
-    let has_balancer = intake
-        .files
-        .iter()
-        .any(|file| file.format.name == "haproxy");
+    let has_balancer = intake.has("haproxy");
     let files = Vec::from_iter(
         intake
             .files
@@ -108,9 +105,7 @@ pub fn write(draft: &mut Draft<'_>, section: &Item, machines: &[usize]) {
         draft.process(program, machines);
         if !is_in_etc(&section.place.source.path) {
             draft.assume_about("keepalived-serves-installed", program);
-            for machine in machines {
-                draft.mark_guessed(*machine, program);
-            }
+            draft.mark_guessed(machines, program);
         }
     }
 }

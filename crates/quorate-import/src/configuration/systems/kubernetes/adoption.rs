@@ -45,12 +45,7 @@ fn take_compose(
     workloads: &[Workload<'_>],
     doubts: &mut Doubts,
 ) -> Vec<File> {
-    let projects = Vec::from_iter(
-        intake
-            .files
-            .iter()
-            .filter(|file| file.format.name == "compose"),
-    );
+    let projects = Vec::from_iter(intake.of("compose"));
     let services = projects
         .iter()
         .flat_map(|file| file.root.all("services"))

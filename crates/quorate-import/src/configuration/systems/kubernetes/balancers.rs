@@ -2,7 +2,7 @@
 
 use super::nodes::{API_PORT, balanced};
 use super::objects::Fields;
-use super::provisioning::{has_format, lists_nodes};
+use super::provisioning::lists_nodes;
 use crate::configuration::draft::Draft;
 use crate::configuration::formats::kubeadm;
 use crate::configuration::intake::{Intake, label};
@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 /// Takes a `kubeadm init` in a script or in notes for the configuration of the balanced or listed API servers.
 pub(super) fn read_init(intake: &mut Intake<'_>) {
-    if has_format(intake, "kubeadm") {
+    if intake.has("kubeadm") {
         return;
     }
     let commands = intake
@@ -26,7 +26,7 @@ pub(super) fn read_init(intake: &mut Intake<'_>) {
     // The flag for the endpoint excludes `--config`, without which etcd is stacked.
     let is_stacked = |file: &File| file.root.has("controlPlaneEndpoint");
     if let Some(file) = commands.min_by_key(|file| !is_stacked(file))
-        && (is_stacked(&file) || !has_format(intake, "etcd"))
+        && (is_stacked(&file) || !intake.has("etcd"))
         && (!balanced(&intake.files).is_empty() || lists_nodes(intake))
     {
         intake.assume_about("kubernetes-init", label(file.path()));
@@ -91,10 +91,8 @@ pub(super) fn place(draft: &mut Draft<'_>) {
     for (server, (host, _)) in servers.iter().zip(hosts) {
         draft.machines.absorb(*server, draft.machines.of_host(host));
     }
-    for server in &servers {
-        draft.mark_guessed(*server, "keepalived");
-        draft.mark_guessed(*server, "haproxy");
-    }
+    draft.mark_guessed(&servers, "keepalived");
+    draft.mark_guessed(&servers, "haproxy");
     draft.assume_that("kubernetes-balancers");
     draft.self_balanced = servers;
 }

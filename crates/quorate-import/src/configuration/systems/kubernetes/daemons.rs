@@ -3,6 +3,7 @@
 use super::objects::{Fields, words};
 use super::settings::Settings;
 use crate::configuration::item::Item;
+use crate::configuration::source::file_name;
 use crate::configuration::syntax::shape::is_among;
 
 pub(super) struct Daemon {
@@ -131,11 +132,7 @@ const TOOLS: &str = "exporter operator ui admin manager express commander insigh
     registry console template dataplane webhook app api mirrormaker bridge orchestrator stolon streams nginx";
 
 pub(super) fn image_name(container: &Item) -> &str {
-    let last = container
-        .word("image")
-        .rsplit('/')
-        .next()
-        .unwrap_or_default();
+    let last = file_name(container.word("image"));
     last.split([':', '@']).next().unwrap_or_default()
 }
 

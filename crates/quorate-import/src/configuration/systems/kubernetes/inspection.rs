@@ -11,6 +11,7 @@ use crate::configuration::declared::{Declared, Field, Group};
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::source::Source;
+use crate::configuration::syntax::shape::contains_any;
 use minijinja::{Value, context};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -291,7 +292,7 @@ fn may_change_settings(pod: &Pod<'_>, annotated: &Item) -> bool {
         is_official(one)
             || image.starts_with("haproxy")
             || image.starts_with("consul")
-            || PUBLISHERS.iter().any(|name| image.contains(name))
+            || contains_any(image, &PUBLISHERS)
     };
     let edits = |text: &Item| {
         let origin = text.word("origin");

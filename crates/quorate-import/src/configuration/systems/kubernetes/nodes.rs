@@ -143,9 +143,7 @@ pub(super) fn survey(intake: &Intake<'_>, facts: &mut Vec<Item>) {
     {
         totals.note("kube_vip", true);
     }
-    if stated(files, "etcd.external").is_empty() {
-        totals.note("stacked", true);
-    }
+    totals.note_if("stacked", stated(files, "etcd.external").is_empty());
     if machines.iter().all(|one| one.has("zone")) {
         totals.note(
             "zones",

@@ -17,6 +17,13 @@ pub(super) trait Fields {
     /// Adds or replaces a field that has no line of its own.
     fn note(&mut self, key: &str, value: impl ToString);
 
+    /// Notes that a fact is true, if it holds.
+    fn note_if(&mut self, key: &str, holds: bool) {
+        if holds {
+            self.note(key, true);
+        }
+    }
+
     fn field(&self, path: &str) -> Option<&Item> {
         self.each(path).pop().filter(|item| item.value != "null")
     }

@@ -181,7 +181,7 @@ impl Writer<'_, '_> {
 
     /// Adds a process that no other cluster has, and returns its name.
     fn process(&mut self, placed: &Placed<'_>, program: &str, nodes: &[usize]) -> String {
-        let is_taken = |name: &str| self.draft.processes.iter().any(|one| one.name == name);
+        let is_taken = |name: &str| self.draft.has_process(name);
         let name = match is_taken(program) {
             true => free_name(&format!("{program}_{}", placed.name), program, is_taken),
             false => program.to_owned(),
@@ -207,19 +207,14 @@ impl Writer<'_, '_> {
             ]);
         }
         for node in nodes.iter().filter(|_| placed.is_guess) {
-            self.draft.mark_guessed(*node, &name);
+            self.draft.mark_guessed(&[*node], &name);
         }
         name
     }
 
     fn primary(&mut self, process: &str, servers: &[usize]) {
-        for (index, node) in servers.iter().enumerate() {
-            self.draft.role(
-                *node,
-                process,
-                if index == 0 { "primary" } else { "replica" },
-            );
-        }
+        self.draft
+            .ranks(servers, process, 1, ["primary", "replica"]);
     }
 
     /// Adds an operator for the first state that a kind of protocol does not leave by itself.
@@ -273,9 +268,7 @@ impl Writer<'_, '_> {
             "redis_sentinel" | "redis_cluster"
                 if cluster.word("parameters.appendonly") != "true" =>
             {
-                if let Some(item) = known(values, "save") {
-                    protocol.from("save", quoted(&item.value), item);
-                }
+                protocol.text("save", known(values, "save"));
             }
             _ => {}
         }
@@ -352,9 +345,7 @@ impl Writer<'_, '_> {
                 if !arbiters.is_empty() {
                     protocol.put("arbiters", quoted(&self.draft.set(&arbiters)), "");
                 }
-                arbiters
-                    .iter()
-                    .for_each(|node| self.draft.role(*node, &process, "arbiter"));
+                self.draft.roles(&arbiters, &process, "arbiter");
                 for (key, role) in [("votes", "nonvoting"), ("priority", "hidden")] {
                     let names = self.draft.nodes(&placed.with(role));
                     if !names.is_empty() {
@@ -462,17 +453,8 @@ impl Writer<'_, '_> {
         });
         let names = self.draft.nodes(members);
         let (masters, replicas) = names.split_at(names.len() / (copies + 1));
-        for (index, node) in members.iter().enumerate() {
-            self.draft.role(
-                *node,
-                process,
-                if index < masters.len() {
-                    "master"
-                } else {
-                    "replica"
-                },
-            );
-        }
+        self.draft
+            .ranks(members, process, masters.len(), ["master", "replica"]);
         let pairs = replicas.iter().zip(masters.iter().cycle().skip(1));
         let pairs = Vec::from_iter(
             pairs.map(|(replica, master)| format!("{replica} = {}", quoted(master))),
@@ -488,9 +470,7 @@ impl Writer<'_, '_> {
         let (cluster, name) = (placed.cluster, &placed.name);
         let (brokers, mut controllers) = (placed.with("data"), placed.with("controller"));
         let process = self.process(placed, "kafka", &brokers);
-        brokers
-            .iter()
-            .for_each(|node| self.draft.role(*node, &process, "broker"));
+        self.draft.roles(&brokers, &process, "broker");
         let (store, tables) = (self.store(cluster), kafka::tables(controllers.is_empty()));
         let controller = if let Some(store) = store {
             self.doubts

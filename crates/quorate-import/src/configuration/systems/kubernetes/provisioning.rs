@@ -7,7 +7,7 @@ use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::item::Item;
 use crate::configuration::limits::Limited;
 use crate::configuration::source::{Place, Source};
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_among};
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
@@ -42,9 +42,7 @@ fn node(name: &str, is_control: bool, is_worker: bool, place: &Place) -> Item {
     facts.note("node", name);
     facts.note("hinted_in", label(&place.source.path));
     for (role, holds) in [("control", is_control), ("worker", is_worker)] {
-        if holds {
-            facts.note(role, true);
-        }
+        facts.note_if(role, holds);
     }
     facts
 }
@@ -100,15 +98,16 @@ fn created(command: &str) -> Option<(usize, usize)> {
 /// The nodes of each command in a text that creates a cluster, unless others are added later.
 fn of_commands(source: &Arc<Source>) -> Vec<Vec<Item>> {
     let lines = Vec::from_iter(source.text.lines().map(str::trim));
-    let grows = [
-        "add-node",
-        "node add",
-        "node create",
-        "K3S_URL",
-        "K3S_TOKEN",
-    ]
-    .iter()
-    .any(|one| source.text.contains(one));
+    let grows = contains_any(
+        &source.text,
+        &[
+            "add-node",
+            "node add",
+            "node create",
+            "K3S_URL",
+            "K3S_TOKEN",
+        ],
+    );
     let starts = (0..lines.len()).filter(|at| !grows && !lines[*at].starts_with('#'));
     let clusters = starts.filter_map(|at| {
         let rest = &lines[at..lines.len().min(at + MAX_LINES)];
@@ -221,10 +220,7 @@ fn row(line: &str) -> Option<(&str, &str)> {
 
 /// The longest list of nodes with addresses in a hosts file, document or script.
 fn of_tables(intake: &Intake<'_>, instructions: &[Arc<Source>]) -> Vec<Item> {
-    let files = intake
-        .files
-        .iter()
-        .filter(|file| file.format.name == "hosts");
+    let files = intake.of("hosts");
     let sources = files
         .map(|file| &file.root.place.source)
         .chain(instructions);
@@ -249,10 +245,6 @@ pub(super) fn lists_nodes(intake: &Intake<'_>) -> bool {
         || of_tables(intake, &instructions(intake)).len() > 1
 }
 
-pub(super) fn has_format(intake: &Intake<'_>, name: &str) -> bool {
-    intake.files.iter().any(|file| file.format.name == name)
-}
-
 /// Adds the best evidence of nodes that agrees with the manifests, unless these list the nodes.
 pub(super) fn add_nodes(
     intake: &Intake<'_>,
@@ -260,7 +252,7 @@ pub(super) fn add_nodes(
     objects: &Objects<'_>,
     facts: &mut Vec<Item>,
 ) {
-    let has_kubeadm = has_format(intake, "kubeadm");
+    let has_kubeadm = intake.has("kubeadm");
     let workloads = facts
         .iter()
         .flat_map(|fact| fact.items.iter().chain([fact]));

@@ -53,9 +53,7 @@ pub(super) fn of_cluster(cluster: &mut Item, settings: &Settings) {
 
 /// Notes risks in the specification of a pod. `daemon` is the container that keeps data.
 pub(super) fn of_pod(facts: &mut Item, pod: &Item, daemon: Option<&Item>, objects: &Objects<'_>) {
-    if !pod.has("containers.livenessProbe") {
-        facts.note("no_liveness_probe", true);
-    }
+    facts.note_if("no_liveness_probe", !pod.has("containers.livenessProbe"));
     let resources = [
         "resources",
         "containers.resources",

@@ -79,11 +79,10 @@ fn choose<'a>(facts: &[&'a Item], doubts: &mut Doubts) -> (Vec<&'a Item>, Vec<&'
 
 pub(super) fn write(draft: &mut Draft<'_>) {
     let site = draft.site;
-    let facts = Vec::from_iter(site.hosts.iter().flat_map(|host| host.items("kubernetes")));
+    let facts = Vec::from_iter(site.items("kubernetes"));
     let mut doubts = Doubts::default();
     let (clusters, workloads) = choose(&facts, &mut doubts);
-    let has_nodes =
-        site.with("kubeadm").next().is_some() || facts.iter().any(|fact| fact.key == "machine");
+    let has_nodes = site.has("kubeadm") || facts.iter().any(|fact| fact.key == "machine");
     if has_nodes || !clusters.is_empty() || !workloads.is_empty() {
         write_cluster(draft, &facts, &clusters, &workloads, &mut doubts);
     }
@@ -125,9 +124,7 @@ fn write_cluster(
         draft.assume_that("kubernetes-workload");
         protocol.put("workload.pods.replicas", "2", "assumed");
         protocol.time("workload.pods.toleration", setting(draft.site, &TOLERATION));
-        draft
-            .services
-            .push(("pods".to_owned(), format!("any({platform}.pods)")));
+        draft.service("pods", format!("any({platform}.pods)"));
     }
     draft.add(Part::Protocols, protocol.table);
     let mut services: Vec<(String, String)> = Vec::new();
@@ -204,7 +201,7 @@ fn write_cluster(
             .iter()
             .filter(|one| process.machines.contains(one))
         {
-            draft.mark_guessed(*machine, &process.name);
+            draft.mark_guessed(&[*machine], &process.name);
         }
     }
     // No figure is given for a control plane that is only assumed.
@@ -214,10 +211,7 @@ fn write_cluster(
         let mut serving = format!("{platform}.api");
         if facts.iter().any(|fact| fact.has("kube_vip")) {
             draft.process("kube_vip", &nodes.control);
-            nodes
-                .control
-                .iter()
-                .for_each(|node| draft.role(*node, "kube_vip", "virtual IP"));
+            draft.roles(&nodes.control, "kube_vip", "virtual IP");
             draft.assume_that("kubernetes-vip");
             serving += " & proc.kube_vip";
         }
@@ -312,7 +306,7 @@ fn write_workload(
     for node in &eligible {
         draft.role(*node, &shown, &role);
         if nodes.guessed.contains(node) {
-            draft.mark_guessed(*node, &shown);
+            draft.mark_guessed(&[*node], &shown);
         }
     }
     let has_zones = eligible.iter().any(|one| draft.zones.contains_key(one));

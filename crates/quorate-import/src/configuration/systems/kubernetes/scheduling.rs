@@ -226,9 +226,7 @@ pub(super) fn node(object: &Item) -> Item {
     let is_control = ["control-plane", "controlplane", "master"]
         .into_iter()
         .any(has_role);
-    if is_control {
-        facts.note("control", true);
-    }
+    facts.note_if("control", is_control);
     if !is_control || !object.each("spec.taints").into_iter().any(repels) {
         facts.note("worker", true);
     }

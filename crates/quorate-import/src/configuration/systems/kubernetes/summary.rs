@@ -25,11 +25,7 @@ const HOST: &str = "manifests";
 /// Takes the manifests out of the intake, and returns their summaries.
 pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
     let mut doubts = Doubts::default();
-    let mut files = Vec::from_iter(
-        intake
-            .files
-            .extract_if(.., |file| file.format.name == FORMAT.name),
-    );
+    let mut files = intake.take(FORMAT.name);
     helm::add_charts(intake, &mut files);
     let (mut all, mut invalid, mut control) = (Vec::new(), Vec::new(), Vec::new());
     for object in files
@@ -101,7 +97,7 @@ pub(super) fn take(intake: &mut Intake<'_>) -> Vec<File> {
 pub(super) fn without_manifests(intake: &Intake<'_>) -> Vec<File> {
     let mut facts = Vec::new();
     let has_facts = |file: &File| file.format.name == FORMAT.name && !file.root.items.is_empty();
-    if provisioning::has_format(intake, "kubeadm") && !intake.files.iter().any(has_facts) {
+    if intake.has("kubeadm") && !intake.files.iter().any(has_facts) {
         nodes::survey(intake, &mut facts);
         provisioning::add_nodes(
             intake,
@@ -242,9 +238,7 @@ fn machines(objects: &Objects<'_>, doubts: &mut Doubts) -> Vec<Item> {
             let mut facts = Item::at("machine", "", &node.place);
             facts.note("node", format!("{role}{number}"));
             facts.note(role, true);
-            if !has_workers {
-                facts.note("worker", true);
-            }
+            facts.note_if("worker", !has_workers);
             if let Some(zone) = node.below(&["labels", "topology.kubernetes.io/zone"]) {
                 facts.note("zone", &zone.value);
             }

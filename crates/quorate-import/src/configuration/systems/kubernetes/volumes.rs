@@ -166,9 +166,7 @@ pub(super) fn read(
         }
         lasting.push(name);
         let is_data = data.contains(name);
-        if is_data {
-            facts.note("keeps_data", true);
-        }
+        facts.note_if("keeps_data", is_data);
         if let Some(wanted) = volume.field("persistentVolumeClaim.claimName") {
             let spec = objects
                 .named("PersistentVolumeClaim", &wanted.value, object)

@@ -153,9 +153,7 @@ pub(super) fn read<'a>(object: &'a Item, objects: &Objects<'_>) -> Option<Worklo
             daemon.is_some_and(|(_, one)| daemons::is_official(one)),
         ),
     ] {
-        if holds {
-            facts.note(key, true);
-        }
+        facts.note_if(key, holds);
     }
     if let Some(governing) = object.field("spec.serviceName").filter(|_| is_served)
         && objects.named("Service", &governing.value, object).is_none()

@@ -76,10 +76,7 @@ fn has_image(container: &Container, words: &[&str]) -> bool {
 }
 
 fn runs_server(container: &Container) -> bool {
-    let has_options = container
-        .files
-        .iter()
-        .any(|file| file.format.name == FORMAT.name);
+    let has_options = container.has_file(FORMAT.name);
     let is_server = has_options
         || has_image(container, &["mysql", "mariadb", "percona", "innodb"])
         || has_image(container, &GALERA_IMAGES)

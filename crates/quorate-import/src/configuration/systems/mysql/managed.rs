@@ -17,7 +17,7 @@ pub fn offer(
 ) -> Backend {
     let hosts: Vec<&Host> = machines
         .iter()
-        .filter_map(|one| Some(draft.host(draft.machines.get(*one).host?)))
+        .filter_map(|one| draft.files_of(*one))
         .collect();
     // Any server may become the source, so one that is set to wait stands for all.
     parameters::write(&mut protocol, "mysql", |name| {

@@ -18,6 +18,12 @@ pub struct Cluster<'a> {
 }
 
 impl<'a> Cluster<'a> {
+    /// A cluster without a name.
+    pub fn of(hosts: Vec<usize>, peers: Vec<&'a str>) -> Cluster<'a> {
+        let name = None;
+        Cluster { name, hosts, peers }
+    }
+
     fn absorb(&mut self, mut other: Cluster<'a>) {
         self.name = self.name.or(other.name);
         self.hosts.extend(other.hosts);
@@ -100,16 +106,9 @@ impl<'a> Cluster<'a> {
         let is_complete = self.is_in_containers(draft);
         if is_complete {
             // A listed container may get all its options from its image.
-            let is_bare =
-                |host: &Host| contained(host).is_some() && host.of("mysql").next().is_none();
+            let is_bare = |host: &Host| contained(host).is_some() && !host.has("mysql");
             let listed = peers.iter().filter_map(|who| draft.machines.find(who));
-            machines.extend(listed.filter(|one| {
-                draft
-                    .machines
-                    .get(*one)
-                    .host
-                    .is_some_and(|host| is_bare(draft.host(host)))
-            }));
+            machines.extend(listed.filter(|one| draft.files_of(*one).is_some_and(is_bare)));
         } else {
             draft.machines.meet_all(&peers, &self.hosts);
             machines.extend(draft.instances_at(&peers, self.hosts.first().copied().unwrap_or(0)));
@@ -188,9 +187,7 @@ pub fn settled(
         .flatten();
     if stated.is_none() && is_doubtful {
         draft.assume_about("mysql-members", system);
-        for machine in &found {
-            draft.mark_guessed(*machine, process);
-        }
+        draft.mark_guessed(&found, process);
     } else if let [only] = found[..]
         && stated.is_none()
         && system == process
@@ -198,7 +195,7 @@ pub fn settled(
     {
         // Only proxies and managers have a process with the name of their system.
         draft.assume_about("mysql-proxy-machine", system);
-        draft.mark_guessed(only, process);
+        draft.mark_guessed(&[only], process);
     }
     stated.unwrap_or(found)
 }

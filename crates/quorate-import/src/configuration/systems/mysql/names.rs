@@ -3,7 +3,7 @@
 use super::peers::MAX_PEERS;
 use crate::configuration::limits::Limited;
 use crate::configuration::site::ClusterConfig;
-use crate::configuration::syntax::shape::is_among;
+use crate::configuration::syntax::shape::{contains_any, is_among};
 
 /// Whether a name has one of these words. Digits separate words.
 pub fn has_word(name: &str, words: &str) -> bool {
@@ -13,9 +13,7 @@ pub fn has_word(name: &str, words: &str) -> bool {
 
 pub fn is_replica(name: &str) -> bool {
     let name = name.to_lowercase().replace("replication", "");
-    ["slave", "replica", "secondary", "standby"]
-        .iter()
-        .any(|word| name.contains(word))
+    contains_any(&name, &["slave", "replica", "secondary", "standby"])
         || has_word(&name, "read reader follower")
 }
 
@@ -26,7 +24,7 @@ pub fn is_primary(name: &str) -> bool {
 
 /// The names in hosts files, inventories and the Vagrantfile that pass a test.
 pub fn in_host_lists(site: &ClusterConfig, test: impl Fn(&str) -> bool) -> Vec<&str> {
-    let entries = site.hosts.iter().flat_map(|host| host.items("hosts"));
+    let entries = site.items("hosts");
     entries
         .filter_map(|one| one.words().chain([one.name.as_str()]).find(|who| test(who)))
         .at_most(MAX_PEERS, "MySQL servers")

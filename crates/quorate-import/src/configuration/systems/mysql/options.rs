@@ -84,6 +84,6 @@ pub fn candidates(site: &ClusterConfig) -> Vec<usize> {
 
 /// The facts with this key in all setup scripts.
 pub fn facts<'a>(site: &'a ClusterConfig, key: &str) -> impl Iterator<Item = &'a Item> {
-    let items = site.hosts.iter().flat_map(|host| host.items(SETUP.name));
+    let items = site.items(SETUP.name);
     items.filter(move |item| item.is(key))
 }

@@ -34,7 +34,7 @@ pub fn servers(site: &ClusterConfig) -> Vec<&str> {
 
 /// The rows of a table of ProxySQL, in its files and in setup scripts.
 pub fn rows<'a>(site: &'a ClusterConfig, table: &'a str) -> Vec<&'a Item> {
-    let items = site.hosts.iter().flat_map(|host| host.items("proxysql"));
+    let items = site.items("proxysql");
     items
         .filter(|item| item.is(table))
         .chain(facts(site, table))
@@ -176,7 +176,7 @@ pub fn destinations(site: &ClusterConfig) -> Vec<&str> {
         route.text("mode") == Some("read-only")
             || words_of(&name).any(|word| ["ro", "only", "readonly", "secondary"].contains(&word))
     };
-    let sections = site.hosts.iter().flat_map(|host| host.items("mysqlrouter"));
+    let sections = site.items("mysqlrouter");
     let routes = sections.filter(|route| route.get("destinations").is_some());
     let list = routes
         .min_by_key(is_for_reads)

@@ -65,7 +65,7 @@ impl Router {
         }
         if let [host] = hosts[..]
             && machines.len() == 1
-            && site.hosts[host].of("keepalived").next().is_some()
+            && site.hosts[host].has("keepalived")
         {
             machines = keepalived::with_absent_peers(draft, host, machines);
             is_doubtful |= machines.len() > 1;

@@ -6,6 +6,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::port_of;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source, file_name};
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::syntax::tokens::{self, MAX_COMMAND, Token, after, target, until};
 use crate::configuration::syntax::variables::Lookup;
 use std::sync::Arc;
@@ -23,24 +24,24 @@ pub fn read(source: &Arc<Source>) -> Vec<File> {
 /// The facts of a script. Its commands go to `server` unless they name another.
 pub fn facts(source: &Arc<Source>, variables: Lookup<'_>, server: Option<&str>) -> Vec<Item> {
     let text = source.text.to_ascii_lowercase();
-    if ![
-        "master_host",
-        "source_host",
-        "group_replication",
-        "dba",
-        "mysqlsh",
-        ":3306",
-        "mysqlrouter",
-        "proxysql_servers",
-        "mysql_servers",
-        "_hostgroups",
-        "mysql_users",
-        "mysql_query_rules",
-        "mysql-monitor_",
-    ]
-    .iter()
-    .any(|word| text.contains(word))
-    {
+    if !contains_any(
+        &text,
+        &[
+            "master_host",
+            "source_host",
+            "group_replication",
+            "dba",
+            "mysqlsh",
+            ":3306",
+            "mysqlrouter",
+            "proxysql_servers",
+            "mysql_servers",
+            "_hostgroups",
+            "mysql_users",
+            "mysql_query_rules",
+            "mysql-monitor_",
+        ],
+    ) {
         return Vec::new();
     }
     let tokens = tokens::of_setup(source, variables);

@@ -114,7 +114,7 @@ pub fn find(draft: &mut Draft<'_>, is_managed: bool) -> Vec<Topology> {
             || has_replica_container(site)
             || is_managed
             || !named.is_empty()
-            || site.with("proxysql").next().is_some());
+            || site.has("proxysql"));
     hosts.retain(|host| is_expected || is_server(&site.hosts[*host]));
     let (all, mut servers) = (hosts.clone(), BTreeSet::new());
     let containers = site
@@ -274,8 +274,7 @@ fn follow_cluster(draft: &mut Draft<'_>, servers: &[usize], cluster: &[usize]) -
     };
     let follow = servers.iter().all(is_likely);
     if follow && !servers.iter().all(is_linked) {
-        let names = draft.nodes(servers).join(", ");
-        draft.assume_about("mysql-follower-guessed", names);
+        draft.assume_about_nodes("mysql-follower-guessed", servers);
     }
     follow
 }
@@ -400,11 +399,13 @@ impl Topology {
                 .map(|item| item.value.as_str()),
         );
         let is_plain = |host: &Host| {
-            !is_read_only(host)
-                && option(host, "relay_log").is_none()
-                && host.of("keepalived").next().is_none()
-                // A manager may promote any server that can be a source.
-                && !(is_managed && option(host, "log_bin").or(option(host, "gtid_mode")).is_some())
+            // A manager may promote any server that can be a source.
+            let may_be_promoted = is_managed
+                && option(host, "log_bin")
+                    .or(option(host, "gtid_mode"))
+                    .is_some();
+            let is_replica = is_read_only(host) || option(host, "relay_log").is_some();
+            !(is_replica || host.has("keepalived") || may_be_promoted)
         };
         let is_unrelated = |one: &mut usize| {
             are_identified
@@ -445,16 +446,11 @@ impl Topology {
         {
             draft.assume_that("mysql-replication-implied");
         }
-        for (index, machine) in self.machines.iter().enumerate() {
-            draft.role(
-                *machine,
-                process,
-                if index < self.primaries {
-                    "primary"
-                } else {
-                    "replica"
-                },
-            );
-        }
+        draft.ranks(
+            &self.machines,
+            process,
+            self.primaries,
+            ["primary", "replica"],
+        );
     }
 }

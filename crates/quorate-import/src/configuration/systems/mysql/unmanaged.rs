@@ -10,21 +10,20 @@ const UNITS: [&str; 3] = ["mysql", "mysqld", "mariadb"];
 
 /// Whether the option files are those of one server that a cluster manager moves between its nodes.
 fn is_resource(site: &ClusterConfig) -> bool {
-    let items = || site.hosts.iter().flat_map(|host| host.items("pacemaker"));
+    let items = || site.items("pacemaker");
     let resource = items().find(|item| {
         let agent = item.value.rsplit(':').next().unwrap_or_default();
         item.key == "primitive" && UNITS.contains(&agent.trim_end_matches(".service"))
     });
     let mut clones = items().filter(|item| item.key == "clone" || item.key == "ms");
-    let groups = site.hosts.iter().flat_map(|host| host.items("heartbeat"));
+    let groups = site.items("heartbeat");
     let mut moved = groups.flat_map(|group| group.all("resource"));
     (resource.is_some_and(|one| !clones.any(|clone| clone.words().any(|id| id == one.name)))
-        || site.with("drbd").next().is_some()
-            && moved.any(|one| UNITS.contains(&one.value.as_str())))
+        || site.has("drbd") && moved.any(|one| UNITS.contains(&one.value.as_str())))
         && !site.hosts.iter().any(is_read_only)
         && ["mysql-setup", "proxysql"]
             .iter()
-            .all(|format| site.with(format).next().is_none())
+            .all(|format| !site.has(format))
 }
 
 pub fn write(draft: &mut Draft<'_>) {
@@ -50,7 +49,7 @@ fn add_partner(draft: &mut Draft<'_>, topology: &mut Topology) {
     if let [only] = topology.machines[..]
         && topology.is_incomplete
         && let Some(host) = draft.machines.get(only).host
-        && draft.host(host).of("keepalived").next().is_some()
+        && draft.host(host).has("keepalived")
     {
         topology.machines = keepalived::with_absent_peers(draft, host, vec![only]);
         topology.primaries = topology.machines.len();
@@ -87,9 +86,7 @@ pub fn offer(draft: &mut Draft<'_>, topology: Topology) -> Backend {
     if topology.is_guessed {
         let primaries = draft.nodes(&machines[..topology.primaries]).join(", ");
         draft.assume_about("mysql-roles", primaries);
-        for machine in &machines {
-            draft.mark_guessed(*machine, process);
-        }
+        draft.mark_guessed(&machines, process);
     }
     let mut writers = Vec::new();
     for (index, &machine) in machines.iter().enumerate() {
@@ -102,7 +99,7 @@ pub fn offer(draft: &mut Draft<'_>, topology: Topology) -> Backend {
     }
     let hosts: Vec<&Host> = machines
         .iter()
-        .filter_map(|one| Some(draft.host(draft.machines.get(*one).host?)))
+        .filter_map(|one| draft.files_of(*one))
         .collect();
     for item in hosts
         .iter()

@@ -6,6 +6,7 @@ use crate::configuration::draft::{Draft, Part, Protocol, quoted};
 use crate::configuration::intake::label;
 use crate::configuration::machines::free_name;
 use crate::configuration::site::File;
+use crate::configuration::syntax::shape::contains_any;
 use std::collections::BTreeSet;
 
 /// Parts of the names of agents that ask a controller inside the machine.
@@ -63,9 +64,7 @@ impl Writer<'_, '_> {
             if agent(device).contains("sbd") {
                 table.put("agent", quoted("sbd"), &device.place.to_string());
             }
-            if !ON_BOARD.iter().any(|part| agent(device).contains(part))
-                && !agent(device).contains("sbd")
-            {
+            if !contains_any(agent(device), &ON_BOARD) && !agent(device).contains("sbd") {
                 table.put(
                     "shared_power",
                     "false",

@@ -70,7 +70,7 @@ fn write(draft: &mut Draft<'_>) {
         .flat_map(|host| host.items("pacemaker"))
         .collect();
     add_status(draft, &mut items);
-    if items.is_empty() && site.with("corosync").next().is_none() {
+    if items.is_empty() && !site.has("corosync") {
         return;
     }
     let nodes = items.iter().filter(|item| item.key == "node");
@@ -80,17 +80,15 @@ fn write(draft: &mut Draft<'_>) {
     let machines = corosync::machines(draft, &nodes);
     let membership = corosync::write(draft, &machines, true);
     let daemons = ["haproxy", "keepalived", "corosync", "pacemaker"];
-    let others = daemons
-        .into_iter()
-        .filter(|name| site.with(name).next().is_some());
+    let others = daemons.into_iter().filter(|name| site.has(name));
     note_suspended(draft, &items);
     let configuration = Configuration::new(items, &others.collect::<Vec<_>>());
     if configuration.resources().next().is_none() {
         draft.assume_that("pacemaker-no-resources");
-        draft.services.push((
-            "membership".to_owned(),
+        draft.service(
+            "membership",
             format!("any({membership}.quorate & net.clients)"),
-        ));
+        );
         return;
     }
     let pacemaker = draft.process("pacemaker", &machines);

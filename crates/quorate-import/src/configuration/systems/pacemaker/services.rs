@@ -54,9 +54,8 @@ impl<'a> Writer<'a, '_> {
                 .iter()
                 .partition(|item| ADDRESSES.contains(&agent(item)));
             // A balancer with a file has its own services, to which the addresses lead.
-            let is_imported = |item: &&Item| {
-                front_end(item).is_some_and(|name| draft.site.with(name).next().is_some())
-            };
+            let is_imported =
+                |item: &&Item| front_end(item).is_some_and(|name| draft.site.has(name));
             if !addresses.is_empty()
                 && (all.len() == 1 || !others.is_empty() && others.iter().all(is_imported))
             {
@@ -95,7 +94,7 @@ impl<'a> Writer<'a, '_> {
                 for ip in all.iter().filter_map(|item| item.one("params", "ip")) {
                     draft.offered.insert(ip.value.clone(), up.clone());
                 }
-                draft.services.push((name, up));
+                draft.service(name, up);
             }
         }
     }

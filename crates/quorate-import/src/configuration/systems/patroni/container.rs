@@ -17,10 +17,7 @@ const SPILO: [(&str, &str); 2] = [
 
 pub fn files(container: &Container) -> Vec<File> {
     let is_spilo = container.image_name().contains("spilo");
-    let has_file = container
-        .files
-        .iter()
-        .any(|file| file.format.name == FORMAT.name);
+    let has_file = container.has_file(FORMAT.name);
     let document = container.first_variable(&["SPILO_CONFIGURATION", "PATRONI_CONFIGURATION"]);
     let is_configured = document
         .or(container.first_variable(&["PATRONI_NAME", "PATRONI_SCOPE"]))

@@ -28,19 +28,14 @@ fn generated_balancers(draft: &mut Draft<'_>, index: usize) {
         return;
     }
     draft.process("haproxy", &machines);
-    let condition = format!("any(proc.haproxy & {} & net.clients)", draft.set(&machines));
+    let condition = draft.reachable("proc.haproxy", &machines);
     require(&mut draft.backends[index].needs, &condition);
-    let names = draft.nodes(&machines).join(", ");
-    draft.assume_about("proxy-as-entry", names);
+    draft.assume_about_nodes("proxy-as-entry", &machines);
 }
 
 fn vip_manager(draft: &mut Draft<'_>, index: usize) {
     let site = draft.site;
-    let Some(address) = site
-        .hosts
-        .iter()
-        .find_map(|host| host.setting(VIP_MANAGER.name, &["ip"]))
-    else {
+    let Some(address) = site.setting(VIP_MANAGER.name, &["ip"]) else {
         return;
     };
     address.used("process.vip_manager.on");

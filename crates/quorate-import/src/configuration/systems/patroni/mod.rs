@@ -8,6 +8,7 @@ use crate::configuration::draft::{Backend, Draft, Part, Protocol, quoted};
 use crate::configuration::item::Item;
 use crate::configuration::machines::{is_address, is_distinctive, port_of};
 use crate::configuration::site::{File, Host};
+use crate::configuration::syntax::shape::contains_any;
 use crate::sort::Sort;
 use std::collections::BTreeMap;
 
@@ -79,7 +80,7 @@ fn write(draft: &mut Draft<'_>) {
     if !is_only {
         draft.assume_about("patroni-scopes", clusters.len());
     }
-    let sections = site.hosts.iter().flat_map(|host| host.items("haproxy"));
+    let sections = site.items("haproxy");
     let asks_rest_api = sections
         .flat_map(|one| &one.items)
         .any(|line| line.text("port") == Some("8008") || line.value.contains("port 8008"));
@@ -118,9 +119,10 @@ fn write(draft: &mut Draft<'_>) {
 /// Whether an address is to be filled in, as in `x.x.x.x:5432` or `NODE_IP:5432`.
 fn is_blank(address: &str) -> bool {
     let address = address.to_lowercase();
-    ["x.x", "xxx", ".x:", "_ip", "-ip:", "ip_", "your"]
-        .iter()
-        .any(|mark| address.contains(mark))
+    contains_any(
+        &address,
+        &["x.x", "xxx", ".x:", "_ip", "-ip:", "ip_", "your"],
+    )
 }
 
 /// The machines of the members on `hosts`, and of those that only HAProxy names.
@@ -168,18 +170,15 @@ fn members(draft: &mut Draft<'_>, hosts: &[usize], is_only: bool) -> Vec<usize> 
             .any(|(_, one)| one.name == *name && container::is_plain_postgres(one))
         {
             draft.assume_about("patroni-not-in-image", name);
-            for machine in draft.running(*at, "patroni") {
-                draft.mark_guessed(machine, "patroni");
-            }
+            let machines = draft.running(*at, "patroni");
+            draft.mark_guessed(&machines, "patroni");
         }
     }
     if !named.is_empty() {
         draft.assume_that("patroni-other-servers");
     } else if hosts.is_empty() {
         draft.assume_that("patroni-from-check");
-        machines
-            .iter()
-            .for_each(|one| draft.mark_guessed(*one, "patroni"));
+        draft.mark_guessed(&machines, "patroni");
     } else if machines.len() == 1 && is_only && are_containers {
         draft.assume_that("patroni-alone");
     } else if machines.len() == 1 && is_only {
@@ -224,8 +223,8 @@ fn guess_members(draft: &mut Draft<'_>, host: usize, own: usize) -> Vec<usize> {
         }
     };
     for machine in machines.iter().filter(|one| **one != own) {
-        draft.mark_guessed(*machine, "patroni");
-        draft.mark_guessed(*machine, "postgres");
+        draft.mark_guessed(&[*machine], "patroni");
+        draft.mark_guessed(&[*machine], "postgres");
     }
     machines
 }
@@ -261,9 +260,7 @@ fn write_cluster(
     let described = standby.first().and_then(|at| standby_section(*at));
     if let Some(item) = described.filter(|_| is_apart) {
         protocol.from("standby_cluster.on", quoted(&draft.set(&follows)), item);
-        follows
-            .iter()
-            .for_each(|one| draft.role(*one, "patroni", "standby cluster"));
+        draft.roles(&follows, "patroni", "standby cluster");
         let own = write_store(draft, section, standby);
         if own != store {
             protocol.put("standby_cluster.store", quoted(&own), "");
@@ -287,7 +284,7 @@ fn write_cluster(
             ref path => dynamic(host, path),
         }
     });
-    if archive(host).is_none() && site.with("patroni").next().is_some() {
+    if archive(host).is_none() && site.has("patroni") {
         protocol.put("archive", "false", "no restore_command");
     }
     write_tags(draft, &mut protocol, &machines);
@@ -361,15 +358,8 @@ fn asked_servers(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> Vec<u
 
 /// Whether these machines have files, none of which is of etcd or of a proxy that may lead to it.
 fn lack_etcd(draft: &Draft<'_>, machines: &[usize]) -> bool {
-    let lacks = |host: usize| {
-        ["etcd", "haproxy"]
-            .iter()
-            .all(|format| draft.host(host).of(format).next().is_none())
-    };
-    !machines.is_empty()
-        && machines
-            .iter()
-            .all(|one| draft.machines.get(*one).host.is_some_and(lacks))
+    let lacks = |host: &Host| !host.has("etcd") && !host.has("haproxy");
+    !machines.is_empty() && (machines.iter()).all(|one| draft.files_of(*one).is_some_and(lacks))
 }
 
 /// The signal of the store that these hosts ask. It is written unless its own files have done that.
@@ -381,7 +371,7 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
         .clone()
         .find(|one| asked.iter().any(|it| one.machines.contains(it)));
     // Clients may reach it through an agent or a proxy.
-    let is_described = program != "etcd" || site.with(program).next().is_some() || asked.len() < 2;
+    let is_described = program != "etcd" || site.has(program) || asked.len() < 2;
     let is_doubtful = program == "etcd"
         && asked.len()
             > exact
@@ -437,14 +427,10 @@ fn write_store(draft: &mut Draft<'_>, section: &str, hosts: &[usize]) -> String 
             return "net.clients".to_owned();
         }
         draft.assume_about("patroni-store-by-name", program);
-        for one in &asked {
-            draft.mark_guessed(*one, program);
-        }
+        draft.mark_guessed(&asked, program);
     } else if stated.is_none() && program != "raft" && (asked.len() < 3 || program == "consul") {
         draft.assume_about("patroni-store-members", program);
-        asked
-            .iter()
-            .for_each(|one| draft.mark_guessed(*one, program));
+        draft.mark_guessed(&asked, program);
     }
     etcd::write_store(draft, program, stated.unwrap_or(asked), &|_| None)
 }

@@ -4,7 +4,7 @@ use crate::configuration::formats::patroni::{FORMAT, STORED};
 use crate::configuration::intake::Intake;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
-use crate::configuration::syntax::shape::{Shape, is_backup};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_backup};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The largest output that is copied to each member.
@@ -16,9 +16,7 @@ fn saved(intake: &Intake<'_>) -> Vec<File> {
             && source.text.len() <= MAX_BYTES
             && source.text.contains("loop_wait")
             && !is_backup(source.name())
-            && !["vars/", "defaults/"]
-                .iter()
-                .any(|part| source.path.contains(part))
+            && !contains_any(&source.path, &["vars/", "defaults/"])
     });
     let files = sources.map(|(source, _)| File::read_as(&FORMAT, &source));
     let is_stored = |file: &File| {
@@ -42,10 +40,7 @@ fn scope(file: &File) -> Option<String> {
 
 /// Gives the members of each scope what was saved on one of their hosts, or anywhere if there is one scope.
 pub(super) fn apply(intake: &mut Intake<'_>) {
-    let members = intake
-        .files
-        .iter()
-        .filter(|file| file.format.name == FORMAT.name);
+    let members = intake.of(FORMAT.name);
     let scopes = BTreeSet::from_iter(members.clone().filter_map(scope));
     if scopes.is_empty() {
         return;

@@ -6,7 +6,7 @@ use crate::configuration::intake::{Intake, is_in_etc, label};
 use crate::configuration::machines::is_self;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{Shape, is_among};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_among};
 use crate::configuration::systems::launch;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -48,7 +48,7 @@ fn anywhere(intake: &Intake<'_>) -> Option<File> {
 }
 
 fn read(script: &Arc<Source>) -> Option<File> {
-    if is_in_etc(&script.path) || OPERATIONS.iter().any(|word| script.name().contains(word)) {
+    if is_in_etc(&script.path) || contains_any(&script.name(), &OPERATIONS) {
         return None;
     }
     let makes_standby = |word: &str| {
@@ -75,17 +75,8 @@ fn read(script: &Arc<Source>) -> Option<File> {
 
 /// Keeps these standbys unless files, containers or a cluster manager say more.
 pub(super) fn refine(intake: &mut Intake<'_>) {
-    let mut clones = Vec::from_iter(
-        intake
-            .files
-            .extract_if(.., |file| file.format.name == CLONE.name),
-    );
-    let servers = Vec::from_iter(
-        intake
-            .files
-            .iter()
-            .filter(|file| file.format.name == SERVER.name),
-    );
+    let mut clones = intake.take(CLONE.name);
+    let servers = Vec::from_iter(intake.of(SERVER.name));
     let is_managed = |file: &File| {
         is_among(file.format.name, "patroni repmgr") || file.root.get("primitive").is_some()
     };

@@ -7,6 +7,7 @@ use crate::configuration::item::Item;
 use crate::configuration::machines::dedup;
 use crate::configuration::partners::connect;
 use crate::configuration::site::Host;
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::systems::shares_disks;
 use crate::sort::Sort;
 
@@ -91,23 +92,17 @@ fn is_witness(host: &Host) -> bool {
     };
     says("type")
         || says("node_name")
-        || host.name.contains("witness") && host.of("repmgr").next().is_some()
-        || host.of(WITNESS.name).next().is_some()
+        || host.name.contains("witness") && host.has("repmgr")
+        || host.has(WITNESS.name)
 }
 
 fn has_standby_name(host: &Host) -> bool {
-    ["replica", "standby", "slave", "secondary"]
-        .iter()
-        .any(|word| host.name.contains(word))
+    contains_any(&host.name, &["replica", "standby", "slave", "secondary"])
 }
 
 /// The groups of servers that share a pool of HAProxy.
 fn balanced(draft: &Draft<'_>, servers: &[(usize, usize)]) -> Vec<Vec<usize>> {
-    let sections = draft
-        .site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("haproxy"));
+    let sections = draft.site.items("haproxy");
     let pools = sections.map(|section| {
         let listed = section
             .all("server")
@@ -119,7 +114,7 @@ fn balanced(draft: &Draft<'_>, servers: &[(usize, usize)]) -> Vec<Vec<usize>> {
 
 pub fn find(draft: &mut Draft<'_>) -> Vec<Cluster> {
     let site = draft.site;
-    let has = |at: usize, format| site.hosts[at].of(format).next().is_some();
+    let has = |at: usize, format| site.hosts[at].has(format);
     let hosts: Vec<usize> = (0..site.hosts.len())
         .filter(|at| has(*at, "postgresql") || has(*at, "repmgr"))
         .collect();

@@ -48,7 +48,7 @@ const MANAGER: [(&str, &str, &str); 7] = [
 ];
 
 pub fn files(container: &Container) -> Vec<File> {
-    let has = |name: &str| container.files.iter().any(|file| file.format.name == name);
+    let has = |name: &str| container.has_file(name);
     let images = [
         "postgres",
         "postgresql",

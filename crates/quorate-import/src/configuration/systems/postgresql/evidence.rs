@@ -9,7 +9,7 @@ use crate::configuration::machines::{bare, dedup, is_address, is_self, port_of};
 use crate::configuration::secret::has_secret;
 use crate::configuration::site::{ClusterConfig, File};
 use crate::configuration::source::Source;
-use crate::configuration::syntax::shape::{Shape, is_among, is_backup};
+use crate::configuration::syntax::shape::{Shape, contains_any, is_among, is_backup};
 use crate::configuration::systems::launch;
 use std::collections::BTreeSet;
 
@@ -90,10 +90,7 @@ fn hint(source: &Source, shape: Shape, line: &str) -> Option<(&'static str, Stri
             ("witness", host)
         }
         _ if lower.contains("witness register") => ("witness", after("exec ssh")?),
-        _ if ["failover", "rejoin", "follow", "recover"]
-            .iter()
-            .any(|word| source.name().contains(word)) =>
-        {
+        _ if contains_any(source.name(), &["failover", "rejoin", "follow", "recover"]) => {
             return None;
         }
         _ if lower.contains("pg_basebackup ") || lower.contains("standby clone") => {
@@ -126,16 +123,17 @@ fn described_voter(line: &str) -> Option<String> {
 
 fn is_voter(text: &str) -> bool {
     let text = text.to_lowercase().replace(['-', '_', ' '], "");
-    [
-        "witness",
-        "arbiter",
-        "tiebreaker",
-        "etcdonly",
-        "onlyetcd",
-        "quorumonly",
-    ]
-    .iter()
-    .any(|mark| text.contains(mark))
+    contains_any(
+        &text,
+        &[
+            "witness",
+            "arbiter",
+            "tiebreaker",
+            "etcdonly",
+            "onlyetcd",
+            "quorumonly",
+        ],
+    )
 }
 
 /// Whether its name or a document says that a server of the store has no database.
@@ -174,10 +172,7 @@ fn status_row(line: &str) -> Option<(&'static str, String)> {
 }
 
 fn hints<'a>(site: &'a ClusterConfig, key: &'a str) -> impl Iterator<Item = &'a Item> {
-    site.hosts
-        .iter()
-        .flat_map(|host| host.items(EVIDENCE.name))
-        .filter(move |item| item.is(key))
+    site.items(EVIDENCE.name).filter(move |item| item.is(key))
 }
 
 /// The known machines that hints of one kind name.
@@ -222,7 +217,7 @@ pub fn add_listed(
             continue;
         }
         let machine = draft.machines.introduce(name, address, host);
-        draft.mark_guessed(machine, process);
+        draft.mark_guessed(&[machine], process);
         machines.push(machine);
     }
     dedup(machines);
@@ -262,11 +257,7 @@ fn lists<'a>(
 ) -> [(&'static str, Vec<Vec<&'a str>>); 3] {
     let site = draft.site;
     let hinted = |key| Vec::from_iter(hints(site, key).map(|item| Vec::from_iter(item.words())));
-    let entries = site
-        .hosts
-        .iter()
-        .flat_map(|host| host.items("hosts"))
-        .filter(|one| !is_self(&one.name));
+    let entries = site.items("hosts").filter(|one| !is_self(&one.name));
     let mut hosts =
         Vec::from_iter(entries.map(|one| Vec::from_iter(one.words().chain([one.name.as_str()]))));
     let own_entry = hosts
@@ -351,8 +342,8 @@ pub fn balanced_servers(draft: &mut Draft<'_>, unnamed: &[usize]) -> Vec<usize> 
             let host = draft
                 .machines
                 .find(&server.value)
-                .and_then(|one| draft.machines.get(one).host);
-            let has = |format| host.is_some_and(|at| site.hosts[at].of(format).next().is_some());
+                .and_then(|one| draft.files_of(one));
+            let has = |format| host.is_some_and(|host| host.has(format));
             (matches!(port_of(&server.value), Some(5432 | 6432))
                 || server.text("port") == Some("8008"))
                 && (has("patroni") || !has("pgbouncer") && !has("pgpool"))

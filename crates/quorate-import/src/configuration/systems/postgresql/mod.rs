@@ -139,14 +139,12 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
                 witnesses = evidence::witnesses(draft, host);
             }
             machines.retain(|one| !witnesses.contains(one));
-            machines
-                .iter()
-                .for_each(|one| draft.mark_guessed(*one, "postgres"));
+            draft.mark_guessed(&machines, "postgres");
         }
         for _ in machines.len()..=least {
             draft.assume_that("postgresql-replicas");
             let replica = draft.machines.invent("replica");
-            draft.mark_guessed(replica, "postgres");
+            draft.mark_guessed(&[replica], "postgres");
             machines.push(replica);
         }
     } else if let Some(host) = hosts.first()
@@ -155,9 +153,7 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
         draft.assume_about("members-from-status", "postgresql");
     } else if !is_certain {
         draft.assume_that("postgresql-first-is-primary");
-        machines
-            .iter()
-            .for_each(|one| draft.mark_guessed(*one, "postgres"));
+        draft.mark_guessed(&machines, "postgres");
     } else if hosts
         .iter()
         .all(|at| clusters::upstream(&site.hosts[*at]).is_none())
@@ -179,16 +175,8 @@ fn write_cluster(draft: &mut Draft<'_>, cluster: Cluster, is_first: bool) {
     if machines.len() == 1 {
         return draft.backends.push(backend("proc.postgres".to_owned()));
     }
-    for (index, machine) in machines.iter().enumerate() {
-        draft.role(
-            *machine,
-            "postgres",
-            if index == 0 { "primary" } else { "standby" },
-        );
-    }
-    witnesses
-        .iter()
-        .for_each(|one| draft.role(*one, "repmgrd", "witness"));
+    draft.ranks(&machines, "postgres", 1, ["primary", "standby"]);
+    draft.roles(&witnesses, "repmgrd", "witness");
     let name = draft.name("postgresql");
     let automatic = hosts
         .iter()

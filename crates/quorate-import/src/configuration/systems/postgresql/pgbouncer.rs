@@ -52,7 +52,7 @@ enum Route {
 }
 
 fn from_container(container: &Container) -> Vec<File> {
-    let is_mounted = container.files.iter().any(|file| file.format.name == NAME);
+    let is_mounted = container.has_file(NAME);
     if is_mounted || !container.runs(NAME) {
         return Vec::new();
     }
@@ -229,7 +229,7 @@ fn prepare(draft: &mut Draft<'_>) {
     let is_dedicated = |host: &Host| {
         ["patroni", "postgresql", "repmgr"]
             .iter()
-            .all(|format| host.of(format).next().is_none())
+            .all(|format| !host.has(format))
     };
     let hosts = Vec::from_iter(
         site.with(NAME)
@@ -350,9 +350,7 @@ fn place(draft: &mut Draft<'_>, mut machines: Vec<usize>, likely: &[usize]) -> V
         }
         let names = draft.nodes(&machines).join(", ");
         draft.assume_about("pgbouncer-machines", names);
-        machines
-            .iter()
-            .for_each(|one| draft.mark_guessed(*one, NAME));
+        draft.mark_guessed(&machines, NAME);
     }
     draft.process(NAME, &machines);
     machines

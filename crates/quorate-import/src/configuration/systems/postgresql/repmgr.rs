@@ -76,8 +76,7 @@ pub(super) fn settings(
         .map(|at| draft.machines.of_host(*at));
     let manual = Vec::from_iter(manual.filter(|one| servers.contains(one)));
     if !manual.is_empty() {
-        let names = draft.nodes(&manual).join(", ");
-        draft.assume_about("repmgr-partly-manual", names);
+        draft.assume_about_nodes("repmgr-partly-manual", &manual);
     }
 
     let by_node = |key: &str| -> Vec<(usize, &Item)> {

@@ -98,7 +98,7 @@ fn listing<'a>(draft: &mut Draft<'a>) -> Option<Listing<'a>> {
     });
     let mut all: Vec<Listing<'_>> = lists.collect();
     // An instance that has not joined yet lists only itself.
-    all.retain(|one| one.nodes.len() > usize::from(site.with("redis").next().is_some()));
+    all.retain(|one| one.nodes.len() > usize::from(site.has("redis")));
     if all.is_empty() {
         all.extend(creations(site).filter_map(created));
         let is_literal = |one: &Listing<'_>| is_host(&one.nodes[0].value);
@@ -185,7 +185,7 @@ fn listed<'a>(
 /// Appends the nodes of `--cluster add-node` to those of `create`, up to the number of known instances.
 fn add_nodes<'a>(draft: &mut Draft<'a>, listing: &mut Listing<'a>, instances: usize) {
     let site = draft.site;
-    let commands = site.hosts.iter().flat_map(|host| host.items(SETUP.name));
+    let commands = site.items(SETUP.name);
     for node in commands
         .filter(|item| item.is("add-node"))
         .at_most(MAX_INSTANCES, "Redis instances")
@@ -371,7 +371,7 @@ fn layout(
         *count += 1;
         draft.process(&process, &[nodes[index]]);
         if draft.assumes("redis-cluster-roles") {
-            draft.mark_guessed(nodes[index], &process);
+            draft.mark_guessed(&[nodes[index]], &process);
         }
         draft.role(
             nodes[index],

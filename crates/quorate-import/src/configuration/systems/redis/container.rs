@@ -159,12 +159,7 @@ fn daemons(container: &Container) -> Vec<File> {
             .filter(|token| names.contains(&file_name(&token.text)))
             .count()
     };
-    let mounts = |format: &str| {
-        container
-            .files
-            .iter()
-            .any(|file| file.format.name == format)
-    };
+    let mounts = |format: &str| container.has_file(format);
     let image: Vec<&str> = words_of(container.image_name()).collect();
     let is_image = image.iter().any(|word| ["redis", "valkey"].contains(word))
         && image.iter().all(|word| {

@@ -4,13 +4,14 @@ use crate::configuration::formats::redis::SETUP;
 use crate::configuration::item::Item;
 use crate::configuration::site::File;
 use crate::configuration::source::{Place, Source};
+use crate::configuration::syntax::shape::contains_any;
 use crate::configuration::syntax::tokens::{self, Token, after, target};
 use std::sync::Arc;
 
 const CLIENTS: [&str; 3] = ["redis-cli", "valkey-cli", "redis-trib"];
 
 pub fn is_relevant(source: &Source) -> bool {
-    CLIENTS.iter().any(|client| source.text.contains(client))
+    contains_any(&source.text, &CLIENTS)
 }
 
 pub fn read(source: &Arc<Source>) -> Vec<File> {
@@ -25,7 +26,7 @@ pub fn read(source: &Arc<Source>) -> Vec<File> {
 
 pub fn facts(tokens: &[Token]) -> Vec<Item> {
     let commands = tokens.split(|token| token.is(&["\n", ";", "&", "|", ">", "<"]));
-    let is_client = |token: &Token| CLIENTS.iter().any(|client| token.text.contains(client));
+    let is_client = |token: &Token| contains_any(&token.text, &CLIENTS);
     let calls = commands.filter(|command| command.iter().any(is_client));
     calls
         .filter_map(|command| {

@@ -81,25 +81,15 @@ fn members(
         && haproxy::members::complete(draft, &mut machines, servers[0].port)
     {
         draft.assume_that("redis-balanced");
-        machines
-            .iter()
-            .for_each(|machine| draft.mark_guessed(*machine, process));
+        draft.mark_guessed(&machines, process);
     } else if machines.len() == 1 && !group.sentinels.is_empty() {
         draft.assume_that("redis-replica");
     } else if group.is_guessed {
         draft.assume_about("redis-roles", draft.machines.get(machines[0]).name.clone());
-        for machine in &machines {
-            draft.mark_guessed(*machine, process);
-        }
+        draft.mark_guessed(&machines, process);
     }
     draft.process(process, &machines);
-    for (index, machine) in machines.iter().enumerate() {
-        draft.role(
-            *machine,
-            process,
-            if index == 0 { "master" } else { "replica" },
-        );
-    }
+    draft.ranks(&machines, process, 1, ["master", "replica"]);
     machines
 }
 

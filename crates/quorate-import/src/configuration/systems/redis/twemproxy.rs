@@ -46,8 +46,7 @@ fn servers(
     host: usize,
 ) -> Option<Vec<usize>> {
     let listed = ensemble::limited(draft, pool.all("servers"));
-    let has_files =
-        draft.site.with("redis").next().is_some() || all.iter().any(|one| one.is_container);
+    let has_files = draft.site.has("redis") || all.iter().any(|one| one.is_container);
     let is_other = |item: &&Item| {
         let is_described = is_self(&item.value)
             || draft
@@ -173,8 +172,6 @@ fn proxies(draft: &mut Draft<'_>, mut found: Vec<usize>, port: u16) -> Vec<usize
         &found,
         is_open.then_some(ensemble::Doubt::Unlisted),
     );
-    machines
-        .iter()
-        .for_each(|machine| draft.role(*machine, NAME, "proxy"));
+    draft.roles(&machines, NAME, "proxy");
     machines
 }

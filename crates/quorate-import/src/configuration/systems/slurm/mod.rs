@@ -112,7 +112,7 @@ fn controllers(draft: &mut Draft<'_>, place: usize, items: &[&Item]) -> Vec<usiz
     if machines.is_empty() && has("ClusterName") && has("NodeName") {
         let controller = draft.machines.invent("controller");
         draft.assume_that("slurm-controller");
-        draft.mark_guessed(controller, "slurmctld");
+        draft.mark_guessed(&[controller], "slurmctld");
         return vec![controller];
     }
     machines
@@ -120,13 +120,7 @@ fn controllers(draft: &mut Draft<'_>, place: usize, items: &[&Item]) -> Vec<usiz
 
 fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
     let machines = controllers(draft, place, items);
-    for (index, machine) in machines.iter().enumerate() {
-        draft.role(
-            *machine,
-            "slurmctld",
-            if index == 0 { "primary" } else { "backup" },
-        );
-    }
+    draft.ranks(&machines, "slurmctld", 1, ["primary", "backup"]);
     if machines.is_empty() {
         return;
     }
@@ -180,15 +174,13 @@ fn write_cluster(draft: &mut Draft<'_>, place: usize, items: &[&Item]) {
         table.person(&name, "restart");
         draft.add(Part::People, table);
     }
-    draft.services.push(("jobs".to_owned(), up.join(" and ")));
+    draft.service("jobs", up.join(" and "));
     cluster.write_accounting(draft);
 }
 
 fn write_compute(draft: &mut Draft<'_>, protocol: &mut Protocol, nodes: &[usize]) {
     draft.process("slurmd", nodes);
-    for node in nodes {
-        draft.role(*node, "slurmd", "compute");
-    }
+    draft.roles(nodes, "slurmd", "compute");
     protocol.put("slurmd", quoted("slurmd"), "").put(
         "compute",
         quoted(&draft.set(nodes)),

@@ -115,11 +115,7 @@ impl Cluster<'_> {
     /// Adds slurmdbd and its database as a service. Jobs run without them.
     pub fn write_accounting(&self, draft: &mut Draft<'_>) {
         let site = draft.site;
-        let own = |key: &str| {
-            site.hosts
-                .iter()
-                .find_map(|host| host.setting("slurmdbd", &[key]))
-        };
+        let own = |key: &str| site.setting("slurmdbd", &[key]);
         let is_remote = |item: &&Item| !is_self(&item.value);
         let is_used = match self.all("AccountingStorageType").last() {
             Some(kind) => kind.value.ends_with("slurmdbd"),
@@ -148,10 +144,7 @@ impl Cluster<'_> {
             machines.extend(backup.map(|item| self.machine(draft, &item.value)));
             dedup(&mut machines);
             draft.process("slurmdbd", &machines);
-            format!(
-                "any(proc.slurmdbd & {} & net.clients)",
-                draft.set(&machines)
-            )
+            draft.reachable("proc.slurmdbd", &machines)
         });
         if let Some(first) = own("StorageHost").filter(is_remote) {
             let hosts = [first]
@@ -168,7 +161,7 @@ impl Cluster<'_> {
             item.used("process.slurmdbd");
         }
         draft.assume_that("slurm-accounting");
-        draft.services.push(("accounting".to_owned(), up));
+        draft.service("accounting", up);
     }
 
     /// An unknown address may be that of the controller, if slurm.conf gives it none.
@@ -190,7 +183,7 @@ impl Cluster<'_> {
             && draft.machines.find(&host.value).is_none()
         {
             draft.assume_that("slurm-accounting-host");
-            draft.mark_guessed(self.primary, "slurmdbd");
+            draft.mark_guessed(&[self.primary], "slurmdbd");
             draft.machines.call(self.primary, &host.value);
         }
         let machine = self.machine(draft, &host.value);
@@ -235,9 +228,6 @@ fn database(draft: &mut Draft<'_>, host: &Item) -> String {
     storage::behind_address(draft, &host.value).unwrap_or_else(|| {
         let machine = draft.machines.meet(&host.value, 0);
         draft.role(machine, "database", "accounting");
-        format!(
-            "any(node.running & {} & net.clients)",
-            draft.set(&[machine])
-        )
+        draft.reachable("node.running", &[machine])
     })
 }

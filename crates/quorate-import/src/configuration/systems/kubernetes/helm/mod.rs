@@ -10,7 +10,6 @@ mod versions;
 mod yaml;
 
 use super::objects::Fields;
-use super::provisioning::has_format;
 use crate::configuration::formats::kubernetes::FORMAT;
 use crate::configuration::intake::{Intake, Tree, folder, label};
 use crate::configuration::item::Item;
@@ -159,7 +158,7 @@ fn render_charts(intake: &mut Intake<'_>, files: &mut Vec<File>) {
     if files
         .iter()
         .any(|file| has_workload(file) || is_output(file))
-        || has_format(intake, "compose")
+        || intake.has("compose")
         || !intake.inventory.is_empty()
     {
         return;
