@@ -1,6 +1,6 @@
 //! Makes the outages of one node disjoint.
 
-use crate::history::Outage;
+use crate::history::{Outage, spans};
 use std::collections::BinaryHeap;
 
 /// The outages of one node, given by rising start, without duplicates and overlaps. Where planned
@@ -13,27 +13,20 @@ pub(super) fn merge(of_node: &[Outage], into: &mut Vec<Outage>) -> usize {
     };
     let (failures, planned) = (joined(of_kind(false)), joined(of_kind(true)));
     let mut merged = of_node.len() - failures.len() - planned.len();
-    for mut work in planned {
-        let before = into.len();
-        let first = failures.partition_point(|failure| failure.end_s <= work.start_s);
-        let end_s = work.end_s;
-        for failure in failures[first..]
+    let holes = Vec::from_iter(
+        failures
             .iter()
-            .take_while(|failure| failure.start_s < end_s)
-        {
-            if failure.start_s > work.start_s {
-                into.push(Outage {
-                    end_s: failure.start_s,
-                    is_open: false,
-                    ..work
-                });
-            }
-            work.start_s = failure.end_s;
-        }
-        if work.start_s < work.end_s {
-            into.push(work);
-        }
-        merged += usize::from(into.len() == before);
+            .map(|failure| (failure.start_s, failure.end_s)),
+    );
+    for work in planned {
+        let parts = spans::without(&[(work.start_s, work.end_s)], &holes);
+        merged += usize::from(parts.is_empty());
+        into.extend(parts.into_iter().map(|(start_s, end_s)| Outage {
+            start_s,
+            end_s,
+            is_open: work.is_open && end_s == work.end_s,
+            ..work
+        }));
     }
     into.extend(failures);
     merged

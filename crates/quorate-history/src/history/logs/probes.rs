@@ -2,10 +2,10 @@
 
 use super::json::{Json, is_json};
 use super::prometheus::{RawSeries, Text};
-use super::samples::series_starts;
+use super::samples::{series_starts, unused_options};
 use crate::diagnostic::Diagnostic;
 use crate::history::probes::{Clock, ProbeLog};
-use crate::history::read::{MAX_ROWS, excerpt, too_many_rows, unused};
+use crate::history::read::{MAX_ROWS, excerpt, too_many_rows};
 use crate::history::read_options::MAX_UNIX_S;
 use crate::history::samples::SampleOptions;
 use crate::history::table::is_success;
@@ -22,15 +22,8 @@ pub(in crate::history) fn read_probes(
     } else {
         super::probe_tools::read(file, text)?
     };
-    let table_options = [
-        ("time_column", options.time_column.is_some()),
-        ("success_column", options.value_column.is_some()),
-        ("time_unit", options.read.time_unit_s.is_some()),
-    ];
-    let given = table_options.iter().filter(|(_, is_given)| *is_given);
     Some(log.map(|mut log| {
-        log.diagnostics
-            .extend(given.map(|(option, _)| unused(file, option)));
+        (log.diagnostics).extend(unused_options(file, options, "success_column"));
         log
     }))
 }

@@ -38,6 +38,21 @@ pub(super) fn series_starts(
     })
 }
 
+/// Warnings about options that only tables use. `value_option` is the name of `value_column`.
+pub(super) fn unused_options(
+    file: &str,
+    options: &SampleOptions,
+    value_option: &str,
+) -> Vec<Diagnostic> {
+    let table_options = [
+        ("time_column", options.time_column.is_some()),
+        (value_option, options.value_column.is_some()),
+        ("time_unit", options.read.time_unit_s.is_some()),
+    ];
+    let given = table_options.iter().filter(|(_, is_given)| *is_given);
+    given.map(|(option, _)| unused(file, option)).collect()
+}
+
 fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic> {
     let (file, documents) = (json.file, json.documents()?);
     let unselected = (options.read.select.first()).map(|_| unused(file, "select"));
@@ -110,12 +125,6 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
     if measured.series.iter().all(|series| series.points.len() < 2) {
         return Err(refusal(Diagnostic::note("prometheus-empty")));
     }
-    let table_options = [
-        ("time_column", options.time_column.is_some()),
-        ("value_column", options.value_column.is_some()),
-        ("time_unit", options.read.time_unit_s.is_some()),
-    ];
-    let given = table_options.iter().filter(|(_, is_given)| *is_given);
-    (measured.diagnostics).extend(given.map(|(option, _)| unused(file, option)));
+    (measured.diagnostics).extend(unused_options(file, options, "value_column"));
     Ok(measured)
 }

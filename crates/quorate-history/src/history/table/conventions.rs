@@ -5,7 +5,7 @@ use super::layout::Layout;
 use crate::diagnostic::{Diagnostic, message};
 use crate::history::read_options::UNIX_FROM_S;
 use crate::history::time::number::DecimalMark;
-use crate::history::time::{self, DAY_S, DateOrder, Stamp, duration};
+use crate::history::time::{self, DAY_S, DateOrder, Stamp, Zone, duration};
 use crate::history::{ReadOptions, read};
 use std::ops::Range;
 
@@ -29,6 +29,28 @@ pub(super) struct Conventions {
 }
 
 impl Conventions {
+    /// The wall time and the zone of a date. The error lacks its cell.
+    pub fn of_stamp(&self, stamp: &Stamp, local: &Zone) -> Result<(f64, Zone), Diagnostic> {
+        let wall_s = stamp.wall_s(self.order).ok_or_else(|| {
+            Diagnostic::error("record-not-in-date-order").value("order", self.order.name())
+        })?;
+        let ambiguous = |word| Diagnostic::error("record-zone-ambiguous").value("zone", word);
+        Ok((wall_s, stamp.zone(local, wall_s).map_err(ambiguous)?))
+    }
+
+    /// The wall time and the zone of a cell that holds a bare number.
+    pub fn of_number(&self, column: &Column, row: usize, local: &Zone) -> Option<(f64, Zone)> {
+        let number = self.number(column.cell(row))?;
+        match self.count {
+            Count::Since { origin_s, unit_s } if column.kind == Kind::Number => {
+                Some((origin_s + number * unit_s, Zone::default()))
+            }
+            _ => SERIAL_DAYS
+                .contains(&number)
+                .then(|| (SERIAL_ORIGIN_S + (number * DAY_S).round(), local.clone())),
+        }
+    }
+
     pub fn of(
         table: &Table,
         layout: &Layout,

@@ -1,7 +1,7 @@
 //! Tables of measured values over time, with a column or a label for each series.
 
 use super::cells::{Column, Kind, Rows, Shape, TOP_ROWS, Table, is_rule, trimmed};
-use super::conventions::{Conventions, Count, SERIAL_DAYS, SERIAL_ORIGIN_S};
+use super::conventions::Conventions;
 use super::delimited::Delimited;
 use super::sample_columns::{SampleColumns, is_gap, is_value, measure, split_value};
 use super::times::PLAUSIBLE_S;
@@ -11,7 +11,7 @@ use crate::history::read::{Names, excerpt, quoted};
 use crate::history::read_options::UNIX_FROM_S;
 use crate::history::samples::{self, MAX_SERIES, Measured, SampleOptions, Samples};
 use crate::history::time::number::{self, DecimalMark};
-use crate::history::time::{DAY_S, Stamp, Zone};
+use crate::history::time::{Stamp, Zone};
 use crate::sort::sort_numbers;
 use csv::StringRecord;
 
@@ -209,16 +209,8 @@ pub(super) fn instants(
             return Err(error("record-cell-empty"));
         }
         if column.kind == Kind::Number {
-            let number = conventions.number(cell);
-            return match (conventions.count, number) {
-                (Count::Since { origin_s, unit_s }, Some(number)) => {
-                    Ok((origin_s + number * unit_s, Zone::default()))
-                }
-                (_, Some(days)) if SERIAL_DAYS.contains(&days) => {
-                    Ok((SERIAL_ORIGIN_S + (days * DAY_S).round(), local.clone()))
-                }
-                _ => Err(error("record-not-a-date")),
-            };
+            let moment = conventions.of_number(column, row, local);
+            return moment.ok_or_else(|| error("record-not-a-date"));
         }
         let joined = columns.clock.map(|clock| {
             let date = cell.split_once("00:00").map_or(cell, |(date, _)| date);
@@ -226,11 +218,8 @@ pub(super) fn instants(
         });
         let stamp = Stamp::parse(joined.as_deref().unwrap_or(cell));
         let stamp = stamp.ok_or_else(|| error("record-not-a-date"))?;
-        let order = conventions.order;
-        let wall_s = (stamp.wall_s(order))
-            .ok_or_else(|| error("record-not-in-date-order").value("order", order.name()))?;
-        let zone = (stamp.zone(local, wall_s))
-            .map_err(|word| error("record-zone-ambiguous").value("zone", word))?;
+        let moment = conventions.of_stamp(&stamp, local);
+        let (wall_s, zone) = moment.map_err(|error| table.at(error, column, row))?;
         if stamp.states_zone() {
             measured.zone = Some(zone.clone());
         }

@@ -1,7 +1,7 @@
 //! The start and the end of a row.
 
 use super::cells::{Column, Kind, Shape, Table};
-use super::conventions::{Conventions, Count, SERIAL_DAYS, SERIAL_ORIGIN_S};
+use super::conventions::Conventions;
 use super::layout::{Layout, TimeColumns};
 use super::words;
 use crate::diagnostic::Diagnostic;
@@ -222,34 +222,13 @@ impl<'a> Times<'a> {
             .then(|| Stamp::parse(text))
             .flatten();
         let Some(stamp) = stamp else {
-            let number = self
-                .conventions
-                .number(cell)
-                .filter(|_| when.clock.is_none());
-            let number = number.ok_or_else(unreadable)?;
-            let (wall_s, zone) = match self.conventions.count {
-                Count::Since { origin_s, unit_s } if column.kind == Kind::Number => {
-                    (origin_s + number * unit_s, Zone::default())
-                }
-                _ if SERIAL_DAYS.contains(&number) => {
-                    (SERIAL_ORIGIN_S + (number * DAY_S).round(), local.clone())
-                }
-                _ => return Err(unreadable()),
-            };
-            return (PLAUSIBLE_S
-                .contains(&wall_s)
-                .then_some(Moment { wall_s, zone }))
-            .ok_or_else(unreadable);
+            let moment = self.conventions.of_number(column, row, local);
+            let moment =
+                moment.filter(|(wall_s, _)| when.clock.is_none() && PLAUSIBLE_S.contains(wall_s));
+            return (moment.map(|(wall_s, zone)| Moment { wall_s, zone })).ok_or_else(unreadable);
         };
-        let order = self.conventions.order;
-        let wall_s = stamp.wall_s(order).ok_or_else(|| {
-            let error = table.at(Diagnostic::error("record-not-in-date-order"), column, row);
-            error.value("order", order.name())
-        })?;
-        let zone = stamp.zone(local, wall_s).map_err(|word| {
-            let error = table.at(Diagnostic::error("record-zone-ambiguous"), column, row);
-            error.value("zone", word)
-        })?;
+        let moment = self.conventions.of_stamp(&stamp, local);
+        let (wall_s, zone) = moment.map_err(|error| table.at(error, column, row))?;
         let is_stated = stamp.states_zone() || header_zone.is_some();
         self.has_stated_zones |= is_stated;
         self.in_assumed_zone += usize::from(!is_stated && !self.options.has_zone);
