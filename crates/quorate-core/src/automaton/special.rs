@@ -221,6 +221,26 @@ pub fn gamma_quantile(shape: f64, p: f64) -> f64 {
     x
 }
 
+/// All `k`-subsets of `0..n`, in lexicographic order.
+#[doc(hidden)]
+pub fn combinations(n: usize, k: usize) -> Vec<Vec<usize>> {
+    let mut all = Vec::new();
+    if k > n {
+        return all;
+    }
+    let mut picked: Vec<usize> = (0..k).collect();
+    loop {
+        all.push(picked.clone());
+        let Some(at) = (0..k).rev().find(|i| picked[*i] < n - k + i) else {
+            return all;
+        };
+        picked[at] += 1;
+        for i in at + 1..k {
+            picked[i] = picked[i - 1] + 1;
+        }
+    }
+}
+
 /// The number of ways to choose `k` of `n`.
 #[doc(hidden)]
 pub fn binomial(n: usize, k: usize) -> f64 {

@@ -71,12 +71,18 @@ impl Components {
             add(name, Kind::Node, Test::In(up, node));
         }
         for component in &scenario.components {
-            if let Some(works) = set_named(model, &format!("component.{}", component.name)) {
+            if let Some(works) = model
+                .registry()
+                .set_named(&format!("component.{}", component.name))
+            {
                 add(component.name.clone(), Kind::Shared, Test::Filled(works));
             }
         }
         for partition in &scenario.partitions {
-            if let Some(split) = set_named(model, &format!("{}.split", partition.name)) {
+            if let Some(split) = model
+                .registry()
+                .set_named(&format!("{}.split", partition.name))
+            {
                 add(partition.name.clone(), Kind::Network, Test::Empty(split));
             }
         }
@@ -226,12 +232,4 @@ impl<'c, const W: usize> Watch<'c, W> {
     pub fn works(&self) -> &[bool] {
         &self.works
     }
-}
-
-/// Finds a set by name, including private sets.
-fn set_named<const W: usize>(model: &Model<W>, name: &str) -> Option<SetId> {
-    let registry = model.registry();
-    let ids = registry.sets();
-    ids.into_iter()
-        .find(|id| registry.set_info(*id).name == name)
 }

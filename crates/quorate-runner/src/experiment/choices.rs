@@ -3,6 +3,7 @@
 //!
 //! Reference: D. E. Knuth, *The Art of Computer Programming*, vol. 4A, 2011, section 7.2.1.3.
 
+use crate::automaton::special::combinations;
 use crate::sort::Sort;
 
 pub use crate::automaton::special::binomial;
@@ -29,22 +30,6 @@ pub fn of(n: usize, k: usize, limit: usize) -> Vec<Vec<usize>> {
     picked.order();
     picked.dedup();
     picked
-}
-
-/// All `k`-subsets of `0..n`, in lexicographic order.
-fn combinations(n: usize, k: usize) -> Vec<Vec<usize>> {
-    let mut all = Vec::new();
-    let mut picked: Vec<usize> = (0..k).collect();
-    loop {
-        all.push(picked.clone());
-        let Some(at) = (0..k).rev().find(|i| picked[*i] < n - k + i) else {
-            return all;
-        };
-        picked[at] += 1;
-        for i in at + 1..k {
-            picked[i] = picked[i - 1] + 1;
-        }
-    }
 }
 
 #[cfg(test)]

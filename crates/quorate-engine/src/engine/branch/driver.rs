@@ -590,12 +590,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         for count in 0..self.max_alternatives {
             // All alternatives of one step use the same offsets.
             self.phases = phases;
-            let (situation, disturbance) = self.step(from, cause)?;
-            successors.add(Successor {
-                probability: self.tape.probability(),
-                situation,
-                disturbance,
-            });
+            successors.add(self.step(from, cause)?);
             if !self.tape.advance() {
                 return Ok(successors.list());
             }
@@ -637,12 +632,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         seed: u64,
     ) -> Result<Successor<W>, Overflow> {
         self.tape.rewind(Some(seed));
-        let (situation, disturbance) = self.step(from, cause)?;
-        Ok(Successor {
-            probability: self.tape.probability(),
-            situation,
-            disturbance,
-        })
+        self.step(from, cause)
     }
 
     /// Executes one step with the choices on the tape.
@@ -650,7 +640,7 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         &mut self,
         from: &StepSource<'_, W>,
         cause: Cause<'_, W>,
-    ) -> Result<(TimedState<W>, Disturbance), Overflow> {
+    ) -> Result<Successor<W>, Overflow> {
         if self.meter.is_exhausted() || self.stop.is_some_and(|stop| stop.load(Ordering::Relaxed)) {
             return Err(Overflow::Stopped);
         }
@@ -684,7 +674,11 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
             interruptions,
         };
         situation.normalise();
-        Ok((situation, disturbance))
+        Ok(Successor {
+            probability: self.tape.probability(),
+            situation,
+            disturbance,
+        })
     }
 
     fn cause_name(&self, cause: Cause<'_, W>) -> String {

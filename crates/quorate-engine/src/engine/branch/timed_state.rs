@@ -163,6 +163,13 @@ impl<const W: usize> Hash for TimedState<W> {
 }
 
 impl<const W: usize> TimedState<W> {
+    /// Remaining delay of a timer that is armed and not suspended.
+    pub(crate) fn wait_of(&self, timer: Timer) -> Option<Wait> {
+        let mut pending = self.pending.iter();
+        let armed = pending.find(|pending| pending.timer == timer && pending.pace() > 0.0);
+        armed.map(|pending| pending.wait)
+    }
+
     /// Sorts the timers into canonical order.
     pub(super) fn normalise(&mut self) {
         // Insertion sort: only newly armed timers are out of order, and ties keep the order of

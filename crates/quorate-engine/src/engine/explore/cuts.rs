@@ -10,8 +10,9 @@
 //!
 //! Reference: Vesely et al., *Fault Tree Handbook with Aerospace Applications* (NASA, 2002).
 
-use super::quiescent::{Act, Explorer, QuiescentConditions, QuiescentStates, waiting_for};
+use super::quiescent::{Act, Explorer, QuiescentConditions, QuiescentStates};
 use super::watchdog::ExploreError;
+use crate::automaton::special::combinations;
 use crate::automaton::{Nanos, Timer, TimerClass};
 use crate::engine::branch::Wait;
 use crate::model::measure::Condition;
@@ -247,13 +248,11 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
 
     /// The faults enabled at this search node.
     fn possible(&self, node: &SearchNode<W>) -> Vec<usize> {
-        let faults = self.cuts.faults.iter().map(|fault| {
-            let mut states = node.states.list.iter();
-            states.any(|state| waiting_for(&state.situation, fault.timer) == Some(fault.wait))
-        });
-        (faults.enumerate())
-            .filter_map(|(number, possible)| possible.then_some(number))
-            .collect()
+        let is_enabled = |number: &usize| {
+            let (fault, mut states) = (&self.cuts.faults[*number], node.states.list.iter());
+            states.any(|state| state.situation.wait_of(fault.timer) == Some(fault.wait))
+        };
+        (0..self.cuts.faults.len()).filter(is_enabled).collect()
     }
 
     /// All combinations of `size` enabled faults.
@@ -264,26 +263,17 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
             let stages = [&node.stages[..], &[vec![*fault]]].concat();
             !self.uncut_services(&stages).is_empty()
         });
-        // Each partial combination comes with the first index of `possible` that may extend it.
-        let mut all: Vec<(Stage, usize)> = vec![(Vec::new(), 0)];
-        for _ in 0..size {
-            all = all
-                .iter()
-                .flat_map(|(stage, from)| {
-                    (*from..possible.len()).map(|index| {
-                        let mut longer = stage.clone();
-                        longer.push(possible[index]);
-                        (longer, index + 1)
-                    })
-                })
-                .collect();
-        }
-        all.into_iter().map(|(stage, _)| stage).collect()
+        let faults = |indices: Vec<usize>| indices.iter().map(|index| possible[*index]).collect();
+        Vec::from_iter(combinations(possible.len(), size).into_iter().map(faults))
     }
 }
 
 /// Worst condition of a service, and the probability that it is down.
-fn down_probability<const W: usize>(states: &QuiescentStates<W>, index: usize) -> (Condition, f64) {
+#[doc(hidden)]
+pub fn down_probability<const W: usize>(
+    states: &QuiescentStates<W>,
+    index: usize,
+) -> (Condition, f64) {
     let works = |seen: &QuiescentConditions| seen.worst() <= Condition::Degraded;
     let bad = states
         .outcomes

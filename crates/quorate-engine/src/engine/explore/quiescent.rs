@@ -415,11 +415,7 @@ fn merged<const W: usize>(all: Vec<(f64, TimedState<W>)>) -> Vec<(f64, TimedStat
 
 /// Remaining delay of a timer that is armed and not suspended.
 pub fn waiting_for<const W: usize>(situation: &TimedState<W>, timer: Timer) -> Option<Wait> {
-    situation
-        .pending
-        .iter()
-        .find(|pending| pending.timer == timer && pending.pace() > 0.0)
-        .map(|pending| pending.wait)
+    situation.wait_of(timer)
 }
 
 /// Accumulates distinct quiescent states.

@@ -41,6 +41,22 @@ pub(super) fn without_self_loop(
     (sojourn_s / leaves, next)
 }
 
+/// For each of `count` states: its index in `subset`, or else `absent`.
+pub(super) fn positions(subset: &[u32], count: usize, absent: u32) -> Vec<u32> {
+    let mut positions = vec![absent; count];
+    for (index, state) in subset.iter().enumerate() {
+        positions[*state as usize] = index as u32;
+    }
+    positions
+}
+
+/// The states with a positive probability, and that probability.
+pub(super) fn support(probabilities: &[f64]) -> impl Iterator<Item = (u32, f64)> {
+    (0..)
+        .zip(probabilities.iter().copied())
+        .filter(|(_, p)| *p > 0.0)
+}
+
 /// A semi-Markov chain: the embedded chain in compressed sparse rows, and mean sojourn times.
 #[derive(Clone, Debug, Default)]
 pub struct Chain {
@@ -83,6 +99,11 @@ impl Chain {
     /// Outgoing transitions of a state.
     pub fn next(&self, state: usize) -> &[(u32, f64)] {
         &self.steps[self.rows[state]..self.rows[state + 1]]
+    }
+
+    /// The outgoing transitions of each state.
+    pub(super) fn to_rows(&self) -> Vec<Vec<(u32, f64)>> {
+        Vec::from_iter((0..self.len()).map(|state| self.next(state).to_vec()))
     }
 
     /// Reading of a service in a state.
@@ -132,13 +153,16 @@ impl Chain {
                     false => vec![(begins + part as u32, 1.0)],
                 };
                 chain.push_row(self.sojourn_s[state] / parts as f64, next);
-                let looks = state * self.services..(state + 1) * self.services;
-                chain.looks.extend_from_slice(&self.looks[looks]);
-                let levels = state * self.tallies..(state + 1) * self.tallies;
-                chain.levels.extend_from_slice(&self.levels[levels]);
+                chain.push_rewards_of(self, state);
             }
         }
         chain
+    }
+
+    /// Appends the service readings and tally values of a state of another chain.
+    pub(super) fn push_rewards_of(&mut self, other: &Chain, state: usize) {
+        (self.looks).extend_from_slice(&other.looks[state * other.services..][..other.services]);
+        (self.levels).extend_from_slice(&other.levels[state * other.tallies..][..other.tallies]);
     }
 
     /// Appends a state with an exponential sojourn time.

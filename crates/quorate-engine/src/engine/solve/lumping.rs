@@ -242,10 +242,7 @@ impl Partition {
             ..Chain::default()
         };
         for (block, state) in first.into_iter().enumerate() {
-            let services = state * chain.services..(state + 1) * chain.services;
-            quotient.looks.extend_from_slice(&chain.looks[services]);
-            let tallies = state * chain.tallies..(state + 1) * chain.tallies;
-            quotient.levels.extend_from_slice(&chain.levels[tallies]);
+            quotient.push_rewards_of(chain, state);
             let (sojourn_s, next) = without_self_loop(
                 block as u32,
                 chain.sojourn_s[state],

@@ -3,7 +3,7 @@
 //!
 //! Reference: Trivedi and Bobbio, *Reliability and Availability Engineering* (2017).
 
-use super::chain::Chain;
+use super::chain::{Chain, positions};
 use super::stationary::{Components, SteadyState, class_rows, visits};
 use super::stop::{NEVER_CANCELLED, Stopped};
 use super::transient::{self, Span};
@@ -114,10 +114,7 @@ fn reliability(
         .filter(|state| !down(*state))
         .collect();
     let absorbing = up.len() as u32;
-    let mut position = vec![absorbing; chain.len()];
-    for (index, state) in up.iter().enumerate() {
-        position[*state as usize] = index as u32;
-    }
+    let position = positions(&up, chain.len(), absorbing);
     let into = |steps: &[(u32, f64)]| -> Vec<(u32, f64)> {
         let to_up = steps.iter().filter(|(to, _)| !down(*to));
         let ends = steps.iter().filter(|(to, _)| down(*to)).map(|(_, p)| p);

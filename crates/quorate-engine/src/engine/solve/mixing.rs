@@ -20,6 +20,7 @@
 //! Reference: Meyer, "The role of the group generalized inverse in the theory of finite Markov
 //! chains" (1975).
 
+use super::chain::support;
 use super::stationary::{Components, visits_around};
 use super::stop::Stopped;
 use std::sync::atomic::AtomicBool;
@@ -138,10 +139,7 @@ fn times_until_hit(
 }
 
 fn others(start: &[f64], state: u32) -> Vec<(u32, f64)> {
-    let all = start.iter().copied().enumerate();
-    all.map(|(to, p)| (to as u32, p))
-        .filter(|(to, p)| *p > 0.0 && *to != state)
-        .collect()
+    support(start).filter(|(to, _)| *to != state).collect()
 }
 
 /// Longest mean hitting time of `state` from any other state.

@@ -189,13 +189,13 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
     fn independent(&mut self, start: &TimedState<W>) -> Result<Vec<InitialTimer>, ChainError> {
         let mut independent = Vec::new();
         for (timer, _) in rates(&self.generator, start).into_iter().take(MAX_TIMERS) {
-            let Some(wait) = waits_for(start, timer) else {
+            let Some(wait) = start.wait_of(timer) else {
                 continue;
             };
             let Some(after) = self.fire(start, timer)? else {
                 continue;
             };
-            if is_same(waits_for(&after, timer), wait) {
+            if is_same(after.wait_of(timer), wait) {
                 continue;
             }
             independent.push(((timer, wait), self.local_states((timer, wait), &after)));
@@ -220,9 +220,8 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
             };
             now = next;
             let mut all = order.iter().enumerate();
-            let is_independent = all.all(|(index, (timer, wait))| {
-                is_same(waits_for(&now, *timer), *wait) == (index > at)
-            });
+            let is_independent = all
+                .all(|(index, (timer, wait))| is_same(now.wait_of(*timer), *wait) == (index > at));
             if !is_independent {
                 return Ok(None);
             }
@@ -261,7 +260,7 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
             Some(Wait::Stage(fit, _)) => self.generator.waiting().fit(fit).phases.stages.len(),
             _ => 1,
         };
-        (stages(Some(wait)) + stages(waits_for(after, timer))) as f64
+        (stages(Some(wait)) + stages(after.wait_of(timer))) as f64
     }
 
     fn shuffled(&mut self, independent: &[InitialTimer]) -> Vec<InitialTimer> {
@@ -273,13 +272,6 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
         }
         order
     }
-}
-
-/// Remaining delay of a timer that is armed and not suspended.
-fn waits_for<const W: usize>(situation: &TimedState<W>, timer: Timer) -> Option<Wait> {
-    let mut pending = situation.pending.iter();
-    let armed = pending.find(|pending| pending.timer == timer && pending.pace() > 0.0);
-    armed.map(|pending| pending.wait)
 }
 
 /// Whether both are phases of the same fit.

@@ -5,7 +5,7 @@
 //! for Markov chains" (1985); Stewart, *Introduction to the Numerical Solution of Markov Chains*
 //! (1994).
 
-use super::chain::Chain;
+use super::chain::{Chain, positions};
 use super::eliminate::{Reduction, dense_visits};
 use super::stop::{NEVER_CANCELLED, Stopped, heed};
 use crate::grouping::add_to_entry;
@@ -54,7 +54,7 @@ pub fn long_run(chain: &Chain) -> SteadyState {
 
 /// Cancellable form of [`long_run`].
 pub fn long_run_cancellable(chain: &Chain, stop: &AtomicBool) -> Result<SteadyState, Stopped> {
-    let rows: Vec<Vec<(u32, f64)>> = (0..chain.len()).map(|i| chain.next(i).to_vec()).collect();
+    let rows = chain.to_rows();
     let parts = Components::of(&rows);
     let weights = parts.absorption_heeding(&rows, &chain.start, stop)?;
     let mut run = SteadyState {
@@ -81,7 +81,7 @@ pub struct TransientOccupancy {
 
 /// Expected times and visits from the start until a closed class is entered.
 pub fn on_the_way(chain: &Chain, stop: &AtomicBool) -> Result<TransientOccupancy, Stopped> {
-    let rows: Vec<Vec<(u32, f64)>> = (0..chain.len()).map(|i| chain.next(i).to_vec()).collect();
+    let rows = chain.to_rows();
     let parts = Components::of(&rows);
     // Merge all closed classes into one state that restarts the chain.
     let end = 0;
@@ -156,10 +156,7 @@ fn solve_closed_class(
 
 /// The rows of a closed class, with its states numbered from zero.
 pub(super) fn class_rows(rows: &[Vec<(u32, f64)>], class: &[u32]) -> Vec<Vec<(u32, f64)>> {
-    let mut local = vec![0; rows.len()];
-    for (index, state) in class.iter().enumerate() {
-        local[*state as usize] = index as u32;
-    }
+    let local = positions(class, rows.len(), 0);
     let renumbered = class.iter().map(|state| {
         let row = rows[*state as usize].iter();
         row.map(|(to, p)| (local[*to as usize], *p)).collect()
@@ -214,10 +211,7 @@ fn reduce(
     remove_cheap(&mut reduction, keep, stop)?;
     let others = reduction.alive().filter(|state| Some(*state) != keep);
     let left: Vec<u32> = keep.into_iter().chain(others).collect();
-    let mut local = vec![u32::MAX; count];
-    for (index, state) in left.iter().enumerate() {
-        local[*state as usize] = index as u32;
-    }
+    let local = positions(&left, count, u32::MAX);
     let sparse = |reduction: &Reduction| -> Vec<Vec<(u32, f64)>> {
         let rows = left.iter().map(|state| {
             let row = reduction.row(*state).iter();

@@ -8,7 +8,7 @@
 //!
 //! Reference: Stewart, *Introduction to the Numerical Solution of Markov Chains* (1994), chapter 8.
 
-use super::chain::Chain;
+use super::chain::{Chain, positions, support};
 use super::eliminate::Reduction;
 use super::mixing::{Followed, Mixing};
 use super::stationary::SteadyState;
@@ -113,10 +113,7 @@ pub fn starts(
     count: u32,
     stop: &AtomicBool,
 ) -> Result<Option<Vec<f64>>, Stopped> {
-    let mut at = Chain {
-        start: chain.start.clone(),
-        ..chain.clone()
-    };
+    let mut at = chain.clone();
     let mut mean = vec![0.0; chain.len()];
     let mut add = |probabilities: &[(u32, f64)], spans: f64| {
         for (state, p) in probabilities {
@@ -127,14 +124,14 @@ pub fn starts(
         let Some(warm_up) = span_cancellable(&at, run, 0.0, warm_up_s, stop)? else {
             return Ok(None);
         };
-        at.start = listed(&warm_up.at_end);
+        at.start = Vec::from_iter(support(&warm_up.at_end));
     }
     for passed in 0..count {
         add(&at.start, 1.0);
         let Some(span) = span_cancellable(&at, run, 0.0, length_s, stop)? else {
             return Ok(None);
         };
-        let next = listed(&span.at_end);
+        let next = Vec::from_iter(support(&span.at_end));
         if next == at.start || passed + 1 == count {
             add(&next, f64::from(count - 1 - passed));
             break;
@@ -142,13 +139,6 @@ pub fn starts(
         at.start = next;
     }
     Ok(Some(mean))
-}
-
-fn listed(probabilities: &[f64]) -> Vec<(u32, f64)> {
-    let all = probabilities.iter().enumerate();
-    all.filter(|(_, p)| **p > 0.0)
-        .map(|(state, p)| (state as u32, *p))
-        .collect()
 }
 
 /// State distribution `time_s` seconds after the start. Returns `None` if that would take too long.
@@ -187,7 +177,7 @@ impl TangibleChain {
     /// Eliminates the vanishing states.
     fn of(chain: &Chain, stop: &AtomicBool) -> Result<TangibleChain, Stopped> {
         let count = chain.len();
-        let mut rows: Vec<Vec<(u32, f64)>> = (0..count).map(|i| chain.next(i).to_vec()).collect();
+        let mut rows = chain.to_rows();
         rows.push(chain.start.clone());
         let mut reduction = Reduction::new(rows);
         for state in (0..count).filter(|i| chain.sojourn_s[*i] == 0.0) {
@@ -197,10 +187,7 @@ impl TangibleChain {
         let states: Vec<u32> = (0..count as u32)
             .filter(|i| chain.sojourn_s[*i as usize] > 0.0)
             .collect();
-        let mut local = vec![0; count];
-        for (index, state) in states.iter().enumerate() {
-            local[*state as usize] = index as u32;
-        }
+        let local = positions(&states, count, 0);
         let rates = states
             .iter()
             .map(|state| {

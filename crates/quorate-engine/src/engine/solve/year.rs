@@ -14,7 +14,7 @@
 //! Oprişan, *Semi-Markov Processes and Reliability* (2001); Abate and Whitt, "A unified framework
 //! for numerically inverting Laplace transforms" (2006).
 
-use super::chain::Chain;
+use super::chain::{Chain, support};
 use crate::estimate::laplace::{Complex, invert, invert_complex};
 
 /// Maximum number of states.
@@ -246,9 +246,7 @@ impl Program {
         for state in 0..count {
             rows.push(row_of(state, &mut chain.next(state).iter().copied()));
         }
-        let begins = start.iter().enumerate().filter(|(_, p)| **p > 0.0);
-        let begins = begins.map(|(state, p)| (state as u32, *p));
-        rows.push(row_of(count, &mut { begins }));
+        rows.push(row_of(count, &mut support(start)));
         let mut pivots = Vec::with_capacity(count);
         let mut operations = 0;
         let mut left: Vec<u32> = (0..count as u32).collect();

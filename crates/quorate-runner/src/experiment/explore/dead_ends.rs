@@ -16,7 +16,6 @@ use crate::engine::explore::rescue::{self, Remedy};
 use crate::engine::explore::survive::LossOrder;
 use crate::engine::explore::{Act, ExploreError, Explorer, Limits, QuiescentStates};
 use crate::grouping::{distinct, grouped};
-use crate::model::measure::Condition;
 use crate::model::with_width;
 use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::{Files, Scenario};
@@ -192,31 +191,10 @@ fn skipped_trials(scenario: &Scenario) -> Option<Diagnostic> {
 }
 
 /// A sequence of steps. The cluster becomes quiescent between them.
-struct Trial<'a, const W: usize> {
-    steps: Vec<(Command<W>, ScriptStep<'a>)>,
+struct Trial<const W: usize> {
+    /// Each command, with its step of a fault script. The duration of a step is not yet known.
+    steps: Vec<(Command<W>, Step)>,
     history: Diagnostic,
-}
-
-/// A step for a fault script.
-enum ScriptStep<'a> {
-    Loss(LossOrder, Vec<&'a str>),
-    Back(LossOrder, Vec<&'a str>),
-    Kill(&'a str, Vec<&'a str>),
-}
-
-impl ScriptStep<'_> {
-    fn step(&self, scenario: &Scenario, after: Nanos) -> Step {
-        let all: Vec<&str> = scenario
-            .nodes
-            .iter()
-            .map(|node| node.name.as_str())
-            .collect();
-        match self {
-            ScriptStep::Loss(how, nodes) => Step::loss(*how, nodes, &all, after),
-            ScriptStep::Back(how, nodes) => Step::back(*how, nodes, after),
-            ScriptStep::Kill(process, nodes) => Step::kill(process, nodes, after),
-        }
-    }
 }
 
 fn of_group<const W: usize>(
@@ -238,7 +216,7 @@ fn of_group<const W: usize>(
         let mut steps = Vec::new();
         for (command, step_of_script) in &trial.steps {
             states = explorer.after(&states, &[Act::Order(command.clone())])?;
-            steps.push(step_of_script.step(scenario, states.after));
+            steps.push(step_of_script.lasting(states.after));
         }
         if still_recovering
             .iter()
@@ -261,7 +239,7 @@ fn of_group<const W: usize>(
         {
             let remedy = rescue::remedy(explorer, &states, position)?;
             let name = &scenario.services[services[position]].name;
-            let timeline = sequences::timeline(&steps, end(&states, position, name));
+            let timeline = sequences::timeline(&steps, End::of(&states.outcomes, position, name));
             let title = format!("An unrecoverable state of {}", scenario.name);
             let script_name = format!("{name} stays down");
             let titles = (title.as_str(), script_name.as_str());
@@ -277,7 +255,7 @@ fn of_group<const W: usize>(
 /// For each service: whether it recovers from the trial for some random timer offsets.
 fn recovers_with_random_offsets<const W: usize>(
     sampled: &mut Explorer<'_, W>,
-    trial: &Trial<'_, W>,
+    trial: &Trial<W>,
 ) -> Result<Vec<bool>, ExploreError> {
     let healthy = sampled.start()?;
     let mut states = healthy.clone();
@@ -285,32 +263,6 @@ fn recovers_with_random_offsets<const W: usize>(
         states = sampled.after(&states, &[Act::Order(command.clone())])?;
     }
     rescue::recovers(sampled, &healthy, &states)
-}
-
-/// The worst condition of a service, and its probability.
-fn end<'a, const W: usize>(
-    states: &QuiescentStates<W>,
-    position: usize,
-    service: &'a str,
-) -> End<'a> {
-    let seen = || {
-        states
-            .outcomes
-            .iter()
-            .map(|(seen, probability)| (seen[position].worst(), probability))
-    };
-    let worst = seen()
-        .map(|(worst, _)| worst)
-        .max()
-        .unwrap_or(Condition::Up);
-    End {
-        service,
-        worst,
-        probability: seen()
-            .filter(|(condition, _)| *condition == worst)
-            .map(|(_, probability)| probability)
-            .sum(),
-    }
 }
 
 fn dead_end(
@@ -336,27 +288,22 @@ fn dead_end(
 
 /// The trials: each node is lost and returns, in three ways; then all members of each protocol;
 /// then each process that can crash is killed on all its nodes.
-fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
+fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<W>> {
     let names = |nodes: &[usize]| -> Vec<&str> {
         let nodes = nodes.iter();
         let nodes = nodes.map(|index| scenario.nodes[*index].name.as_str());
         nodes.collect()
     };
     let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
+    let all_names = Vec::from_iter(scenario.nodes.iter().map(|node| node.name.as_str()));
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
         let batches = nodes.chunks(at_a_time);
-        let mut steps: Vec<(Command<W>, ScriptStep<'_>)> = batches
-            .map(|batch| {
-                (
-                    how.command(NodeSet::of_indices(batch), all),
-                    ScriptStep::Loss(how, names(batch)),
-                )
-            })
-            .collect();
-        steps.push((
-            how.undo(NodeSet::of_indices(nodes)),
-            ScriptStep::Back(how, names(nodes)),
-        ));
+        let mut steps = Vec::from_iter(batches.map(|batch| {
+            let step = Step::loss(how, &names(batch), &all_names, Nanos::ZERO);
+            (how.command(NodeSet::of_indices(batch), all), step)
+        }));
+        let back = Step::back(how, &names(nodes), Nanos::ZERO);
+        steps.push((how.undo(NodeSet::of_indices(nodes)), back));
         steps
     };
     let mut trials = Vec::new();
@@ -400,7 +347,7 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<'_, W>> {
             let kill = ProcessCommand::Kill(KillTarget::All);
             let command = Command::Process(kill, name.clone(), NodeSet::of_indices(nodes));
             trials.push(Trial {
-                steps: vec![(command, ScriptStep::Kill(name, names(nodes)))],
+                steps: vec![(command, Step::kill(name, &names(nodes), Nanos::ZERO))],
                 history: match nodes.len() {
                     1 => Diagnostic::note("after-process-crashed"),
                     _ => Diagnostic::note("after-process-crashed-everywhere"),

@@ -10,17 +10,15 @@ use super::sequences::{self, End, Naming, Step};
 use super::{GroupCuts, Search, unless_stopped};
 use crate::automaton::{Command, KillTarget, Node, NodeSet, ProcessCommand, SetId};
 use crate::diagnostic::Diagnostic;
-use crate::engine::explore::cuts::{self, Cuts, Sequence, Stage};
+use crate::engine::explore::cuts::{self, Cuts, Sequence, Stage, down_probability};
 use crate::engine::explore::rescue::{after_repairs, works};
 use crate::engine::explore::survive::{self, Left, LossOrder};
 use crate::engine::explore::{Act, Explorer, QuiescentStates};
 use crate::grouping::distinct;
 use crate::model::Model;
-use crate::model::measure::Condition;
 use crate::runner::RunError;
 use crate::runner::parallel;
 use crate::sort::Sort;
-use std::collections::HashMap;
 
 /// Work for losses and for cut sequences, as fractions of the work spent on the initial state.
 const SHARE_OF_LOSSES: f64 = 0.12;
@@ -350,7 +348,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let fits = |lost: &usize| cost(*lost) * within_budget as f64 <= work as f64;
         let affordable = (1..=max_lost.at_once).rfind(fits).unwrap_or(1);
         let sets = losses::all_sets::<W>(nodes, affordable);
-        let initial = self.initial_conditions();
+        let initial = self.baseline.by_set();
         let lose = |origin: &&Origin<'m, W>| {
             let mut rows = Vec::new();
             let mut last = Vec::new();
@@ -386,31 +384,13 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         self.baseline.work as f64 / (2 * losses.max(1)) as f64
     }
 
-    /// The worst condition of each service after each loss in the initial state.
-    fn initial_conditions(&self) -> HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> {
-        let mut initial: HashMap<(LossOrder, NodeSet<W>), Vec<Condition>> = HashMap::new();
-        let services = self.baseline.services.len();
-        for (how, losses) in &self.baseline.losses {
-            for loss in losses {
-                let set = loss.order.iter().copied().collect();
-                let worst = initial.entry((*how, set));
-                let worst = worst.or_insert_with(|| vec![Condition::Up; services]);
-                for (position, worst) in worst.iter_mut().enumerate() {
-                    let here = losses::worst_of(std::iter::once(&loss.left), position);
-                    *worst = (*worst).max(here);
-                }
-            }
-        }
-        initial
-    }
-
     /// The sets whose loss is worse than in the initial state, each in its worst order.
     fn rows(
         &self,
         origin: &Origin<'m, W>,
         how: LossOrder,
         left: &[Left],
-        initial: &HashMap<(LossOrder, NodeSet<W>), Vec<Condition>>,
+        initial: &losses::BySet<'_, W>,
     ) -> Vec<AfterReturn> {
         let Some(after) = self.loss_and_return(origin.history()) else {
             return Vec::new();
@@ -424,26 +404,28 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             for (position, service) in self.services().into_iter().enumerate() {
                 let of_set = left.iter().filter(|left| set(left) == lost);
                 let worst = of_set
-                    .map(|left| (left, end(left, position)))
-                    .reduce(|best, next| if next.1 > best.1 { next } else { best });
-                let Some((left, (worst, probability))) = worst else {
+                    .map(|left| (left, End::of(&left.outcomes, position, service)))
+                    .reduce(|best, next| {
+                        if next.1.is_worse_than(&best.1) {
+                            next
+                        } else {
+                            best
+                        }
+                    });
+                let Some((left, end)) = worst else {
                     continue;
                 };
-                if worst <= initial[position] || !works(&origin.rests, position) {
+                let before = losses::worst_of(initial.iter().map(|loss| &loss.left), position);
+                if end.worst <= before || !works(&origin.rests, position) {
                     continue;
                 }
-                let end = End {
-                    service,
-                    worst,
-                    probability,
-                };
                 rows.push(AfterReturn {
                     after: after.clone(),
                     lost: lost.iter().map(|node| self.node(node).to_owned()).collect(),
                     how: how.words(),
                     service: service.to_owned(),
-                    ends: worst,
-                    probability,
+                    ends: end.worst,
+                    probability: end.probability,
                     script: self.script(origin, how, left, end),
                 });
             }
@@ -557,12 +539,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let initial = self.initial;
         let is_killed = matches!(origin.history(), History::Killed(..));
         let is_new = is_killed && works(initial, position) && !reported.iter().any(Vec::is_empty);
-        let ends = origin.rests.outcomes.iter();
-        let stopped = ends.filter(|(seen, _)| seen[position].worst() > Condition::Degraded);
-        let (worst, probability) =
-            stopped.fold((Condition::Up, 0.0), |(worst, sum), (seen, probability)| {
-                (worst.max(seen[position].worst()), sum + probability)
-            });
+        let (worst, probability) = down_probability(&origin.rests, position);
         (is_new && probability > 0.0).then(|| Sequence {
             stages: Vec::new(),
             after: Vec::new(),
@@ -587,12 +564,4 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             cut,
         }
     }
-}
-
-/// The worst condition of a service, and its probability.
-fn end(left: &Left, position: usize) -> (Condition, f64) {
-    let worst = losses::worst_of(std::iter::once(&left.outcomes), position);
-    let outcomes = left.outcomes.iter();
-    let matching = outcomes.filter(|(seen, _)| seen[position].worst() == worst);
-    (worst, matching.map(|(_, probability)| probability).sum())
 }

@@ -2,6 +2,7 @@
 //! survivability table. See docs/explanation/methods.md for the exploration.
 
 use super::outcome::{Possible, Survival};
+use crate::automaton::special::combinations;
 use crate::automaton::{Nanos, Node, NodeSet};
 use crate::engine::explore::survive::{self, Loss, LossOrder, Outcomes};
 use crate::engine::explore::{ExploreError, Explorer, QuiescentConditions, QuiescentStates};
@@ -109,16 +110,8 @@ fn counts(nodes: usize, max_lost: usize, divisor: impl Fn(usize) -> usize) -> us
 
 /// All sets of 1 to `max_lost` of the first `nodes` nodes, the small ones first.
 pub fn all_sets<const W: usize>(nodes: usize, max_lost: usize) -> Vec<NodeSet<W>> {
-    let mut last: Vec<(NodeSet<W>, usize)> = vec![(NodeSet::EMPTY, 0)];
-    let mut all = Vec::new();
-    for _ in 0..max_lost.min(nodes) {
-        last = last
-            .iter()
-            .flat_map(|(set, from)| (*from..nodes).map(|n| (set.with(Node(n as u16)), n + 1)))
-            .collect();
-        all.extend(last.iter().map(|(set, _)| *set));
-    }
-    all
+    let sets = (1..=max_lost.min(nodes)).flat_map(|size| combinations(nodes, size));
+    sets.map(|set| NodeSet::of_indices(&set)).collect()
 }
 
 /// A cluster that has lost one node and has it back.
@@ -175,7 +168,7 @@ impl<'m, const W: usize> GroupLosses<'m, W> {
         group
     }
 
-    fn by_set(&self) -> BySet<'_, W> {
+    pub(super) fn by_set(&self) -> BySet<'_, W> {
         let mut by_set = BySet::new();
         for (how, losses) in &self.losses {
             for loss in losses {
@@ -188,7 +181,7 @@ impl<'m, const W: usize> GroupLosses<'m, W> {
 }
 
 /// The losses of a group by kind and set: one, or one per order.
-type BySet<'l, const W: usize> = HashMap<(LossOrder, NodeSet<W>), Vec<&'l Loss>>;
+pub(super) type BySet<'l, const W: usize> = HashMap<(LossOrder, NodeSet<W>), Vec<&'l Loss>>;
 
 /// Merges groups and orders into one row per set and kind of loss.
 pub fn rows<const W: usize>(

@@ -1,10 +1,12 @@
 //! Counterexamples: turns fault sequences into lines of text and into fault scripts that can be
 //! replayed. See docs/explanation/methods.md for the search.
 
+use super::losses::worst_of;
 use super::outcome::CutSequence;
 use crate::automaton::{Nanos, Timer};
 use crate::engine::explore::cuts::{Cuts, Sequence, Stage};
-use crate::engine::explore::survive::LossOrder;
+
+use crate::engine::explore::survive::{LossOrder, Outcomes};
 use crate::model::Model;
 use crate::model::measure::Condition;
 use crate::scenario::Scenario;
@@ -77,6 +79,14 @@ impl Step {
         }
     }
 
+    /// A copy after which the cluster needs this long to become quiescent.
+    pub(super) fn lasting(&self, after: Nanos) -> Step {
+        Step {
+            after,
+            ..self.clone()
+        }
+    }
+
     /// The kill of a process.
     pub fn kill(process: &str, nodes: &[&str], after: Nanos) -> Step {
         Step {
@@ -115,6 +125,27 @@ pub struct End<'a> {
     pub worst: Condition,
     /// The probability of that condition over timer offsets and random outcomes.
     pub probability: f64,
+}
+
+impl<'a> End<'a> {
+    /// The worst condition of the service at `position`, and its probability.
+    pub(super) fn of(outcomes: &Outcomes, position: usize, service: &'a str) -> End<'a> {
+        let worst = worst_of(std::iter::once(outcomes), position);
+        let matching = outcomes
+            .iter()
+            .filter(|(seen, _)| seen[position].worst() == worst);
+        let probability = matching.map(|(_, probability)| probability).sum();
+        End {
+            service,
+            worst,
+            probability,
+        }
+    }
+
+    /// Whether its condition is worse, or equally bad and more likely.
+    pub(super) fn is_worse_than(&self, other: &End<'_>) -> bool {
+        (self.worst, self.probability) > (other.worst, other.probability)
+    }
 }
 
 /// Describes the steps and the outcome, one line each.

@@ -51,20 +51,21 @@ impl<const W: usize, R: Driver> RecorderState<'_, W, R> {
         (segment.from, segment.to) = (index, index);
     }
 
-    /// Records an effect and returns true, unless it was already replayed.
-    fn is_new(&mut self, effect: Effect) -> bool {
+    /// Records an effect and forwards it to the driver, unless it was already replayed.
+    #[inline]
+    fn apply(&mut self, effect: Effect) {
         if self.effects > 0 {
             self.effects -= 1;
-            return false;
+            return;
         }
         let segment = &mut self.cache.segments[self.at as usize];
         if let (0, Effect::ArmDrawn(timer, delay, stream)) = (segment.len(), effect) {
             segment.arms = Some((timer, delay, stream));
-            return true;
+        } else {
+            segment.to += 1;
+            self.cache.effects.push(effect);
         }
-        segment.to += 1;
-        self.cache.effects.push(effect);
-        true
+        effect.apply(self.driver);
     }
 
     /// The next replayed answer, if any is left.
@@ -84,31 +85,21 @@ impl<const W: usize, R: Driver> RecorderState<'_, W, R> {
 
 impl<const W: usize, R: Driver> Driver for StepRecorder<'_, W, R> {
     fn arm(&mut self, timer: Timer, delay: Delay, stream: StreamId) {
-        let recorder = self.0.get_mut();
-        if recorder.is_new(Effect::Arm(timer, delay, stream)) {
-            recorder.driver.arm(timer, delay, stream);
-        }
+        self.0.get_mut().apply(Effect::Arm(timer, delay, stream));
     }
 
     fn arm_drawn(&mut self, timer: Timer, delay: DistributionId, stream: StreamId) {
-        let recorder = self.0.get_mut();
-        if recorder.is_new(Effect::ArmDrawn(timer, delay, stream)) {
-            recorder.driver.arm_drawn(timer, delay, stream);
-        }
+        self.0
+            .get_mut()
+            .apply(Effect::ArmDrawn(timer, delay, stream));
     }
 
     fn cancel(&mut self, timer: Timer) {
-        let recorder = self.0.get_mut();
-        if recorder.is_new(Effect::Cancel(timer)) {
-            recorder.driver.cancel(timer);
-        }
+        self.0.get_mut().apply(Effect::Cancel(timer));
     }
 
     fn pace(&mut self, timer: Timer, factor: f64) {
-        let recorder = self.0.get_mut();
-        if recorder.is_new(Effect::Pace(timer, factor)) {
-            recorder.driver.pace(timer, factor);
-        }
+        self.0.get_mut().apply(Effect::Pace(timer, factor));
     }
 
     fn is_armed(&self, timer: Timer) -> bool {
