@@ -176,6 +176,13 @@ impl<const W: usize> NodeSet<W> {
         if holds { self } else { Self::EMPTY }
     }
 
+    /// This set, or `default` if it is empty.
+    #[doc(hidden)]
+    #[inline]
+    pub fn or(self, default: Self) -> Self {
+        if self.is_empty() { default } else { self }
+    }
+
     /// The first `count` members.
     pub fn at_most(self, count: usize) -> Self {
         self.iter().take(count).collect()

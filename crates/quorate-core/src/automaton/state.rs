@@ -17,6 +17,12 @@ pub struct SetId(pub u32);
 pub struct Sets(pub u32);
 
 impl Sets {
+    /// The variables of these nodes.
+    #[doc(hidden)]
+    pub fn of<const W: usize>(self, nodes: NodeSet<W>) -> impl Iterator<Item = SetId> {
+        nodes.iter().map(move |node| self.at(node))
+    }
+
     /// The variable of one node.
     pub fn at(self, node: Node) -> SetId {
         SetId(self.0 + u32::from(node.0))

@@ -34,7 +34,7 @@ impl<const W: usize> Daemons<W> {
             process.stopped,
             self.world.running,
         ];
-        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.members));
         reads
     }
 

@@ -240,7 +240,7 @@ impl<const W: usize> Automaton<W> for DynamicVoting<W> {
         let mut reads = Vec::new();
         self.alive.signals(&mut reads);
         if !self.ignores_partitions() {
-            reads.extend(self.members.iter().map(|node| self.reach.at(node)));
+            reads.extend(self.reach.of(self.members));
         }
         reads
     }

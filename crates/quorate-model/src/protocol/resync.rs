@@ -28,6 +28,7 @@ use crate::automaton::{
 };
 use crate::scenario::error::Result;
 use crate::world::sets::first_listed;
+use crate::world::step::StepExt;
 use quorate_core::{signals, variables};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -150,9 +151,7 @@ impl<const W: usize> Resync<W> {
             self.alive(step) - current
         };
         let before = step.get(self.signals.copying);
-        for node in before - stale {
-            step.cancel(self.vars.copied.at(node));
-        }
+        step.cancel_all(self.vars.copied, before - stale);
         let kept = before & stale;
         let more = first_listed(
             &self.order,

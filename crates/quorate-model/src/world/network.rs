@@ -193,7 +193,7 @@ impl<const W: usize> Network<W> {
 
     /// Undoes every cut, or the cuts that isolate these nodes.
     fn heal(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let healed = if nodes.is_empty() { self.all } else { nodes };
+        let healed = nodes.or(self.all);
         for id in [self.unplugged, self.filtered, self.client_blocked] {
             step.remove_all(id, healed);
         }
@@ -230,7 +230,7 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let sides = self.all.iter().map(|node| self.random_side.at(node));
+        let sides = self.random_side.of(self.all);
         let hosting = self.hosting.iter();
         let of_vms =
             hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_at_random]));
@@ -241,7 +241,7 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn writes(&self) -> Vec<SetId> {
-        let reach = self.all.iter().map(|node| self.reach.at(node));
+        let reach = self.reach.of(self.all);
         let others = [self.severed, self.carrier, self.clients, self.connected];
         reach.chain(others).collect()
     }

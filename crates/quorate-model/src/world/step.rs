@@ -1,7 +1,7 @@
 //! Operations on a [`Step`] that many automata share.
 
 use crate::automaton::{
-    Command, Counter, Delay, Node, NodeCommand, NodeSet, ProcessCommand, SetId, Step, Timer,
+    Command, Counter, Delay, Node, NodeCommand, NodeSet, ProcessCommand, SetId, Step, Timer, Timers,
 };
 
 pub(crate) trait StepExt<const W: usize> {
@@ -9,6 +9,8 @@ pub(crate) trait StepExt<const W: usize> {
     fn arm_if_idle(&mut self, timer: Timer, delay: Delay);
     /// Keeps a timer running exactly while it is wanted.
     fn arm_while(&mut self, timer: Timer, is_wanted: bool, delay: Delay);
+    /// Stops the timer of each of these nodes.
+    fn cancel_all(&mut self, timers: Timers, nodes: NodeSet<W>);
     /// Adds nodes to a private set.
     fn insert_all_private(&mut self, id: SetId, nodes: NodeSet<W>);
     /// Takes nodes out of a private set.
@@ -42,6 +44,11 @@ impl<const W: usize> StepExt<W> for Step<'_, W> {
         } else {
             self.cancel(timer);
         }
+    }
+
+    #[inline]
+    fn cancel_all(&mut self, timers: Timers, nodes: NodeSet<W>) {
+        nodes.iter().for_each(|node| self.cancel(timers.at(node)));
     }
 
     #[inline]

@@ -125,10 +125,7 @@ impl<const W: usize> Client<W> {
     pub(super) fn change_record(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let Some(dns) = &self.dns else { return };
         let others = step.get(dns.resolvable) - step.get(dns.resolved);
-        step.put_private(
-            self.vars.next_record,
-            if nodes.is_empty() { others } else { nodes },
-        );
+        step.put_private(self.vars.next_record, nodes.or(others));
         step.arm(self.vars.dns, Delay::Fixed(self.settings.ttl));
     }
 

@@ -276,9 +276,7 @@ impl<const W: usize> Corosync<W> {
         for node in step.get(self.processes.started) - present {
             self.forget(node, step);
         }
-        for node in self.members - present {
-            step.cancel(self.processes.start.at(node));
-        }
+        step.cancel_all(self.processes.start, self.members - present);
         for node in (works - step.get(self.processes.started)).iter() {
             step.arm_if_idle(self.processes.start.at(node), self.timing.start);
         }
@@ -406,7 +404,7 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             process.stopped,
             self.world.up,
         ];
-        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.members));
         self.second_link.signals(&mut reads);
         if let Some(device) = &self.device {
             device.server.signals(&mut reads);

@@ -322,9 +322,7 @@ impl Totem {
         let awaited = self.lost(group, context, step) - group - context.left;
         step.insert_all_private(self.gathering, group);
         self.wait_for(group, awaited, NodeSet::EMPTY, step);
-        for node in group {
-            step.cancel(self.form.at(node));
-        }
+        step.cancel_all(self.form, group);
         if awaited.is_empty() {
             self.agree(group, cause, context, step);
         } else {
@@ -367,9 +365,7 @@ impl Totem {
         step: &mut Step<'_, W>,
     ) {
         let Some(leader) = group.first() else { return };
-        for node in group {
-            step.cancel(self.consensus.at(node));
-        }
+        step.cancel_all(self.consensus, group);
         if let Some(cycle) = self.cycle(group, context, step) {
             step.insert_all_private(self.delayed, group);
             return step.arm(self.form.at(leader), cycle.stall);
@@ -412,9 +408,7 @@ impl Totem {
         self.resume(newcomers, step);
         step.insert_all_private(self.gathering, group);
         self.wait_for(group, awaited, late, step);
-        for node in joined | group {
-            step.cancel(self.form.at(node));
-        }
+        step.cancel_all(self.form, joined | group);
         let waiting = group
             .iter()
             .any(|node| step.is_armed(self.consensus.at(node)));

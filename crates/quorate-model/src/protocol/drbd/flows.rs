@@ -15,7 +15,7 @@ impl<const W: usize> Replication<W> for Drbd<W> {
             signals.syncing,
             self.world.running,
         ];
-        watched.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        watched.extend(self.world.reach.of(self.members));
         watched
     }
 

@@ -442,7 +442,7 @@ impl<const W: usize> Automaton<W> for Drbd<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let mut reads = vec![self.world.up, self.world.running];
-        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.members));
         self.alive.signals(&mut reads);
         self.promoted.signals(&mut reads);
         self.stopped.signals(&mut reads);

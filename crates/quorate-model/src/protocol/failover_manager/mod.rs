@@ -318,7 +318,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
 
     fn reads(&self) -> Vec<SetId> {
         let (mut reads, world) = (self.db.reads(), &self.db.servers.world);
-        reads.extend(self.all_nodes.iter().map(|node| world.reach.at(node)));
+        reads.extend(world.reach.of(self.all_nodes));
         self.managers.signals(&mut reads);
         self.cordoned.signals(&mut reads);
         if let Some(api) = &self.api {
@@ -394,7 +394,7 @@ impl<const W: usize> Automaton<W> for FailoverManager<W> {
         let Some((action, nodes)) = command.action_for(&self.name) else {
             return;
         };
-        let named_or = |others| if nodes.is_empty() { others } else { nodes };
+        let named_or = |others| nodes.or(others);
         let (all, members) = (self.all_nodes, self.db.servers.members);
         // A drain that names no protocol comes from a cluster manager, and affects only pods.
         let is_for_all =

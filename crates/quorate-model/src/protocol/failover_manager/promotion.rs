@@ -56,11 +56,7 @@ impl<const W: usize> FailoverManager<W> {
             !working.contains(self.view(manager, step))
         });
         // A failover that has begun is completed even if the old primary returns.
-        if searching.is_empty() {
-            near
-        } else {
-            searching
-        }
+        searching.or(near)
     }
 
     /// The replicas that an automatic failover points at the new primary.
@@ -220,14 +216,7 @@ impl<const W: usize> FailoverManager<W> {
         let successors = self.db.replicas(primary, step) & to;
         if !successors.is_empty() {
             let preferred = successors & self.settings.preferred;
-            self.promote_by_hand(
-                if preferred.is_empty() {
-                    successors
-                } else {
-                    preferred
-                },
-                step,
-            );
+            self.promote_by_hand(preferred.or(successors), step);
             self.db.step_down(NodeSet::single(primary), step);
             step.insert(self.vars.yielding, primary);
         }

@@ -2,6 +2,7 @@
 
 use super::Galera;
 use crate::automaton::{Delay, Node, NodeSet, ProcessCommand, Step};
+use crate::world::step::StepExt;
 
 /// If more members than this miss the same peers, only their first inactivity check is simulated.
 /// Above it, the mean wait for that check is under 8 ms by default, and not worth a timer each.
@@ -386,9 +387,7 @@ impl<const W: usize> Galera<W> {
                 self.await_check(node, class.len(), step);
             }
         }
-        for node in before - checking {
-            step.cancel(self.timers.check.at(node));
-        }
+        step.cancel_all(self.timers.check, before - checking);
         for node in checking {
             self.await_check(node, 1, step);
         }
@@ -512,9 +511,7 @@ impl<const W: usize> Galera<W> {
                 step.arm(timer, self.contact_delay(component, step));
             }
         }
-        for node in step.get(self.vars.seeking) - leaders {
-            step.cancel(self.timers.contact.at(node));
-        }
+        step.cancel_all(self.timers.contact, step.get(self.vars.seeking) - leaders);
         step.put(self.vars.seeking, leaders);
     }
 

@@ -409,11 +409,7 @@ impl<const W: usize> Automaton<W> for Galera<W> {
     }
 
     fn reads(&self) -> Vec<SetId> {
-        let mut reads: Vec<SetId> = self
-            .members
-            .iter()
-            .map(|node| self.reach.at(node))
-            .collect();
+        let mut reads: Vec<SetId> = self.reach.of(self.members).collect();
         reads.extend([self.severed, self.node_up, self.node_running]);
         self.slow.signals(&mut reads);
         reads.extend(self.pauses.iter().flat_map(|pauses| &pauses.nodes));

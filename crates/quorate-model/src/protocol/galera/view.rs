@@ -136,9 +136,7 @@ impl<const W: usize> Galera<W> {
         }
         self.install(nodes, step);
         self.remember_primary(nodes, step);
-        for node in nodes - step.get(vars.memory) {
-            step.cancel(self.timers.wait_prim.at(node));
-        }
+        step.cancel_all(self.timers.wait_prim, nodes - step.get(vars.memory));
         step.put(
             vars.safe,
             (step.get(vars.safe) - nodes) | nodes.when(nodes.len() == 1),

@@ -3,6 +3,7 @@
 use super::Gluster;
 use crate::automaton::{Delay, Node, NodeSet, Step};
 use crate::world::sets::union_of;
+use crate::world::step::StepExt;
 
 impl<const W: usize> Gluster<W> {
     /// The bricks that one of `witnesses` accuses.
@@ -62,9 +63,7 @@ impl<const W: usize> Gluster<W> {
                 healing.insert(brick);
             }
         }
-        for brick in before - healing {
-            step.cancel(self.timers.heal.at(brick));
-        }
+        step.cancel_all(self.timers.heal, before - healing);
         for brick in healing - before {
             self.start_healing(brick, step);
         }

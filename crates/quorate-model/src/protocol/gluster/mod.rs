@@ -416,11 +416,7 @@ impl<const W: usize> Automaton<W> for Gluster<W> {
                 .flat_map(|mount| [mount.works, mount.present]),
         );
         let clients: NodeSet<W> = self.clients.iter().map(|client| client.node).collect();
-        reads.extend(
-            (clients | self.all_bricks)
-                .iter()
-                .map(|node| world.reach.at(node)),
-        );
+        reads.extend(world.reach.of(clients | self.all_bricks));
         reads.extend(
             self.slow_disks
                 .iter()

@@ -318,11 +318,7 @@ impl<const W: usize> Haproxy<W> {
     /// without another one to take its requests.
     fn enabled(&self, believed: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let enabled = believed - step.get(self.disabled);
-        if enabled.is_empty() {
-            believed
-        } else {
-            enabled
-        }
+        enabled.or(believed)
     }
 
     /// The servers that get requests, out of those believed UP.

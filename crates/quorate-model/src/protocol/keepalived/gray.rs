@@ -46,7 +46,7 @@ impl<const W: usize> Impaired<W> {
     pub fn reads(&self, members: NodeSet<W>) -> Vec<SetId> {
         let mut reads = self.gray.network_reads();
         reads.push(self.wired.clients);
-        reads.extend(members.iter().map(|node| self.wired.reach.at(node)));
+        reads.extend(self.wired.reach.of(members));
         reads
     }
 

@@ -531,12 +531,12 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
         ];
         self.tracked.ok.signals(&mut reads);
         self.group.signals(&mut reads);
-        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.members));
         if let Some(script) = &self.script {
             script.signals(&mut reads);
         }
         if let Some(impaired) = &self.impaired {
-            reads.extend(self.members.iter().map(|node| self.hears.at(node)));
+            reads.extend(self.hears.of(self.members));
             reads.extend(impaired.reads(self.members));
         }
         reads

@@ -67,14 +67,14 @@ impl<const W: usize> Connections<W> {
     }
 
     pub fn reads(&self) -> Vec<SetId> {
-        let reach = self.kubelets.members.iter().map(|node| self.reach.at(node));
+        let reach = self.reach.of(self.kubelets.members);
         reach.chain(self.gray.network_reads()).collect()
     }
 
     /// The one of `servers` that a node connects to. It prefers those on usable paths.
     fn choose(&self, node: Node, servers: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
         let usable = servers & self.kubelets.reach(node, step);
-        let choices = if usable.is_empty() { servers } else { usable };
+        let choices = usable.or(servers);
         choices.iter().nth(node.index().checked_rem(choices.len())?)
     }
 

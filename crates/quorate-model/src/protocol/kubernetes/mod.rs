@@ -214,11 +214,7 @@ impl<const W: usize> Kubernetes<W> {
             ..kubelets
         };
         let others = kubelets.members - api_servers.members;
-        let workers = if others.is_empty() {
-            kubelets.members
-        } else {
-            others
-        };
+        let workers = others.or(kubelets.members);
         let signals = Signals::register(name, kubelets.members, registry);
         for id in [signals.api, signals.reachable, signals.controller] {
             registry.set_domain(id, api_servers.members);

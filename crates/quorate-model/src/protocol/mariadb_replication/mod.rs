@@ -405,7 +405,7 @@ impl<const W: usize> Automaton<W> for MariadbReplication<W> {
             self.world.running,
         ];
         let nodes = self.members | self.client_nodes;
-        reads.extend(nodes.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(nodes));
         self.client_alive.signals(&mut reads);
         reads
     }

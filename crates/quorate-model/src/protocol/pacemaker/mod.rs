@@ -378,11 +378,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
             self.membership.quorate,
             self.membership.left,
         ];
-        reads.extend(
-            self.members
-                .iter()
-                .map(|node| self.membership.views.at(node)),
-        );
+        reads.extend(self.membership.views.of(self.members));
         self.fencing.signals(&mut reads);
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads.extend(self.vms.map(|_| self.world.clients));
@@ -477,11 +473,7 @@ impl<const W: usize> Automaton<W> for Pacemaker<W> {
                 let Some((action, nodes)) = command.action_for(&self.name) else {
                     return;
                 };
-                let nodes = if nodes.is_empty() {
-                    self.members
-                } else {
-                    nodes
-                };
+                let nodes = nodes.or(self.members);
                 if !self.operator(action, nodes, step) {
                     return;
                 }

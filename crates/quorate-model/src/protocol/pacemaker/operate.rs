@@ -60,7 +60,7 @@ impl<const W: usize> Pacemaker<W> {
         // A dead node keeps its promotion score until its loss is noticed.
         let lost = step.get(vars.lost_promoted);
         ResourceStatus {
-            located: if located.is_empty() { home } else { located },
+            located: located.or(home),
             promoted: resource.believed_promoted(step) & partition,
             banned: step.get(signals.banned),
             promotable: resource.promotable.value(step) | lost,

@@ -58,9 +58,7 @@ impl<const W: usize> Pacemaker<W> {
         let Some(controller) = partition.first() else {
             return;
         };
-        for other in partition.without(controller) {
-            step.cancel(self.timers.scheduler.at(other));
-        }
+        step.cancel_all(self.timers.scheduler, partition.without(controller));
         self.fencing.try_again(controller, step);
         step.arm(self.timers.scheduler.at(controller), overhead);
     }

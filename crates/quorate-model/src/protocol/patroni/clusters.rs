@@ -129,7 +129,7 @@ impl<const W: usize> Patroni<W> {
         otherwise: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> NodeSet<W> {
-        let targets = if nodes.is_empty() { otherwise } else { nodes };
+        let targets = nodes.or(otherwise);
         self.clusters_of(self.clusters_of(targets) & step.get(self.vars.connected))
     }
 
@@ -137,7 +137,7 @@ impl<const W: usize> Patroni<W> {
     pub(super) fn promote_cluster(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let standby = step.get(self.signals.standby);
         let other = standby - self.peers(self.db.newest(step));
-        let default = if other.is_empty() { standby } else { other };
+        let default = other.or(standby);
         if let Some(member) = (self.addressed(nodes, default, step) & standby).first() {
             step.insert_all(self.signals.replaced, self.main(step));
             step.remove_all(self.signals.standby, self.peers(member));

@@ -503,7 +503,7 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
             "switchover" | "failover" => self.hand_over(nodes, action == "failover", step),
             "reinit" => {
                 let broken = step.get(self.db.signals.broken);
-                let targets = if nodes.is_empty() { broken } else { nodes };
+                let targets = nodes.or(broken);
                 // A copy of the promoted cluster is of no use to the one that it has replaced.
                 let targets = targets - step.get(self.signals.replaced);
                 if !targets.is_empty() {

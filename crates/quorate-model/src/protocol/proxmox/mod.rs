@@ -306,11 +306,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
         for daemon in [self.lrm, self.crm] {
             reads.extend([daemon.works, daemon.present, daemon.stopped]);
         }
-        reads.extend(
-            self.members
-                .iter()
-                .map(|node| self.membership.views.at(node)),
-        );
+        reads.extend(self.membership.views.of(self.members));
         self.hosted().for_each(|guest| guest.reads(&mut reads));
         reads.extend(self.vms.iter().flat_map(|vms| vms.requests()));
         reads
@@ -377,7 +373,7 @@ impl<const W: usize> Automaton<W> for Proxmox<W> {
             }
             Some(("force_shutdown", nodes)) => {
                 let hanging = step.get(self.signals.shutting_down);
-                let named = if nodes.is_empty() { hanging } else { nodes };
+                let named = nodes.or(hanging);
                 step.put_private(self.vars.forced, hanging & named);
             }
             Some(("enable", _)) => {

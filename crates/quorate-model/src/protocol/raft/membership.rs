@@ -21,7 +21,7 @@ impl<const W: usize> Raft<W> {
             return;
         }
         let named = named & self.servers;
-        let named_or = |default: NodeSet<W>| if named.is_empty() { default } else { named };
+        let named_or = |default: NodeSet<W>| named.or(default);
         let (members, spare) = (self.members(step), self.spare(step));
         let before = (step.get(self.signals.voter), members);
         step.put(self.signals.refused, NodeSet::EMPTY);

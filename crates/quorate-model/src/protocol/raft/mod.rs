@@ -450,7 +450,7 @@ impl<const W: usize> Automaton<W> for Raft<W> {
         }
         reads.extend(self.leases.as_ref().map(|_| process.present));
         self.alive.signals(&mut reads);
-        reads.extend(self.servers.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.servers));
         reads
     }
 

@@ -412,12 +412,8 @@ impl<const W: usize> Automaton<W> for RedisSentinel<W> {
             reads.extend([process.works, process.present]);
         }
         reads.extend([self.redis.stopped, self.redis.active, self.redis.frozen]);
-        reads.extend(
-            (self.data | self.sentinels)
-                .iter()
-                .map(|node| self.reach.at(node)),
-        );
-        reads.extend(self.sentinels.iter().map(|node| self.pings.at(node)));
+        reads.extend(self.reach.of(self.data | self.sentinels));
+        reads.extend(self.pings.of(self.sentinels));
         reads.extend(&self.full_disks.reads);
         reads
     }

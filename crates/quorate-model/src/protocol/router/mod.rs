@@ -379,7 +379,7 @@ impl<const W: usize> Automaton<W> for Router<W> {
     fn reads(&self) -> Vec<SetId> {
         let (mut reads, world) = (self.servers.reads(), &self.servers.world);
         reads.extend([self.works, world.clients]);
-        reads.extend(self.members.iter().map(|node| world.reach.at(node)));
+        reads.extend(world.reach.of(self.members));
         reads.extend(self.refusals.0);
         self.primary.signals(&mut reads);
         reads

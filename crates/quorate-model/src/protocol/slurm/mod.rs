@@ -388,7 +388,7 @@ impl<const W: usize> Automaton<W> for Slurm<W> {
                 .chain(&self.slurmdbd)
                 .map(|daemon| daemon.works),
         );
-        reads.extend(self.members.iter().map(|node| self.world.reach.at(node)));
+        reads.extend(self.world.reach.of(self.members));
         self.state.signals(&mut reads);
         self.accounting.signals(&mut reads);
         reads

@@ -211,10 +211,7 @@ impl<const W: usize> Wsfc<W> {
     fn impose(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let voters = nodes & self.weighted;
         // Microsoft's procedure gives the nodes of a backup site their votes as part of the recovery.
-        step.put(
-            self.signals.voter,
-            if voters.is_empty() { nodes } else { voters },
-        );
+        step.put(self.signals.voter, voters.or(nodes));
         step.put_private(self.vars.witness_votes, NodeSet::EMPTY);
         step.put_private(self.vars.forced, NodeSet::EMPTY);
         step.put(self.signals.isolated, NodeSet::EMPTY);
@@ -227,7 +224,7 @@ impl<const W: usize> Wsfc<W> {
             // An operator prefers the side that serves clients.
             let waiting = step.get(self.signals.no_quorum);
             let served = waiting & step.get(self.world.clients);
-            self.largest_group(if served.is_empty() { waiting } else { served }, step)
+            self.largest_group(served.or(waiting), step)
         } else {
             (named & free).at_most(1)
         };

@@ -182,7 +182,7 @@ impl<const W: usize> Paths<W> {
     }
 
     fn sets_of(&self, network: &WorldSignals) -> Vec<SetId> {
-        let reach = self.all.iter().map(|node| network.reach.at(node));
+        let reach = network.reach.of(self.all);
         reach
             .chain([network.severed, network.carrier, network.clients])
             .collect()
