@@ -59,13 +59,14 @@ pub enum SimulationError {
 
 impl SimulationError {
     /// Converts a watchdog verdict at the event of `timer` into an error.
-    pub(super) fn halted(
+    pub(super) fn halted<const W: usize>(
         halt: Halt,
         watchdog: &mut Watchdog<'_>,
         at: Nanos,
         timer: Timer,
-        name: impl Fn(Timer) -> String,
+        model: &Model<W>,
     ) -> SimulationError {
+        let name = |timer| model.registry().timer_info(timer).name.clone();
         match halt {
             Halt::Stopped => SimulationError::Stopped,
             Halt::StandsStill => SimulationError::StandsStill {
@@ -538,9 +539,9 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         let Err(halt) = self.watchdog.check(self.events, at, timer) else {
             return true;
         };
-        let name = |timer| self.model.registry().timer_info(timer).name.clone();
+
         let now = self.clock.queue.now();
-        let error = SimulationError::halted(halt, &mut self.watchdog, now, timer, name);
+        let error = SimulationError::halted(halt, &mut self.watchdog, now, timer, self.model);
         self.fail(error);
         false
     }

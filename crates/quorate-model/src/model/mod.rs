@@ -344,6 +344,14 @@ impl<const W: usize> Model<W> {
             .map(|(automaton, _)| automaton.as_ref())
     }
 
+    /// The names of the automata whose bits are set.
+    #[doc(hidden)]
+    pub fn names_in(&self, mask: u128) -> impl Iterator<Item = &str> {
+        let automata = self.automata().enumerate();
+        let selected = automata.filter(move |(index, _)| mask >> index & 1 == 1);
+        selected.map(|(_, part)| part.name())
+    }
+
     /// The automata that react to changes of a set, by the number of the set, one bit each.
     pub fn readers(&self, set: usize) -> u128 {
         self.interest[set].automata

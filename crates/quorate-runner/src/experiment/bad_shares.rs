@@ -66,7 +66,7 @@ impl ShareSampler<'_> {
         files: &dyn Files,
         runs: Range<u64>,
     ) -> Result<Batch, RunError> {
-        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let model: Model<W> = build::model(scenario, files)?;
         let model = if self.with_load {
             model.for_measures()
         } else {

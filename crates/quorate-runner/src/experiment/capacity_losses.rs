@@ -50,7 +50,7 @@ pub struct Trial<'a> {
 /// The work of a scenario's demands.
 pub fn workload(scenario: &Scenario, files: &dyn Files) -> Result<Workload, RunError> {
     with_width!(scenario, W => {
-        let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+        let model = build::model::<W>(scenario, files)?;
         Ok(load(&model)?.workload().clone())
     })
 }
@@ -87,7 +87,7 @@ impl Trial<'_> {
     ) -> Result<LossSimulator<'s, W>, RunError> {
         Ok(LossSimulator {
             scenario,
-            model: build::model(scenario, self.files).map_err(RunError::Scenario)?,
+            model: build::model(scenario, self.files)?,
             how: self.how,
             seed: self.seed,
             stop: self.stop,

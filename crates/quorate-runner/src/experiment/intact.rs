@@ -110,7 +110,7 @@ fn overloaded<const W: usize>(
     nodes: &NodesOutcome,
     seed: u64,
 ) -> Result<Vec<OverloadedDemand>, RunError> {
-    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model: Model<W> = build::model(scenario, files)?;
     let Some(load) = model.load() else {
         return Ok(Vec::new());
     };

@@ -207,7 +207,7 @@ fn survey_with_width<const W: usize>(
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<Survey, RunError> {
-    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model: Model<W> = build::model(scenario, files)?;
     let Some(load) = model.load() else {
         return Err(RunError::Effort(format!(
             "no service of `{}` has a demand: add one, e.g. \

@@ -32,7 +32,7 @@ pub(super) fn tolerance(
     stop: &AtomicBool,
 ) -> Result<Tolerance, RunError> {
     with_width!(scenario, W => {
-        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let model: Model<W> = build::model(scenario, files)?;
         let trials = Trials::new(scenario, Injector::new(&model, seed, stop), service);
         trials.tolerance(crashes).map_err(|error| RunError::of_replication(0, error))
     })
@@ -56,7 +56,7 @@ pub fn late_recoveries(
     let services =
         (0..scenario.services.len()).filter(|index| scenario.services[*index].demand.is_some());
     with_width!(scenario, W => {
-        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let model: Model<W> = build::model(scenario, files)?;
         let mut injector = Injector::new(&model, seed, stop);
         let first = |service| first_late(&mut injector, (scenario, service), &losses).transpose();
         services.filter_map(first).collect()
@@ -110,7 +110,7 @@ pub fn fatal_after_rounds(
         return Ok(Vec::new());
     }
     with_width!(scenario, W => {
-        let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let model: Model<W> = build::model(scenario, files)?;
         after_rounds(&mut Injector::new(&model, seed, stop), scenario, losses)
             .map_err(|error| RunError::of_replication(0, error))
     })

@@ -151,9 +151,9 @@ impl<const W: usize> SlicedModel<W> {
     ) -> Result<SlicedModel<W>, RunError> {
         let mut scenario = observing(&design.scenario, observed);
         for script in scripts {
-            scenario.add_script(script).map_err(RunError::Scenario)?;
+            scenario.add_script(script)?;
         }
-        let model = build::model(&scenario, design.files).map_err(RunError::Scenario)?;
+        let model = build::model(&scenario, design.files)?;
         let needed = model.needed_by(0);
         Ok(SlicedModel {
             model: model.restricted_to(needed),
@@ -210,9 +210,7 @@ impl Task<'_> {
         let plans = scripts
             .iter()
             .map(|script| Plan::new(script, model, scenario));
-        let plans: Vec<Plan<W>> = plans
-            .collect::<Result<_, _>>()
-            .map_err(RunError::Scenario)?;
+        let plans: Vec<Plan<W>> = plans.collect::<Result<_, _>>()?;
         let pool =
             Pool::new(|| EventLoop::new(model, false, scenario.run.max_events).remembering());
         let trajectories = parallel::try_map(&plans, |plan| {

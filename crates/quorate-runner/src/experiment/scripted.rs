@@ -40,7 +40,7 @@ pub fn run(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<Scripted, RunError> {
-    let scenario = &scenario.for_script(script).map_err(RunError::Scenario)?;
+    let scenario = &scenario.for_script(script)?;
     with_width!(scenario, W => run_with_width::<W>(scenario, files, script, config, progress))
 }
 
@@ -51,8 +51,8 @@ fn run_with_width<const W: usize>(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<Scripted, RunError> {
-    let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
-    let plan = Plan::new(script, &model, scenario).map_err(RunError::Scenario)?;
+    let model = build::model::<W>(scenario, files)?;
+    let plan = Plan::new(script, &model, scenario)?;
     let mut event_loop = EventLoop::new(&model, false, config.max_events)
         .remembering()
         .cancellable(progress.stop());

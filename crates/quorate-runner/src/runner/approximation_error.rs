@@ -8,7 +8,7 @@
 //! This is a first-order Richardson error estimate. Reference: Dahlquist and Björck, Numerical
 //! Methods, 1974.
 
-use super::outcome::{RunOutcome, ServiceOutcome, TallyLevel};
+use super::outcome::{RunOutcome, ServiceOutcome};
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 
@@ -20,11 +20,9 @@ const MIN_ERROR: f64 = 5e-4;
 
 /// Widens the intervals of `outcome` by its differences from `coarse`. Measures that `coarse` lacks
 /// are exact.
-pub fn widened(outcome: RunOutcome, coarse: &RunOutcome) -> RunOutcome {
-    let mut outcome = outcome;
+pub fn widened(mut outcome: RunOutcome, coarse: &RunOutcome) -> RunOutcome {
     for (name, service) in &mut outcome.services {
-        let mut others = coarse.services.iter();
-        if let Some((_, other)) = others.find(|(other, _)| other == name) {
+        if let Some(other) = coarse.service(name) {
             widen_service(service, other);
         }
     }
@@ -33,7 +31,7 @@ pub fn widened(outcome: RunOutcome, coarse: &RunOutcome) -> RunOutcome {
             .iter_mut()
             .zip(coarse.tallies.get(name).into_iter().flatten())
         {
-            widen_level(level, other);
+            level.share = share(level.share, other.share);
         }
     }
     for (name, means) in &mut outcome.tally_means {
@@ -77,10 +75,6 @@ fn widen_service(service: &mut ServiceOutcome, other: &ServiceOutcome) {
             *fine = with_error(*fine, other);
         }
     }
-}
-
-fn widen_level(level: &mut TallyLevel, other: &TallyLevel) {
-    level.share = share(level.share, other.share);
 }
 
 fn share(fine: Estimate, coarse: Estimate) -> Estimate {

@@ -99,11 +99,7 @@ pub(super) fn long_run_causes<const W: usize>(
     service: usize,
     stop: &AtomicBool,
 ) -> Option<Causes> {
-    let limits = Limits {
-        states: MAX_STATES,
-        exact: true,
-        ..Limits::default()
-    };
+    let limits = Limits::exact_within(MAX_STATES);
     let sources = Arc::new(Sources::for_chain(model, scenario));
     let generated = generate_traced(model, Some(sources.clone()), &limits, stop);
     let Generated { chain, trace, .. } = generated.ok()?;

@@ -16,6 +16,12 @@ pub enum Failure {
     Interrupted,
 }
 
+impl From<Box<ScenarioError>> for RunError {
+    fn from(error: Box<ScenarioError>) -> RunError {
+        RunError::Scenario(error)
+    }
+}
+
 impl From<Box<ScenarioError>> for Failure {
     fn from(error: Box<ScenarioError>) -> Failure {
         Failure::Scenario(error)

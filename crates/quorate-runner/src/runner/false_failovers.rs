@@ -47,7 +47,7 @@ pub fn per_year(
             ..fault.clone()
         }));
     with_width!(&noisy, W => {
-        let model = build::model::<W>(&noisy, files).map_err(RunError::Scenario)?;
+        let model = build::model::<W>(&noisy, files)?;
         count(&noisy, &model, config, stop).map_err(|error| RunError::of_replication(0, error))
     })
 }
@@ -104,12 +104,7 @@ fn watches<const W: usize>(
     service: usize,
 ) -> Option<Vec<Watch<W>>> {
     let read = model.read_by(service);
-    let is_read = |name: &str| {
-        model
-            .automata()
-            .enumerate()
-            .any(|(index, automaton)| read >> index & 1 == 1 && automaton.name() == name)
-    };
+    let is_read = |name: &str| model.names_in(read).any(|other| other == name);
     let (mut direct, mut of_coordinators) = (Vec::new(), Vec::new());
     for system in scenario.systems().filter(|system| is_read(&system.name)) {
         let Failover {

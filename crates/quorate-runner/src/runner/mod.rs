@@ -290,7 +290,7 @@ fn run_with_width<const W: usize>(
     mut interim: Option<InterimAnalysis<'_>>,
     observer: &dyn ProgressObserver,
 ) -> Result<PartialRun, RunError> {
-    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model: Model<W> = build::model(scenario, files)?;
     let model = if observer.reads_load() {
         model.for_measures()
     } else {

@@ -136,10 +136,7 @@ fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scena
     let model: Model<W> = build::model(scenario, files).ok()?;
     let measures = scenario.services.len() + scenario.tallies.len();
     let needed = (0..measures).fold(0, |all, measure| all | model.needed_by(measure));
-    let automata = model.automata().enumerate();
-    let needed = automata.filter(|(index, _)| needed >> index & 1 == 1);
-    let needed: BTreeSet<String> = needed.map(|(_, part)| part.name().to_owned()).collect();
-    let is_needed = |name: &str| needed.contains(name);
+    let is_needed = |name: &str| model.names_in(needed).any(|other| other == name);
     let idle = idle(scenario, &model);
     let mut part = scenario.clone();
     part.protocols
@@ -188,11 +185,7 @@ fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
     }
     let measures = scenario.services.len() + scenario.tallies.len();
     let read = (0..measures).fold(0, |all, measure| all | model.read_by(measure));
-    let automata = model.automata().enumerate();
-    let read: BTreeSet<&str> = automata
-        .filter(|(index, _)| read >> index & 1 == 1)
-        .map(|(_, automaton)| automaton.name())
-        .collect();
+    let read: BTreeSet<&str> = model.names_in(read).collect();
     let mut concerned = relevant_nodes(model);
     for protocol in scenario
         .protocols

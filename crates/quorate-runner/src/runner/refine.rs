@@ -71,11 +71,7 @@ impl<'a> Refiner<'a> {
         services: &[String],
         states: usize,
     ) -> Result<bool, RunError> {
-        let limits = Limits {
-            states,
-            exact: true,
-            ..Limits::default()
-        };
+        let limits = Limits::exact_within(states);
         let part = restricted_to(self.scenario, services);
         let result = solve::run(&part, self.files, &self.config, &limits, self.observer);
         self.merge(outcome, result, EngineKind::Solve, services)

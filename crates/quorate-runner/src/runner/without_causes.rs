@@ -16,7 +16,7 @@ pub fn spontaneous_transitions(
         return Ok(Vec::new());
     }
     with_width!(scenario, W => {
-        let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+        let model = build::model::<W>(scenario, files)?;
         let mut event_loop = EventLoop::new(&model, true, scenario.run.max_events);
         let begun = event_loop.begin(scenario.run.seed, 0);
         begun.map_err(|error| RunError::of_replication(0, error))?;

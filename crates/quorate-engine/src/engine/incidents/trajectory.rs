@@ -215,10 +215,8 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         if self.events > self.watchdog.due()
             && let Err(halt) = self.watchdog.check(self.events, time, timer)
         {
-            let registry = self.model.registry();
-            let name = |timer| registry.timer_info(timer).name.clone();
-            let watchdog = &mut self.watchdog;
-            return Err(SimulationError::halted(halt, watchdog, time, timer, name));
+            let (watchdog, model) = (&mut self.watchdog, self.model);
+            return Err(SimulationError::halted(halt, watchdog, time, timer, model));
         }
         let Snapshot { state, timers, .. } = &mut self.current;
         timers.queue.begin_event(time, timer);

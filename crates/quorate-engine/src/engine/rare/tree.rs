@@ -436,16 +436,13 @@ impl<'m, const W: usize> Splitter<'m, W> {
 
     #[cold]
     fn halt(&mut self, halt: Halt, at: Nanos, timer: Timer) {
-        let name = |timer| self.model.registry().timer_info(timer).name.clone();
         self.failure = Some(match halt {
             Halt::TooManyEvents => self.too_large(),
-            _ => TreeError::Play(SimulationError::halted(
-                halt,
-                &mut self.watchdog,
-                at,
-                timer,
-                name,
-            )),
+            _ => {
+                let error =
+                    SimulationError::halted(halt, &mut self.watchdog, at, timer, self.model);
+                TreeError::Play(error)
+            }
         });
     }
 

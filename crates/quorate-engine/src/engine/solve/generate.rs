@@ -68,6 +68,18 @@ pub struct Limits {
     pub years: bool,
 }
 
+impl Limits {
+    /// Accepts only an exact chain of at most this many states.
+    #[doc(hidden)]
+    pub fn exact_within(states: usize) -> Limits {
+        Limits {
+            states,
+            exact: true,
+            ..Limits::default()
+        }
+    }
+}
+
 impl Default for Limits {
     fn default() -> Self {
         Limits {

@@ -90,7 +90,7 @@ fn run_with_width<const W: usize>(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<ServiceImportance, RunError> {
-    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model: Model<W> = build::model(scenario, files)?;
     let components = Components::new(&model, scenario);
     let position = model
         .services()
@@ -227,7 +227,7 @@ fn waited<const W: usize>(
     all: &[ComponentTimes],
     confidence: f64,
 ) -> Result<Vec<Waited>, RunError> {
-    let words = WaitWords::built_in().map_err(RunError::Scenario)?;
+    let words = WaitWords::built_in()?;
     let timers: BTreeSet<Option<Timer>> = all
         .iter()
         .flat_map(|times| times.waited_ns.keys().copied())

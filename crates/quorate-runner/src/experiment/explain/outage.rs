@@ -183,7 +183,7 @@ fn waits<const W: usize>(
     outage: &Outage,
     from: Nanos,
 ) -> Result<Vec<OutageWait>, RunError> {
-    let words = WaitWords::built_in().map_err(RunError::Scenario)?;
+    let words = WaitWords::built_in()?;
     let model = event_loop.model();
     let path = outage_timeline::waits(event_loop, service, replication, outage)
         .map_err(|error| RunError::of_replication(replication.number, error))?;

@@ -199,9 +199,8 @@ fn perturb<const W: usize>(
     progress: &dyn ProgressObserver,
 ) -> Result<ServiceSensitivity, RunError> {
     let files = source.around.files;
-    let settings =
-        settings(source.name, source.text, &source.around, scenario).map_err(RunError::Scenario)?;
-    let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+    let settings = settings(source.name, source.text, &source.around, scenario)?;
+    let model = build::model::<W>(scenario, files)?;
     let mut runner = VariantRunner {
         source,
         service,
@@ -221,7 +220,7 @@ fn perturb<const W: usize>(
     let part = runner.read.of(scenario, files);
     runner.part = told(&part);
     let sample = sample.filter(|_| part.services.len() == 1);
-    let part = ServiceModel::<W>::of(&part, files, service).map_err(RunError::Scenario)?;
+    let part = ServiceModel::<W>::of(&part, files, service)?;
     let base = match sample {
         Some(sample) => {
             runner.unobserved_s = sample.unobserved_s();
@@ -334,10 +333,7 @@ impl VariantRunner<'_> {
         settings: &'s Settings,
     ) -> (Vec<Candidate<'s>>, Vec<String>) {
         let needed = model.needed_by(self.service);
-        let names: Vec<&str> = (model.automata().enumerate())
-            .filter(|(index, _)| needed >> index & 1 != 0)
-            .map(|(_, automaton)| automaton.name())
-            .collect();
+        let names: Vec<&str> = model.names_in(needed).collect();
         let mut others: Vec<String> = Vec::new();
         let mut candidates = Vec::new();
         for setting in &settings.list {

@@ -83,7 +83,7 @@ fn candidates<const W: usize>(
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Typical>, RunError> {
-    let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+    let model = build::model::<W>(scenario, files)?;
     let service = scenario.service_index(service);
     let sources = Sources::new(&model, scenario);
     let mut classifier = Classifier::new(&model, &sources, config.max_events);

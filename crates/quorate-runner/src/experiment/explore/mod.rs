@@ -164,7 +164,7 @@ fn groups<const W: usize>(
     only: &[String],
 ) -> Result<Vec<Group<W>>, RunError> {
     let scenario = &with_working_failovers(scenario);
-    let whole: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let whole: Model<W> = build::model(scenario, files)?;
     let is_selected =
         |index: &usize| only.is_empty() || only.contains(&scenario.services[*index].name);
     let mut parts: Vec<(u128, Vec<usize>)> = Vec::new();
@@ -175,7 +175,7 @@ fn groups<const W: usize>(
     parts
         .into_iter()
         .map(|(needed, services)| {
-            let model = build::model(scenario, files).map_err(RunError::Scenario)?;
+            let model = build::model(scenario, files)?;
             Ok(Group {
                 services,
                 model: model.restricted_to(needed),

@@ -54,7 +54,7 @@ pub fn play(
     progress: &dyn ProgressObserver,
 ) -> Result<(Vec<Timeline>, Vec<String>), RunError> {
     with_width!(scenario, W => {
-        let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+        let model = build::model::<W>(scenario, files)?;
         let timelines = timelines(&model, scenario, script, query, progress)?;
         Ok((timelines, signals_of_services(&model, &query.services)))
     })
@@ -67,7 +67,7 @@ fn timelines<const W: usize>(
     query: &Query,
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<Timeline>, RunError> {
-    let plan = Plan::new(script, model, scenario).map_err(RunError::Scenario)?;
+    let plan = Plan::new(script, model, scenario)?;
     let (seed, max_events) = (query.seed, scenario.run.max_events);
     let is_stopped = || progress.stop().load(Ordering::Relaxed);
     let simulate = |&number: &u64| {

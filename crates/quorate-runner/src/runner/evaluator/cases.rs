@@ -24,11 +24,7 @@ pub fn solve(
     if solve::omission(scenario).is_some() {
         return Ok(None);
     }
-    let limits = Limits {
-        states,
-        exact: true,
-        ..Limits::default()
-    };
+    let limits = Limits::exact_within(states);
     match solve::run(scenario, files, config, &limits, observer) {
         Err(RunError::Solve(_)) => Ok(None),
         other => other.map(Some),

@@ -84,7 +84,7 @@ pub fn of_services(
         return Ok(BTreeMap::new());
     }
     with_width!(scenario, W => {
-        let model = build::model::<W>(scenario, files).map_err(RunError::Scenario)?;
+        let model = build::model::<W>(scenario, files)?;
         measure(scenario, &model, seed, stop).map_err(|error| RunError::of_replication(0, error))
     })
 }

@@ -123,14 +123,6 @@ impl PointEvaluator<'_> {
         part
     }
 
-    fn limits() -> Limits {
-        Limits {
-            states: MAX_STATES,
-            exact: true,
-            ..Limits::default()
-        }
-    }
-
     /// Whether the design has a small exact chain, which is in its steady state for nearly all of
     /// the horizon.
     pub fn is_solvable(&self) -> bool {
@@ -139,7 +131,7 @@ impl PointEvaluator<'_> {
         if !part.protocols.is_empty() || solve::omission(&part).is_some() {
             return false;
         }
-        let (config, limits) = (&self.config, &Self::limits());
+        let (config, limits) = (&self.config, &Limits::exact_within(MAX_STATES));
         let Ok(steady) = solve::steady_state(&part, self.files, config, limits, self.observer)
         else {
             return false;
@@ -204,7 +196,7 @@ impl PointEvaluator<'_> {
             part,
             self.files,
             &self.config,
-            &Self::limits(),
+            &Limits::exact_within(MAX_STATES),
             self.observer,
         )
         .ok()?;

@@ -217,7 +217,7 @@ pub(crate) fn model<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
 ) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
-    let model: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let model: Model<W> = build::model(scenario, files)?;
     let model = model.for_measures();
     let sources = Arc::new(Sources::new(&model, scenario));
     Ok((model, sources))

@@ -62,14 +62,14 @@ pub fn run<const W: usize>(
     config: &RunConfig,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    let whole: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+    let whole: Model<W> = build::model(scenario, files)?;
     let mut outcome = empty_outcome(scenario, config);
     if !scenario.tallies.is_empty() {
         outcome.diagnose([Diagnostic::note("tallies-not-computed")]);
     }
     let (mut cycles, mut states) = (0, 0);
     for (index, spec) in scenario.services.iter().enumerate() {
-        let model = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let model = build::model(scenario, files)?;
         let model: Model<W> = model.restricted_to(whole.needed_by(index));
         let of = scenario.services.len() as u64;
         observer.progress(index as u64, of);

@@ -13,7 +13,7 @@ use super::{ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::model::with_width;
 use crate::scenario::{Files, Scenario};
-pub(super) use sums::{attribution, nodes_down};
+pub(super) use sums::{attribution, attribution_of, nodes_down};
 
 /// The variance-reduction method.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

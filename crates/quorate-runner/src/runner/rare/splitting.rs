@@ -118,7 +118,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         config: &'a RunConfig,
         observer: &'a dyn ProgressObserver,
     ) -> Result<Self, RunError> {
-        let whole: Model<W> = build::model(scenario, files).map_err(RunError::Scenario)?;
+        let whole: Model<W> = build::model(scenario, files)?;
         Ok(Runner {
             scenario,
             files,
@@ -166,7 +166,7 @@ impl<'a, const W: usize> Runner<'a, W> {
     }
 
     fn model(&self, needed: u128) -> Result<Model<W>, RunError> {
-        let model = build::model(self.scenario, self.files).map_err(RunError::Scenario)?;
+        let model = build::model(self.scenario, self.files)?;
         Ok(if needed == u128::MAX {
             model
         } else {

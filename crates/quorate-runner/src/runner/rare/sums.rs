@@ -180,7 +180,11 @@ pub fn nodes_down(seconds: &[f64; LOST_LEVELS]) -> Vec<NodesDown> {
 
 /// Shares of the downtime by cause, the largest first.
 pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
-    let total: f64 = seconds.iter().sum();
+    attribution_of(causes, seconds, seconds.iter().sum())
+}
+
+/// The same, as shares of a given total.
+pub fn attribution_of(causes: &[String], seconds: &[f64], total: f64) -> Vec<CauseShare> {
     let mut shares: Vec<CauseShare> = (causes.iter().zip(seconds))
         .filter(|(_, seconds)| **seconds > 0.0)
         .map(|(cause, seconds)| CauseShare {

@@ -159,13 +159,7 @@ impl<const W: usize> Solver<'_, W> {
 
     /// The refusal of a result whose truncation error is too large.
     pub(super) fn too_large(&self, needed: u128, cut: &Truncation, by_states: bool) -> SolveError {
-        let parts: Vec<&str> = self
-            .whole
-            .automata()
-            .enumerate()
-            .filter(|(index, _)| needed >> index & 1 == 1)
-            .map(|(_, automaton)| automaton.name())
-            .collect();
+        let parts: Vec<&str> = self.whole.names_in(needed).collect();
         let truncation = match by_states {
             true => Diagnostic::note("state-space-truncated").value("states", self.limits.states),
             false => Diagnostic::note("state-space-out-of-memory")

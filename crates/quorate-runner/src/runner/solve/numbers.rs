@@ -10,9 +10,9 @@ use crate::engine::solve::measures::{ServiceAnswer, Shares, TallyAnswer};
 use crate::estimate::Estimate;
 use crate::runner::causes::Causes;
 use crate::runner::method::MeanMethod;
-use crate::runner::outcome::{CauseShare, ServiceOutcome, TallyLevel, TallyMean, unknown_share};
+use crate::runner::outcome::{ServiceOutcome, TallyLevel, TallyMean, unknown_share};
+use crate::runner::rare::attribution_of;
 use crate::scenario::ServiceSpec;
-use crate::sort::Sort;
 
 /// If the mean over the horizon differs from the steady state by more than this fraction, the
 /// former is reported.
@@ -75,17 +75,7 @@ impl<const W: usize> Solver<'_, W> {
             notes.push(note.value("bound", SMALLEST));
         }
         let failed = share(shares.failed);
-        let mut attribution: Vec<CauseShare> = causes
-            .iter()
-            .zip(&shares.causes)
-            .filter(|(_, time)| **time > 0.0)
-            .map(|(cause, time)| CauseShare {
-                cause: cause.clone(),
-                share: time / shares.down,
-                text: None,
-            })
-            .collect();
-        attribution.order_by(|a, b| b.share.total_cmp(&a.share));
+        let attribution = attribution_of(causes, &shares.causes, shares.down);
         let mean = |time: f64| {
             let mean_s = time / shares.outages_per_s;
             (shares.outages_per_s > 0.0).then(|| self.estimate(mean_s, error, 0.0))
