@@ -84,11 +84,11 @@ pub struct Disturbance {
     woken: u64,
 }
 
-// The flags of `Disturbance::marks`. `BY_ITSELF` stops the counting of returns.
+// The flags of `Disturbance::marks`. `SELF_RECOVERY` stops the counting of returns.
 const FAULT: u64 = 1 << 32;
 const PLANNED: u64 = FAULT << 1;
 const RUNAWAY: u64 = FAULT << 2;
-const BY_ITSELF: u64 = FAULT << 3;
+const SELF_RECOVERY: u64 = FAULT << 3;
 const AUTOMATON_SHIFT: u32 = 48;
 
 impl Disturbance {
@@ -131,7 +131,7 @@ impl Disturbance {
         // As in `mark`: `PLANNED`, shifted down, masks `FAULT`.
         later.marks &= !(FAULT & self.marks >> 1);
         let returns = u64::from(later.restorations());
-        self.marks += returns * u64::from(self.marks & BY_ITSELF == 0);
+        self.marks += returns * u64::from(self.marks & SELF_RECOVERY == 0);
         self.marks |= later.marks - returns;
     }
 
@@ -154,7 +154,7 @@ impl Disturbance {
     }
 
     fn act_by_itself(&mut self) {
-        self.marks |= BY_ITSELF;
+        self.marks |= SELF_RECOVERY;
     }
 
     #[doc(hidden)]
@@ -167,7 +167,7 @@ impl Disturbance {
         match mark {
             // `PLANNED` is the next bit, so the shift masks `FAULT` in a planned step.
             Mark::Fault => self.marks |= FAULT & !(self.marks >> 1),
-            Mark::Return => self.marks += u64::from(self.marks & BY_ITSELF == 0),
+            Mark::Return => self.marks += u64::from(self.marks & SELF_RECOVERY == 0),
         }
     }
 }
@@ -290,12 +290,12 @@ impl<'a, const W: usize> Step<'a, W> {
     }
 
     #[inline]
-    fn reads(&self, id: SetId) {
+    fn check_read(&self, id: SetId) {
         self.check_access(|rights, automaton| rights.check(automaton, id));
     }
 
     #[inline]
-    fn writes(&self, id: SetId) {
+    fn check_write(&self, id: SetId) {
         self.check_access(|rights, automaton| rights.check_write(automaton, id));
     }
 
@@ -314,12 +314,12 @@ impl<'a, const W: usize> Step<'a, W> {
     }
 
     #[inline]
-    fn reads_all(&self, _signals: impl Fn(&mut Vec<SetId>)) {
+    fn check_reads(&self, _signals: impl Fn(&mut Vec<SetId>)) {
         #[cfg(debug_assertions)]
         if self.running.is_some() {
             let mut signals = Vec::new();
             _signals(&mut signals);
-            signals.into_iter().for_each(|id| self.reads(id));
+            signals.into_iter().for_each(|id| self.check_read(id));
         }
     }
 
@@ -331,28 +331,28 @@ impl<'a, const W: usize> Step<'a, W> {
     /// The value of a set expression of the scenario.
     #[inline]
     pub fn value(&self, set: &Set<W>) -> NodeSet<W> {
-        self.reads_all(|signals| set.signals(signals));
+        self.check_reads(|signals| set.signals(signals));
         set.value(self.state)
     }
 
     /// Whether a condition of the scenario holds.
     #[inline]
     pub fn holds(&self, test: &Test<W>) -> bool {
-        self.reads_all(|signals| test.signals(signals));
+        self.check_reads(|signals| test.signals(signals));
         test.holds(self.state)
     }
 
     /// The value of a node set variable.
     #[inline]
     pub fn get(&self, id: SetId) -> NodeSet<W> {
-        self.reads(id);
+        self.check_read(id);
         self.state.set(id)
     }
 
     /// Whether the node is in the set.
     #[inline]
     pub fn has(&self, id: SetId, node: Node) -> bool {
-        self.reads(id);
+        self.check_read(id);
         self.state.has(id, node)
     }
 
@@ -368,7 +368,7 @@ impl<'a, const W: usize> Step<'a, W> {
 
     #[inline(always)]
     fn replace(&mut self, id: SetId, value: &NodeSet<W>) {
-        self.writes(id);
+        self.check_write(id);
         let slot = &mut self.state.sets[id.0 as usize];
         if slot != value {
             *slot = *value;
@@ -394,28 +394,28 @@ impl<'a, const W: usize> Step<'a, W> {
     /// Writes a private node set; no reader is scheduled.
     #[inline]
     pub fn put_private(&mut self, id: SetId, value: NodeSet<W>) {
-        self.writes(id);
+        self.check_write(id);
         self.state.sets[id.0 as usize] = value;
     }
 
     /// Adds a node to a private set.
     #[inline]
     pub fn insert_private(&mut self, id: SetId, node: Node) {
-        self.writes(id);
+        self.check_write(id);
         self.state.sets[id.0 as usize].insert(node);
     }
 
     /// Removes a node from a private set.
     #[inline]
     pub fn remove_private(&mut self, id: SetId, node: Node) {
-        self.writes(id);
+        self.check_write(id);
         self.state.sets[id.0 as usize].remove(node);
     }
 
     /// Adds a node to a set.
     #[inline]
     pub fn insert(&mut self, id: SetId, node: Node) {
-        self.writes(id);
+        self.check_write(id);
         let slot = &mut self.state.sets[id.0 as usize];
         if !slot.contains(node) {
             slot.insert(node);
@@ -426,7 +426,7 @@ impl<'a, const W: usize> Step<'a, W> {
     /// Takes a node out of a set.
     #[inline]
     pub fn remove(&mut self, id: SetId, node: Node) {
-        self.writes(id);
+        self.check_write(id);
         let slot = &mut self.state.sets[id.0 as usize];
         if slot.contains(node) {
             slot.remove(node);
@@ -479,14 +479,14 @@ impl<'a, const W: usize> Step<'a, W> {
     /// The value of a level.
     #[inline]
     pub fn level(&self, level: Level) -> u64 {
-        self.reads(level.changed);
+        self.check_read(level.changed);
         self.state.counter(level.counter)
     }
 
     /// Writes a level; its readers run again if it changed.
     #[inline]
     pub fn put_level(&mut self, level: Level, value: u64) {
-        self.writes(level.changed);
+        self.check_write(level.changed);
         let slot = &mut self.state.counters[level.counter.0 as usize];
         if *slot != value {
             *slot = value;

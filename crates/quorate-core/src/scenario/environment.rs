@@ -18,7 +18,7 @@ pub struct Environment {
     pub skipped: Vec<&'static str>,
     /// The processes that get deploys or upgrades if there are any.
     pub roles: Vec<(String, Role)>,
-    /// The processes that no service depends on. Nobody waits for them.
+    /// The processes that no service depends on. Health checks ignore them.
     pub unused: Vec<String>,
     /// The name of the maintenance task of `upgrades`.
     pub upgrades: Option<String>,

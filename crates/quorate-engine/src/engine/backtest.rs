@@ -52,7 +52,7 @@ fn timers_for<const W: usize>(model: &Model<W>, purpose: &str, is_of_node: bool)
 }
 
 /// The timers that let a failover fail.
-pub(super) fn luck_timers<const W: usize>(model: &Model<W>) -> Vec<Timer> {
+pub(super) fn failover_failure_timers<const W: usize>(model: &Model<W>) -> Vec<Timer> {
     timers_for(model, "luck", false)
 }
 
@@ -64,7 +64,7 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
                 .cancellable(stop),
             failure: timers_for(model, "fate", true),
             boot: timers_for(model, "boot", true),
-            luck: luck_timers(model),
+            luck: failover_failure_timers(model),
             down: Vec::new(),
         }
     }

@@ -1,7 +1,7 @@
 //! Fault injection without random events: powers nodes off and simulates until the cluster is
 //! quiescent. See `docs/explanation/methods.md`.
 
-use super::backtest::luck_timers;
+use super::backtest::failover_failure_timers;
 use super::critical_path::{CausalTrace, Wait};
 use super::event_loop::{EventLoop, SimulationError};
 use super::replay::begin_round;
@@ -113,7 +113,7 @@ impl<'m, const W: usize> Injector<'m, W> {
 
     /// Lets failovers fail with the probabilities of the scenario. Call it before the first trial.
     pub fn with_failed_failovers(mut self) -> Self {
-        let timers = luck_timers(self.event_loop.model());
+        let timers = failover_failure_timers(self.event_loop.model());
         self.event_loop = self.event_loop.enabling(&timers);
         self
     }

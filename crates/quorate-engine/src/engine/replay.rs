@@ -243,7 +243,7 @@ impl<const W: usize> Lookup<'_, W> {
                 process: Some((process, at)),
             } => {
                 let nodes = self.nodes(nodes)?;
-                self.has_process(process, at, nodes)?;
+                self.check_process(process, at, nodes)?;
                 Command::Process(process_command(*verb), process.clone(), nodes)
             }
             Action::CutNodes { nodes, carrier } => Command::CutNodes {
@@ -264,7 +264,7 @@ impl<const W: usize> Lookup<'_, W> {
     }
 
     /// Checks that the process exists and runs on at least one of `nodes`.
-    fn has_process(&self, name: &str, at: &Origin, nodes: NodeSet<W>) -> ScenarioResult<()> {
+    fn check_process(&self, name: &str, at: &Origin, nodes: NodeSet<W>) -> ScenarioResult<()> {
         let of_scenario = self.scenario.processes.iter().map(|spec| {
             let nodes = spec.nodes.iter().map(|&i| Node(i as u16)).collect();
             (spec.name.clone(), nodes)

@@ -324,7 +324,7 @@ fn components(scenario: &Scenario) -> Vec<Components> {
 }
 
 fn further_sites(scenario: &Scenario) -> u64 {
-    // The zones over which a profile spreads all nodes come with them.
+    // Zones that a profile adds are included in the price of the nodes.
     if !scenario.placement.is_declared && !scenario.placement.zones.is_empty() {
         return 0;
     }

@@ -153,7 +153,7 @@ impl Inventory {
             && self.with_role(Role::Server).any(|group| group.count > 1)
     }
 
-    /// The servers that `nodes=N` counts, if they have a table each.
+    /// The number of cluster members that have a `[[node]]` table of their own.
     fn members(&self) -> u64 {
         let members = self
             .with_role(Role::Server)

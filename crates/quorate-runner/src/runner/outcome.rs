@@ -267,7 +267,7 @@ impl RunOutcome {
     }
 
     /// Whether the scenario is a static k-of-n model ("arithmetic"): nodes fail and are repaired,
-    /// and nothing reacts. Beside a design with software in it, that is a claim and not a candidate.
+    /// and nothing reacts. Comparisons show such a model for reference and do not rank it.
     pub fn is_arithmetic(&self) -> bool {
         self.diagnostics.iter().any(marks_static_model)
     }

@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 /// Factors for a setting, in the order in which they are tried until the software accepts one.
 const FACTORS: [f64; 3] = [0.25, 0.5, 2.0 / 3.0];
-/// Shorter times are halved at most: false alarms, which a design may leave out, limit them.
+/// Timeouts below this are at most halved, because a design may not model false failovers.
 const LONG_S: f64 = 60.0;
 
 /// A timer of the model, as `explain` names it.
@@ -196,7 +196,7 @@ impl<'t> Term<'t> {
     }
 
     fn matches(&self, path: &str) -> bool {
-        matches_pattern(&self.pattern, path)
+        matches_pattern(self.pattern, path)
     }
 
     fn value(&self, setting: &Setting, factor: f64) -> Option<String> {

@@ -32,7 +32,7 @@ const LOSS_TESTS: [(&str, Asked); 3] = [
     ("returns", Asked::Returns),
 ];
 
-const COURSE_TESTS: [(&str, When); 3] = [
+const REPLAY_TESTS: [(&str, When); 3] = [
     ("always", When::Always),
     ("ever", When::Ever),
     ("at_end", When::AtEnd),
@@ -60,7 +60,7 @@ const LOAD: [(&str, LoadQuantity); 5] = [
     ("capacity", LoadQuantity::Capacity),
 ];
 
-const COURSE_TIMES: [(&str, CourseTime); 4] = [
+const REPLAY_TIMES: [(&str, CourseTime); 4] = [
     ("time_to", CourseTime::TimeTo),
     ("time_while", CourseTime::TimeWhile),
     ("recovery", CourseTime::Recovery),
@@ -120,8 +120,8 @@ impl Parser<'_, Claim> {
         if let Some(property) = look_up(&LOSS_TESTS, &word) {
             return self.loss_test(property);
         }
-        if let Some(when) = look_up(&COURSE_TESTS, &word) {
-            return self.course_test(when);
+        if let Some(when) = look_up(&REPLAY_TESTS, &word) {
+            return self.replay_test(when);
         }
         self.comparison()
     }
@@ -200,7 +200,7 @@ impl Parser<'_, Claim> {
         }
     }
 
-    fn course_test(&mut self, when: When) -> Parsed<Statement> {
+    fn replay_test(&mut self, when: When) -> Parsed<Statement> {
         self.advance();
         self.expect("(")?;
         let script = self.quoted("the name of a fault script")?;
@@ -339,8 +339,8 @@ impl Parser<'_, Claim> {
             Quantity::Tally(self.argument("the name of a tally")?)
         } else if let Some(load) = look_up(&LOAD, word) {
             Quantity::Load(load, self.lost()?)
-        } else if let Some(course) = look_up(&COURSE_TIMES, word) {
-            self.course_time(course)?
+        } else if let Some(course) = look_up(&REPLAY_TIMES, word) {
+            self.replay_time(course)?
         } else {
             return Err(unknown_word(word, span));
         };
@@ -351,7 +351,7 @@ impl Parser<'_, Claim> {
         })
     }
 
-    fn course_time(&mut self, course: CourseTime) -> Parsed<Quantity> {
+    fn replay_time(&mut self, course: CourseTime) -> Parsed<Quantity> {
         self.advance();
         self.expect("(")?;
         let script = self.quoted("the name of a fault script")?;
@@ -461,11 +461,11 @@ fn look_up<T: Copy>(words: &[(&str, T)], word: &str) -> Option<T> {
 
 fn unknown_word(word: &str, span: Range<usize>) -> SyntaxError {
     let mut keywords = LOSS_TESTS.map(|(name, _)| name).to_vec();
-    keywords.extend(COURSE_TESTS.iter().map(|(name, _)| *name));
+    keywords.extend(REPLAY_TESTS.iter().map(|(name, _)| *name));
     keywords.extend(OF_SERVICE.iter().map(|(name, _)| *name));
     keywords.extend(LENGTHS.iter().map(|(name, _)| *name));
     keywords.extend(LOAD.iter().map(|(name, _)| *name));
-    keywords.extend(COURSE_TIMES.iter().map(|(name, _)| *name));
+    keywords.extend(REPLAY_TIMES.iter().map(|(name, _)| *name));
     keywords.push(TALLY);
     SyntaxError {
         message: format!("`{word}` is not a known measure"),

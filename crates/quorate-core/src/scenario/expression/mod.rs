@@ -17,7 +17,8 @@
 //! share    := term { "+" term }            term := factor { "*" factor }
 //! factor   := "share" "(" set "," set ")" | "ratio" "(" count "," count ")" | number
 //!           | "if" "(" condition ")" | "min" "(" share "," share ")"
-//! set      := meet { "|" meet }      meet := rest { "&" rest }      rest := atom { "-" atom }
+//! set      := intersection { "|" intersection }
+//! intersection := difference { "&" difference }      difference := atom { "-" atom }
 //! atom     := name | "{" name { "," name } "}" | "(" set ")"
 //! ```
 

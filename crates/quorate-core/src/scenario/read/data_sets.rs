@@ -127,11 +127,11 @@ fn copies(table: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<u
 fn mean_or_never(item: &Item) -> Result<f64> {
     match &item.value {
         Value::Text(text) if text == "never" => Ok(f64::INFINITY),
-        _ => positive_s(item),
+        _ => positive_mean_s(item),
     }
 }
 
-fn positive_s(item: &Item) -> Result<f64> {
+fn positive_mean_s(item: &Item) -> Result<f64> {
     let error = || item.error("this time must be above zero", "zero");
     Some(reader::mean_s(item)?)
         .filter(|seconds| *seconds > 0.0)
@@ -200,7 +200,7 @@ fn backups(
         };
         backups.push(Backup {
             name: name.to_owned(),
-            every_s: positive_s(required("every")?)?,
+            every_s: positive_mean_s(required("every")?)?,
             restore_s: reader::duration_s(required("restore")?)?,
             works: reader::share(required("works")?)?,
             near: near.iter().map(|node| scenario.machine_of(*node)).collect(),

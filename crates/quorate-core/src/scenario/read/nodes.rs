@@ -25,7 +25,7 @@ const ORDERS: [(&str, CrewOrder); 2] = [
 const MAX_VOTES: i64 = 1000;
 /// The name of the common cause that a profile's `beta` stands for.
 pub(in crate::scenario) const COMMON_CAUSE: &str = "common_cause";
-/// The only node of a scenario of dependencies alone: sets need a member.
+/// The placeholder node of a scenario without `[[node]]`, because a signal needs a member.
 const CLIENT: &str = "name = \"client\"";
 
 /// Reads all `[[crew]]` tables.

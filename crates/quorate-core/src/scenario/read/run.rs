@@ -15,7 +15,8 @@ const DEFAULT_DEADLINE: Nanos = Nanos(3_600 * Nanos::SECOND.0);
 const MAX_DEADLINE: Nanos = Nanos(86_400 * Nanos::SECOND.0);
 
 const REPLICATIONS: u64 = 1000;
-/// The events of a run grow with its VMs. Above this many, fewer runs give as many events.
+/// The events of a run grow with its VMs. Above this number, the default replications fall in
+/// proportion, to keep the event count.
 const USUAL_VMS: u64 = 50;
 const MIN_REPLICATIONS: u64 = 100;
 

@@ -264,7 +264,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
                 tracer.follow(observation.down, time, 1.0);
             }
         }
-        // Only now, because the tracer takes a timer that re-arms itself for an unsuccessful poll.
+        // After tracing, because the tracer treats a re-armed timer as an unsuccessful poll.
         self.trajectory.schedule_queues();
         Ok(())
     }

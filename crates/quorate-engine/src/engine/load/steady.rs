@@ -99,7 +99,7 @@ impl<'a> Network<'a> {
             for (tier, later) in demand.tiers.iter_mut().zip(&later.tiers) {
                 tier.is_unstable = later.is_unstable;
             }
-            // An empty server that joins a storm is no recovery.
+            // While most attempts fail, a server whose queue is still filling has not recovered.
             if demand.attempt_failure > 0.5 {
                 demand.overload_failure = later.overload_failure;
             }

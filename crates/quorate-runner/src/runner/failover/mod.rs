@@ -140,7 +140,7 @@ fn measure<const W: usize>(
     };
     let clustered = clustered_groups(scenario, model);
     let mut samples = Vec::from_iter(pilots.iter().map(|pilots| {
-        // The failover of another tier would hide that this one has none.
+        // Report a clustered group that cannot fail over, and no failover time of another tier.
         let stuck = active::fatal_groups(pilots, &groups)
             .into_iter()
             .find(|group| clustered.contains(group));

@@ -76,7 +76,7 @@ impl Observed {
             let values =
                 (0..repetitions).filter_map(|repetition| repeat(self.weights[at].0, repetition));
             let new = Moments::from_iter(values).mean();
-            // Where outages are rare, zeros say nothing.
+            // Zeros are no evidence against the surface: the outage may be too rare to be sampled.
             new + first == 0.0
                 || (new - predicted).abs() <= (new - first).abs().max(CLOSE_ENOUGH * new)
                 || repetitions > 1 && relative(new, first).abs() > RECHECK_TOLERANCE

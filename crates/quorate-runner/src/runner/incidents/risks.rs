@@ -199,7 +199,7 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
     (cause, false)
 }
 
-/// Without processes, a task stands for the bad releases alone.
+/// Such a maintenance has no processes, and models only the bad releases.
 fn is_always_bad(task: &MaintenanceSpec) -> bool {
     task.bad.as_ref().is_some_and(|bad| bad.probability >= 1.0)
 }

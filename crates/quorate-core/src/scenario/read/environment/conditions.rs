@@ -10,7 +10,7 @@ use crate::scenario::expression::{
 use crate::scenario::{ProtocolSpec, Scenario};
 
 /// A health check tolerates one missing node in this many. A large fleet is never complete.
-const TOLERATED: usize = 32;
+const NODES_PER_TOLERATED_LOSS: usize = 32;
 
 fn name(text: &str) -> Name {
     Name {
@@ -68,7 +68,7 @@ pub(super) fn healthy(
     round: &str,
 ) -> Result<Condition> {
     let nearly_all = |set, size: usize| {
-        let needed = CountExpression::Number((size - size / TOLERATED) as u64, 0..0);
+        let needed = CountExpression::Number((size - size / NODES_PER_TOLERATED_LOSS) as u64, 0..0);
         Condition::Compare(CountExpression::Count(set), Comparison::AtLeast, needed)
     };
     // Many VMs must not make up for a missing host.
@@ -76,7 +76,7 @@ pub(super) fn healthy(
     let kinds = [machines, vms].into_iter().filter(|kind| !kind.is_empty());
     let mut parts =
         Vec::from_iter(kinds.map(|kind| nearly_all(reachable(scenario, kind), kind.len())));
-    if nodes.len() >= TOLERATED {
+    if nodes.len() >= NODES_PER_TOLERATED_LOSS {
         let away = Condition::Any(signal(&format!("maintenance.{round}")));
         parts.push(Condition::Not(Box::new(away)));
     }

@@ -64,7 +64,7 @@ const SECTIONS: [(&str, Section); 23] = [
 
 /// The keys that say how often the events of a section occur, and the mishaps of its maintenance.
 const RATES: [&str; 5] = ["mtbf", "every", "share", "works", "probability"];
-const MISHAPS: [&str; 2] = ["bad.probability", "wrong_node"];
+const MAINTENANCE_ERRORS: [&str; 2] = ["bad.probability", "wrong_node"];
 
 /// The sections that apply to software.
 const OF_SOFTWARE: [&str; 4] = ["crashes", "hangs", "deploys", "upgrades"];
@@ -269,7 +269,7 @@ pub(super) fn expand(
                 Some((key, RateBasis::of(key, &rate.origin)))
             };
             rates.sections.extend(basis(&RATES));
-            rates.mishaps.extend(basis(&MISHAPS));
+            rates.mishaps.extend(basis(&MAINTENANCE_ERRORS));
             rates.note_added(expansion.scenario, key);
         }
         fields.finish()?;
