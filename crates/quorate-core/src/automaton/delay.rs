@@ -43,6 +43,12 @@ impl Delay {
         }
     }
 
+    /// A delay that is uniformly distributed between two times.
+    #[doc(hidden)]
+    pub fn between(low: Nanos, high: Nanos) -> Delay {
+        Delay::Uniform { low, high }
+    }
+
     /// This delay plus a fixed time.
     pub fn plus(self, more: Nanos) -> Delay {
         match self {

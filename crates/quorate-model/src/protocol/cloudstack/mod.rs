@@ -267,10 +267,7 @@ impl<const W: usize> Settings<W> {
             ping: Delay::after(behind, interval),
             investigation: delay("ping.investigation")?,
             health: Delay::after(params.duration("health.check_timeout")?, poll),
-            checks: Delay::Uniform {
-                low: pause.times(gaps),
-                high: (pause + poll).times(gaps),
-            },
+            checks: Delay::between(pause.times(gaps), (pause + poll).times(gaps)),
             recheck: Delay::phase(
                 params.positive_duration("activity.degraded")? + pause.times(gaps),
             ),

@@ -84,10 +84,7 @@ impl Timing {
         let broken_path = BrokenPath::read(ctx, token, consensus, registry)?;
         let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Timing {
-            token_loss: Delay::Uniform {
-                low: token - hold,
-                high: token,
-            },
+            token_loss: Delay::between(token - hold, token),
             consensus: Delay::Fixed(consensus),
             token_retransmit: milliseconds(retransmit_ms),
             link_up_fresh: Delay::Fixed(pong_time),
@@ -285,14 +282,8 @@ pub fn device<const W: usize>(
         // qdevice-net-instance.c, qnet-config.h: the heartbeat interval is 0.8 * timeout. qnetd
         // drops a client after 1.5 intervals of silence. A client that asks too early retries after
         // a quarter of an interval.
-        lost: Delay::Uniform {
-            low: Nanos(timeout.0 / 10 * 8),
-            high: Nanos(timeout.0 / 10 * 16),
-        },
-        dropped: Delay::Uniform {
-            low: Nanos(timeout.0 / 10 * 4),
-            high: Nanos(timeout.0 / 10 * 12),
-        },
+        lost: Delay::between(Nanos(timeout.0 / 10 * 8), Nanos(timeout.0 / 10 * 16)),
+        dropped: Delay::between(Nanos(timeout.0 / 10 * 4), Nanos(timeout.0 / 10 * 12)),
         again: Delay::Fixed(Nanos(timeout.0 / 10 * 2)),
         keeps_active: params.flag("qdevice.keep_active_partition_tie_breaker")?,
         sync: Delay::Fixed(params.positive_duration("qdevice.sync_timeout")?),

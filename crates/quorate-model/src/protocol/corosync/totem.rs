@@ -475,10 +475,7 @@ impl Totem {
 fn after(fixed: crate::automaton::Nanos, delay: Delay) -> Delay {
     match delay {
         Delay::Fixed(value) => Delay::Fixed(fixed + value),
-        Delay::Uniform { low, high } => Delay::Uniform {
-            low: fixed + low,
-            high: fixed + high,
-        },
+        Delay::Uniform { low, high } => Delay::between(fixed + low, fixed + high),
         Delay::Drawn(id) => Delay::FixedThenDrawn(fixed, id),
         Delay::FixedThenDrawn(value, id) => Delay::FixedThenDrawn(fixed + value, id),
     }

@@ -194,10 +194,7 @@ fn loss(ctx: &ProtocolContext<'_>) -> Result<Delay> {
     Ok(if params.flag("net.busy")? {
         Delay::Fixed(interval + ping_timeout)
     } else {
-        Delay::Uniform {
-            low: ping_timeout,
-            high: interval + ping_timeout,
-        }
+        Delay::between(ping_timeout, interval + ping_timeout)
     })
 }
 

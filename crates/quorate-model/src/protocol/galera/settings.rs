@@ -195,10 +195,7 @@ fn silence(ctx: &ProtocolContext<'_>) -> Result<(Delay, Delay)> {
             "evs.suspect_timeout must be longer than evs.keepalive_period: idle nodes would suspect each other",
         ));
     }
-    let idle = Delay::Uniform {
-        low: suspect - keepalive,
-        high: suspect,
-    };
+    let idle = Delay::between(suspect - keepalive, suspect);
     let writing = if params.flag("traffic")? {
         Delay::Fixed(suspect)
     } else {

@@ -66,10 +66,7 @@ impl Settings {
             quorum: quorum(ctx, bricks)?,
             server_quorum: server_quorum(ctx, registry, bricks)?,
             // A ping goes out every T and has T to be answered.
-            ping: (ping > Nanos::ZERO).then(|| Delay::Uniform {
-                low: ping,
-                high: ping.times(2),
-            }),
+            ping: (ping > Nanos::ZERO).then(|| Delay::between(ping, ping.times(2))),
             connect_link: ctx.delay("connect.link", registry)?,
             connect_boot: ctx.delay("connect.boot", registry)?,
             connect_restart: ctx.delay("connect.restart", registry)?,

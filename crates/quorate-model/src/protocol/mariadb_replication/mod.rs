@@ -234,10 +234,7 @@ impl Settings {
         let mut delay = |path: &str| ctx.delay(path, registry);
         Ok(Settings {
             lag: params.duration("lag")?,
-            net_timeout: Delay::Uniform {
-                low: Nanos(net_timeout.0 / 2),
-                high: net_timeout,
-            },
+            net_timeout: Delay::between(Nanos(net_timeout.0 / 2), net_timeout),
             retry,
             give_up: Delay::Fixed(retry.times(RETRY_COUNT - replica::ATTEMPTS_SIMULATED)),
             catch_up: delay("catch_up")?,

@@ -118,10 +118,7 @@ struct Times {
 impl Times {
     /// What is left of a timeout that began again in every round.
     fn rest_of(&self, timeout: Nanos) -> Delay {
-        Delay::Uniform {
-            low: timeout.since(self.round),
-            high: timeout,
-        }
+        Delay::between(timeout.since(self.round), timeout)
     }
 }
 

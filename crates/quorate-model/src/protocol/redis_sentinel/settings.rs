@@ -72,10 +72,7 @@ impl Settings {
                 interval: ping,
                 timeout: ping + after,
             },
-            silent: Delay::Uniform {
-                low: after,
-                high: after + ping + tick,
-            },
+            silent: Delay::between(after, after + ping + tick),
             refused: Delay::after(after, tick),
             pong: Delay::phase(ping),
             tick: Delay::phase(tick),

@@ -132,10 +132,7 @@ impl<const W: usize> Slurm<W> {
             }
         } else if !step.has(self.vars.stale, node) && !step.is_armed(timer) {
             let (timeout, beat) = (self.settings.timeout, self.settings.beat);
-            let delay = Delay::Uniform {
-                low: timeout - beat,
-                high: timeout,
-            };
+            let delay = Delay::between(timeout - beat, timeout);
             step.arm(timer, delay);
         }
     }

@@ -13,10 +13,7 @@ const LATE_REPLIES: f64 = 0.15;
 fn time_to_down(timeout: Nanos, late: bool) -> Delay {
     let third = Nanos(timeout.0 / 3);
     let rounds = 2 + u64::from(late);
-    Delay::Uniform {
-        low: third.times(rounds),
-        high: third.times(rounds + 2),
-    }
+    Delay::between(third.times(rounds), third.times(rounds + 2))
 }
 
 impl<const W: usize> Slurm<W> {
