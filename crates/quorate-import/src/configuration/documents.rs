@@ -1,7 +1,7 @@
 //! Configuration files that exist only as code blocks in Markdown.
 
 use super::file::File;
-use super::intake::{Intake, is_in_etc, label};
+use super::intake::{Intake, is_in_etc};
 use super::source::{Generated, Source};
 use super::syntax::shape::{Shape, extension, is_among, is_command};
 use super::templates::is_of_daemon;
@@ -42,10 +42,7 @@ pub(super) fn read_quoted(intake: &mut Intake<'_>) {
         .filter(|file| seen.insert((file.format.name, file.root.place.source.text.clone())));
     let files = Vec::from_iter(files.take(MAX_FILES + 1));
     if files.len() <= MAX_FILES {
-        intake.assume_about_all(
-            "files-in-document",
-            files.iter().map(|file| label(file.path())).collect(),
-        );
+        intake.assume_about_files("files-in-document", files.iter().map(File::path));
         intake.files.extend(files);
     }
 }

@@ -102,6 +102,16 @@ impl Intake<'_> {
             && !file.root.is_in_container
     }
 
+    /// Records one assumption about the files with these paths, if there are any.
+    pub fn assume_about_files(
+        &mut self,
+        key: &'static str,
+        paths: impl IntoIterator<Item = impl AsRef<str>>,
+    ) {
+        let labels = paths.into_iter().map(|path| label(path.as_ref()));
+        self.assume_about_all(key, labels.collect());
+    }
+
     /// Records one assumption about all of these, if there are any.
     pub fn assume_about_all(&mut self, key: &'static str, names: BTreeSet<String>) {
         if !names.is_empty() {

@@ -2,7 +2,7 @@
 
 use super::edits::{self, Edited, Editor};
 use super::file::File;
-use super::intake::{Intake, is_in_etc, label};
+use super::intake::{Intake, is_in_etc};
 use super::source::file_name;
 use super::syntax::shape::{Shape, is_among};
 use crate::data::import::{placement, system_in};
@@ -107,9 +107,6 @@ pub(super) fn read_samples(intake: &mut Intake<'_>) {
         edits::filled(&Vec::from_iter(source.text.lines()), &source, target, host)
             .filter(is_of_daemon)
     }));
-    intake.assume_about_all(
-        "samples-read",
-        files.iter().map(|file| label(file.path())).collect(),
-    );
+    intake.assume_about_files("samples-read", files.iter().map(File::path));
     intake.files.extend(files);
 }

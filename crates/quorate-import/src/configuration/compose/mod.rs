@@ -67,7 +67,7 @@ pub(super) fn assign(intake: &mut Intake<'_>) {
     let has_merge_tags = (sources.iter())
         .any(|one| one.text.contains(": !reset") || one.text.contains(": !override"));
     let (visible, doubtful) = (mounts.visible, mounts.doubtful);
-    intake.assume_about_all(key, scripts.iter().map(|path| label(path)).collect());
+    intake.assume_about_files(key, &scripts);
     if has_merge_tags {
         intake.assume_about("compose-merge-tags", "`!reset`, `!override`");
     }

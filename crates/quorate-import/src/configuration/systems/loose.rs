@@ -51,10 +51,7 @@ impl Daemon {
         }
         let spare = self.spare(&self.files(intake).unwrap_or_default());
         self.remove(intake, &spare);
-        intake.assume_about_all(
-            "port-twins-left-out",
-            spare.iter().map(|path| label(path)).collect(),
-        );
+        intake.assume_about_files("port-twins-left-out", &spare);
     }
 
     fn remove(&self, intake: &mut Intake<'_>, paths: &BTreeSet<String>) {

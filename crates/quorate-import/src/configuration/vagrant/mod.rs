@@ -222,14 +222,8 @@ impl Vagrant {
 pub(super) fn assign(intake: &mut Intake<'_>, vagrant: &Vagrant) -> Option<(Declared, File)> {
     let mut machines = vagrant.provision(intake.tree).unwrap_or_default();
     for (_, project) in &vagrant.projects {
-        intake.assume_about_all(
-            "vagrant-autostart",
-            project.optional.iter().map(|name| label(name)).collect(),
-        );
-        intake.assume_about_all(
-            "vagrant-address-conflict",
-            project.conflicting.iter().map(|name| label(name)).collect(),
-        );
+        intake.assume_about_files("vagrant-autostart", &project.optional);
+        intake.assume_about_files("vagrant-address-conflict", &project.conflicting);
     }
     let mut written = take_written(intake, &machines);
     written.extend(take_edited(intake, &mut machines));

@@ -2,7 +2,7 @@
 
 use super::container::base_backup;
 use crate::configuration::formats::postgresql::{CLONE, SERVER};
-use crate::configuration::intake::{Intake, is_in_etc, label};
+use crate::configuration::intake::{Intake, is_in_etc};
 use crate::configuration::machines::is_self;
 use crate::configuration::site::File;
 use crate::configuration::source::Source;
@@ -48,7 +48,7 @@ fn anywhere(intake: &Intake<'_>) -> Option<File> {
 }
 
 fn read(script: &Arc<Source>) -> Option<File> {
-    if is_in_etc(&script.path) || contains_any(&script.name(), &OPERATIONS) {
+    if is_in_etc(&script.path) || contains_any(script.name(), &OPERATIONS) {
         return None;
     }
     let makes_standby = |word: &str| {
@@ -95,10 +95,7 @@ pub(super) fn refine(intake: &mut Intake<'_>) {
     if clones.is_empty() && loose == servers.len() && loose < 2 && intake.files.iter().all(is_alone)
     {
         clones.extend(anywhere(intake));
-        intake.assume_about_all(
-            "script-hosts",
-            clones.iter().map(|file| label(file.path())).collect(),
-        );
+        intake.assume_about_files("script-hosts", clones.iter().map(File::path));
     } else if loose > 0 && loose == servers.len() {
         return;
     }
