@@ -92,12 +92,9 @@ impl<const W: usize> Copysets<W> {
             return Err(params.error("copies", message));
         }
         let needed = params.integer("needed", 1, copies as i64)? as usize;
-        let alive = OptionalSet::read(ctx, "alive", ctx.members())?;
-        if !alive.is_given() {
-            return Err(params
-                .error("alive", "`alive` is not set, so no node can hold a replica")
-                .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
-        }
+        let message = "`alive` is not set, so no node can hold a replica";
+        let help = "name the nodes that can hold one, e.g. alive = \"node.up\"";
+        let alive = OptionalSet::read_or_refuse(ctx, "alive", message, help)?;
         let mut shuffle = Shuffle(params.integer("seed", 0, i64::MAX)? as u64);
         let sets = match params.word("placement", &PLACEMENTS)? {
             Placement::Random => {

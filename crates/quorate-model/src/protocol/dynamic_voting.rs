@@ -105,12 +105,9 @@ impl<const W: usize> DynamicVoting<W> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
-        let alive = OptionalSet::read(ctx, "alive", members)?;
-        if !alive.is_given() {
-            return Err(params
-                .error("alive", "`alive` is not set, so no replica can serve")
-                .help("name the nodes that can take part, e.g. alive = \"node.running\""));
-        }
+        let message = "`alive` is not set, so no replica can serve";
+        let help = "name the nodes that can take part, e.g. alive = \"node.running\"";
+        let alive = OptionalSet::read_or_refuse(ctx, "alive", message, help)?;
         Ok(DynamicVoting {
             name: name.to_owned(),
             rule: params.word("rule", &RULES)?,

@@ -25,14 +25,22 @@ impl<const W: usize> OptionalSet<W> {
 
     /// Reads a parameter that has no default; `help` says what to write.
     pub fn required(ctx: &ProtocolContext<'_>, path: &str, help: &str) -> Result<Self> {
+        let message = format!("`{}` needs `{path}`", ctx.name);
+        Self::read_or_refuse(ctx, path, &message, help)
+    }
+
+    /// Like [`required`](Self::required), with another message for a missing value.
+    pub(super) fn read_or_refuse(
+        ctx: &ProtocolContext<'_>,
+        path: &str,
+        message: &str,
+        help: &str,
+    ) -> Result<Self> {
         let set = Self::read(ctx, path, NodeSet::EMPTY)?;
-        match set.is_given() {
-            true => Ok(set),
-            false => Err(ctx
-                .parameters
-                .error(path, format!("`{}` needs `{path}`", ctx.name))
-                .help(help)),
+        if !set.is_given() {
+            return Err(ctx.parameters.error(path, message).help(help));
         }
+        Ok(set)
     }
 
     /// Its value in a state.

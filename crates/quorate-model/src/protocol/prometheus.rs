@@ -119,12 +119,9 @@ impl<const W: usize> Prometheus<W> {
         let params = ctx.parameters;
         let name = ctx.name;
         let targets = ctx.nodes_or("targets", registry.all_nodes(), registry)?;
-        let watches = OptionalSet::read(ctx, "watches", targets)?;
-        if !watches.is_given() {
-            return Err(params
-                .error("watches", "`watches` is not set, so no alert can fire")
-                .help("name what should be up, e.g. watches = \"proc.mariadb.active\""));
-        }
+        let message = "`watches` is not set, so no alert can fire";
+        let help = "name what should be up, e.g. watches = \"proc.mariadb.active\"";
+        let watches = OptionalSet::read_or_refuse(ctx, "watches", message, help)?;
         let evaluation_interval = params.positive_duration("evaluation_interval")?;
         let rounds = params.duration("for")?.0.div_ceil(evaluation_interval.0);
         let scrape_interval = params.positive_duration("scrape_interval")?;

@@ -98,12 +98,9 @@ impl<const W: usize> Resync<W> {
         let params = ctx.parameters;
         let name = ctx.name;
         let members = ctx.members();
-        let alive = OptionalSet::read(ctx, "alive", members)?;
-        if !alive.is_given() {
-            return Err(params
-                .error("alive", "`alive` is not set, so no node can hold a replica")
-                .help("name the nodes that can hold one, e.g. alive = \"node.up\""));
-        }
+        let message = "`alive` is not set, so no node can hold a replica";
+        let help = "name the nodes that can hold one, e.g. alive = \"node.up\"";
+        let alive = OptionalSet::read_or_refuse(ctx, "alive", message, help)?;
         ctx.may_need_operator(registry);
         Ok(Resync {
             name: name.to_owned(),

@@ -81,12 +81,9 @@ impl<const W: usize> Standby<W> {
             let message = format!("{wanted} nodes cannot be active among {}", members.len());
             return Err(params.error("active", message));
         }
-        let alive = OptionalSet::read(ctx, "alive", members)?;
-        if !alive.is_given() {
-            return Err(params
-                .error("alive", "`alive` is not set, so no node can be active")
-                .help("name the nodes that can be active, e.g. alive = \"node.up\""));
-        }
+        let message = "`alive` is not set, so no node can be active";
+        let help = "name the nodes that can be active, e.g. alive = \"node.up\"";
+        let alive = OptionalSet::read_or_refuse(ctx, "alive", message, help)?;
         Ok(Standby {
             name: name.to_owned(),
             members,
