@@ -5,8 +5,8 @@ use super::{
     Check, CheckedParameter, CheckedProtocol, Design, Diagnostic, Error, Progress, settings,
 };
 use crate::render::check::CheckedRange;
-use quorate_analysis::report::grouping::group_entry;
 use quorate_core::automaton::Distribution;
+use quorate_core::grouping::group_entry;
 use quorate_core::scenario::ages::Ages;
 use quorate_core::scenario::document::Value;
 use quorate_core::scenario::range::{Range, UPPER_SCORE};

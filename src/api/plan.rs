@@ -376,10 +376,7 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
         return Some((options.utilisation.unwrap_or(scenario.load.limit), 0));
     }
     // Requests wait for a processor, but what does not fit into memory cannot run.
-    let planned = scenario
-        .services
-        .iter()
-        .find(|service| service.name == goal.service);
+    let planned = scenario.service(&goal.service);
     let needs_memory = planned
         .and_then(|service| service.demand.as_ref())
         .is_some_and(|demand| demand.work.memory > 0.0);

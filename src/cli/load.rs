@@ -137,10 +137,7 @@ fn next(
         Some((_, State::ServiceDown)) => about("explore"),
         Some((row, State::AboveLimit | State::Overloaded | State::TooSlow)) => {
             let service = row.services.first().map(|load| &load.service);
-            let spec = scenario
-                .services
-                .iter()
-                .find(|spec| Some(&spec.name) == service);
+            let spec = service.and_then(|name| scenario.service(name));
             // `plan` takes no target of 0% or 100%.
             let claim = spec
                 .and_then(|spec| spec.claimed)

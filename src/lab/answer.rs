@@ -290,7 +290,7 @@ impl Solver<'_> {
     /// The nodes whose loss after the script stops the service.
     fn fatal_losses(&self, service: &str, runs: &[Timeline]) -> Result<Findings, TaskError> {
         let scenario = self.design.scenario();
-        let spec = scenario.services.iter().find(|spec| spec.name == service);
+        let spec = scenario.service(service);
         // The added fault has no place in a file; errors point to the service instead.
         let origin = &spec.ok_or_else(|| unknown("service", service))?.up_origin;
         let end = self.script.until;

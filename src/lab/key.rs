@@ -6,9 +6,9 @@ use super::answer::{
 use super::exercise::{Ask, Exercise, Task};
 use super::{reply, tell};
 use crate::api::{Estimate, Progress};
-use quorate_analysis::report::grouping::distinct;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::grouping::distinct;
 use quorate_core::scenario::{Files, Scenario};
 use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use serde::Serialize;
@@ -43,10 +43,7 @@ impl Form {
     ) -> Form {
         let yes_no = exercise.yes_no;
         let name = answer::service(ask);
-        let service = scenario
-            .services
-            .iter()
-            .find(|spec| Some(spec.name.as_str()) == name);
+        let service = name.and_then(|name| scenario.service(name));
         let has_read_only = service.is_some_and(|spec| spec.read_only.is_some());
         let can_degrade = service.is_some_and(|spec| spec.success.is_some());
         let nodes: Vec<String> = scenario

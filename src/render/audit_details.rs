@@ -3,10 +3,10 @@
 use super::audit::{AuditReport, Cost, FindingReport, grouped, severity_counts};
 use quorate_analysis::report::document::{Details, Document, headings};
 use quorate_analysis::report::escape::terminal;
-use quorate_analysis::report::grouping::group_entry;
 use quorate_analysis::report::text::layout::first_items;
 use quorate_analysis::report::text::numbers;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
+use quorate_core::grouping::group_entry;
 
 /// Further locations of one finding that are listed; the others are counted.
 const MAX_LOCATIONS: usize = 4;

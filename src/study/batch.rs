@@ -208,10 +208,7 @@ impl Batch<'_> {
             }
             Extra::Tolerance => is_wanted(extra) && scenario.has_nodes,
             Extra::LostWrites => (decides || is_wanted(extra)) && has_software,
-            Extra::Utilisation => {
-                (is_judged || is_wanted(extra))
-                    && scenario.services.iter().any(|spec| spec.demand.is_some())
-            }
+            Extra::Utilisation => (is_judged || is_wanted(extra)) && scenario.has_demand(),
             Extra::FalseFailovers => {
                 is_wanted(extra)
                     && has_software

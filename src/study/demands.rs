@@ -18,10 +18,6 @@ struct PointLoad {
     utilisation: Option<f64>,
 }
 
-fn has_demand(scenario: &Scenario) -> bool {
-    scenario.services.iter().any(|spec| spec.demand.is_some())
-}
-
 impl Batch<'_> {
     /// The table of the `rows` of these points, out of `finished` points.
     pub(crate) fn table(&self, points: &[usize], rows: Vec<Row>, finished: usize) -> SweepTable {
@@ -40,7 +36,7 @@ impl Batch<'_> {
         // Reading every point again is slow, and most sweeps have no demand.
         let is_loaded = |index: &usize| {
             self.scenario(*index)
-                .is_ok_and(|design| has_demand(&design))
+                .is_ok_and(|design| design.has_demand())
         };
         let mut ends = points.first().into_iter().chain(points.last());
         let hides_failures = |row: &Row| row.failures_beyond_downtime().is_some();
@@ -60,7 +56,7 @@ impl Batch<'_> {
     }
 
     fn load_at(&self, index: usize) -> Option<PointLoad> {
-        let scenario = self.scenario(index).ok().filter(has_demand)?;
+        let scenario = self.scenario(index).ok().filter(Scenario::has_demand)?;
         let query = Query {
             most: 0,
             how: Loss::AtOnce,

@@ -67,7 +67,7 @@ pub(super) fn add_experiments(
             .has(Extra::Tolerance)
             .then(|| run.tolerance(name, design, stop).ok()?)
             .flatten();
-        let index = scenario.services.iter().position(|spec| spec.name == *name);
+        let index = scenario.service_index(name);
         let at_once = tolerance.as_ref().map(|losses| losses.at_once as f64);
         let in_sequence = tolerance.as_ref().map(|losses| losses.in_sequence as f64);
         let false_per_year = index.and_then(|index| *false_failovers.get(index)?);

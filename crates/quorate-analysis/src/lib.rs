@@ -5,7 +5,7 @@
 pub mod analysis;
 pub mod report;
 
-use quorate_core::{automaton, data, diagnostic, scenario, sort};
+use quorate_core::{automaton, data, diagnostic, grouping, scenario, sort};
 use quorate_engine::{engine, estimate};
 #[cfg(feature = "history")]
 use quorate_history::history;

@@ -14,6 +14,7 @@ use quorate_analysis::report::causes::main_cause;
 use quorate_analysis::report::text::summary;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
+use quorate_core::grouping::push_new;
 use quorate_core::scenario::{ComponentKind, Scenario};
 use quorate_runner::runner::causes::UNKNOWN;
 use quorate_runner::runner::evaluator;
@@ -165,9 +166,7 @@ fn omitted(scenario: &Scenario, assumed: &Assumed) -> Vec<String> {
         }
     }
     for entry in Assumed::of(&independent, Basis::Central).not_modelled {
-        if !codes.contains(&entry.code) {
-            codes.push(entry.code);
-        }
+        push_new(&mut codes, entry.code);
     }
     if scenario.nodes.len() == 1 && scenario.profile.is_none() {
         let of_clusters = [

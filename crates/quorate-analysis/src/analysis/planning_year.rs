@@ -40,6 +40,5 @@ pub fn surge(scenario: &Scenario) -> f64 {
 
 /// The utilisation limit, if the scenario states one. It is then a target, with all nodes up.
 pub fn stated_limit(scenario: &Scenario) -> Option<f64> {
-    let has_demand = scenario.services.iter().any(|spec| spec.demand.is_some());
-    (has_demand && scenario.traffic.states_limit).then_some(scenario.load.limit)
+    (scenario.has_demand() && scenario.traffic.states_limit).then_some(scenario.load.limit)
 }

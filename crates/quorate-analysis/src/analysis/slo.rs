@@ -46,7 +46,7 @@ pub struct Query<'a> {
 
 /// The availability target of a service, or else the availability that it claims.
 fn own_target(scenario: &Scenario, service: &str) -> Option<f64> {
-    let spec = scenario.services.iter().find(|spec| spec.name == service)?;
+    let spec = scenario.service(service)?;
     scenario.targets.get(service).copied().or(spec.claimed)
 }
 

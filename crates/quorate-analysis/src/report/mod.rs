@@ -9,7 +9,7 @@ pub mod document;
 pub mod escape;
 pub mod failovers;
 pub mod files;
-pub mod grouping;
+mod grouping;
 pub mod page;
 #[cfg(feature = "pictures")]
 pub mod pictures;

@@ -2,6 +2,7 @@
 
 use super::{Assumed, DESIGNS, readable};
 use crate::diagnostic::Diagnostic;
+use crate::grouping::group_entry;
 use std::collections::HashMap;
 
 /// With more variants of one entry than this, the first and the last stand for all.
@@ -27,11 +28,7 @@ pub(super) fn lists(
             if index == subjects.len() {
                 subjects.push(Vec::new());
             }
-            let variants = &mut subjects[index];
-            match variants.iter_mut().find(|(variant, _)| *variant == entry) {
-                Some((_, names)) => names.push(design),
-                None => variants.push((entry, vec![design])),
-            }
+            group_entry(&mut subjects[index], entry).push(design);
         }
     }
     let entry = |(entry, names): &Variant<'_>| match names.len() >= designs.len() {

@@ -46,10 +46,7 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         .iter()
         .any(|error| error.probability > 0.0)
         || rounds().any(|task| task.wrong_node > 0.0);
-    let has_demand = scenario
-        .services
-        .iter()
-        .any(|service| service.demand.is_some());
+    let has_demand = scenario.has_demand();
     let demands = || scenario.behaviours().map(|(_, demand)| demand);
     let has_retries = demands().any(|demand| demand.clients.retry.attempts > 1);
     let has_cold_caches = demands().any(|demand| demand.tiers().any(|tier| tier.cold.is_some()));

@@ -77,7 +77,7 @@ fn context(
         zones => zones.len(),
         manages_vms => (scenario.vms.groups.iter()).any(|vms| vms.manager() == Some(&protocol.name)),
         on_paths => scenario.is_on_paths(protocol),
-        has_demand => scenario.services.iter().any(|service| service.demand.is_some()),
+        has_demand => scenario.has_demand(),
         ..facts::of(scenario, protocol)
     }
 }

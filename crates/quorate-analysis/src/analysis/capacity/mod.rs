@@ -17,6 +17,7 @@ use crate::engine::loss::Loss;
 use crate::experiment::capacity_losses::Trial;
 use crate::experiment::error::AnalysisError;
 use crate::experiment::lost::Lost;
+use crate::grouping::push_new;
 use crate::runner::RunError;
 use crate::runner::inventory::Inventory;
 use crate::scenario::Scenario;
@@ -217,9 +218,7 @@ impl Planning<'_> {
         let ended = diagnostics.drain(..usize::from(plan.unmet_from_days.is_some()));
         plan.diagnostics = ended.chain(cautions::of_plan(&plan)).collect();
         for diagnostic in diagnostics {
-            if !plan.diagnostics.contains(&diagnostic) {
-                plan.diagnostics.push(diagnostic);
-            }
+            push_new(&mut plan.diagnostics, diagnostic);
         }
         Ok(plan)
     }

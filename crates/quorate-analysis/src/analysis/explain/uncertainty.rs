@@ -105,7 +105,7 @@ impl Query<'_> {
         progress: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
         let (scenario, service) = (self.design.0, &explanation.service.clone());
-        let spec = scenario.services.iter().find(|spec| spec.name == *service);
+        let spec = scenario.service(service);
         let given = self.target.map(|target| (target, TargetSource::Option));
         let given = given.or_else(|| Some((spec?.claimed?, TargetSource::Claimed)));
         let Some(forecasts) = DesignForecast::in_record(record, service) else {

@@ -23,7 +23,7 @@ pub(super) fn list(
         let before = checks.len();
         checks.extend(targets(design, spec, query.target));
         if let Some(baseline) = baseline {
-            match find(baseline, &spec.name) {
+            match baseline.service(&spec.name) {
                 Some(old) => {
                     checks.extend(regressions(design, spec, old));
                     notes.extend(changes((design, spec), (baseline, old), query));
@@ -36,7 +36,7 @@ pub(super) fn list(
         }
     }
     let old = baseline.iter().flat_map(|design| &design.services);
-    let gone = (old.filter(is_selected)).filter(|old| find(design, &old.name).is_none());
+    let gone = (old.filter(is_selected)).filter(|old| design.service(&old.name).is_none());
     checks.extend(gone.map(|old| GateCheck {
         verdict: GateVerdict::Fail,
         ..GateCheck::new(&old.name, GateCheckKind::Presence, measure(old))
@@ -138,10 +138,6 @@ pub(super) fn less_protected(
         Diagnostic::warning("gate-recovery-worse").value("data", &old.data)
     };
     before.iter().filter(is_worse).map(warning).collect()
-}
-
-pub(super) fn find<'a>(scenario: &'a Scenario, service: &str) -> Option<&'a ServiceSpec> {
-    scenario.services.iter().find(|spec| spec.name == service)
 }
 
 /// What an availability target is a share of, as in `slo`.

@@ -1,6 +1,6 @@
 //! The design under test and its baseline: their plausible cases, and whether they differ at all.
 
-use super::checks::{adopt_objectives, find};
+use super::checks::adopt_objectives;
 use super::result::{GateCheck, GateMeasure};
 use crate::experiment::inspect;
 use crate::runner::RunError;
@@ -46,7 +46,7 @@ impl<'a> Designs<'a> {
 
     /// Whether a check needs the requests of a demand, which only simulation follows.
     pub fn needs_load(&self, check: &GateCheck) -> bool {
-        let spec = find(self.all[0].0, &check.service);
+        let spec = self.all[0].0.service(&check.service);
         check.measure != GateMeasure::Time && spec.is_some_and(|spec| spec.demand.is_some())
     }
 

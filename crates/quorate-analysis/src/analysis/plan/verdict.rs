@@ -9,6 +9,7 @@ use crate::analysis::objective;
 use crate::analysis::uncertain::TargetForecast;
 use crate::diagnostic::Diagnostic;
 use crate::estimate::{Estimate, encloses_p99, sample_quantile};
+use crate::grouping::push_new;
 use crate::runner::disaster::{self, Objective};
 use crate::runner::target::TargetStatus;
 use crate::runner::{RunOutcome, failover};
@@ -81,9 +82,7 @@ impl TargetChecker<'_> {
             .iter()
             .flat_map(|judgement| &judgement.diagnostics)
         {
-            if !diagnostics.contains(warning) {
-                diagnostics.push(warning.clone());
-            }
+            push_new(&mut diagnostics, warning.clone());
         }
         let mut measured = Measured {
             unavailability: service.unavailability,

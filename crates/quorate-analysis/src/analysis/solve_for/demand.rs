@@ -21,7 +21,7 @@ pub struct HighestDemand {
 
 impl HighestDemand {
     pub(super) fn of(scenario: &Scenario, service: &str, factor: f64) -> Option<HighestDemand> {
-        let spec = scenario.services.iter().find(|spec| spec.name == service)?;
+        let spec = scenario.service(service)?;
         let requests_per_s = spec.demand.as_ref()?.rate_per_s * factor;
         let growth = scenario.traffic.growth.filter(|growth| *growth > 1.0);
         let years = |growth| scenario.traffic.after.years() + libm::log(factor) / libm::log(growth);

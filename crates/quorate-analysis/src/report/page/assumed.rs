@@ -4,7 +4,7 @@ use super::sheet::{Cell, List, Sheet, Table, Words};
 use super::uncertain::{input_name, input_value};
 use crate::analysis::assumptions::{Assumed, DESIGNS, readable};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::grouping::group_entry;
+use crate::grouping::group_entry;
 use crate::report::text::assumptions::{effects, grouped};
 use crate::report::text::layout::if_any;
 use serde_json::{Value, json};

@@ -3,8 +3,8 @@
 use crate::analysis::assumptions::Assumed;
 use crate::diagnostic::Language;
 use crate::estimate::Estimate;
+use crate::grouping::distinct;
 use crate::report::files::sweep::Row;
-use crate::report::grouping::distinct;
 use crate::report::pictures::plot::{
     Caption, Chart, Heat, LinePoint, Lines, Runs, ServiceLine, Swept, confidence_interval,
 };

@@ -2,9 +2,9 @@
 
 use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::diagnostic::{Diagnostic, Wording, message};
+use crate::grouping::{distinct, group_entry};
 use crate::report::document::{Details, Document};
 use crate::report::escape;
-use crate::report::grouping::{distinct, group_entry};
 use serde_json::Value;
 use std::fmt;
 

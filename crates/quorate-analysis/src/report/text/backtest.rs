@@ -4,9 +4,9 @@ use crate::analysis::backtest::{
     Backtest, BacktestMethod, BacktestOutage, BacktestRun, BacktestVerdict,
 };
 use crate::diagnostic::{Diagnostic, message};
+use crate::grouping::distinct;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
-use crate::report::grouping::distinct;
 use crate::report::text::numbers::grouped;
 
 /// The names that fit in a table cell.

@@ -8,10 +8,10 @@ use crate::analysis::claims::{About, Answer, Fact, Measured, Nearest, Truth, Ver
 use crate::diagnostic::{Diagnostic, Language};
 use crate::estimate::Estimate;
 use crate::experiment::replay::Timeline;
+use crate::grouping::distinct;
 use crate::report::escape::csv_cell;
 use crate::report::files::csv::Rows;
 use crate::report::files::json::Settings;
-use crate::report::grouping::distinct;
 use crate::runner::outcome::SCHEMA;
 use crate::scenario::claims::Binding;
 use reasons::{because, condition, decided_by};

@@ -9,9 +9,9 @@ use crate::analysis::gate::result::{
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Severity, Wording, message};
 use crate::estimate::Estimate;
+use crate::grouping::distinct;
 use crate::report::document::{Details, Document};
 use crate::report::files::junit::{self, Case, Outcome};
-use crate::report::grouping::distinct;
 use crate::report::text::layout::{NONE, identifier};
 use crate::report::text::numbers::{self, trimmed_percent};
 use crate::report::text::target::Meaning;

@@ -4,8 +4,8 @@ use crate::analysis::explore::harm::{
     FaultCoverage, FullExploration, HarmFinding, HarmKind, HarmSearch,
 };
 use crate::diagnostic::{Diagnostic, message};
+use crate::grouping::distinct;
 use crate::report::document::{Details, Document, plain_text};
-use crate::report::grouping::distinct;
 use std::fmt;
 
 /// One finding, whose subjects have these display names.

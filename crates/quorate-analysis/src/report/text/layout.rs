@@ -2,7 +2,7 @@
 
 pub use crate::diagnostic::wrap::{WIDTH, display_width, wrapped};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::grouping::distinct;
+use crate::grouping::distinct;
 use crate::runner::RunOutcome;
 
 /// The cell of a figure that does not exist.

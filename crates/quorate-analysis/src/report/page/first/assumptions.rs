@@ -4,7 +4,7 @@ use super::Composer;
 use super::designs::Designs;
 use crate::analysis::assumptions::{Assumed, readable};
 use crate::diagnostic::{Diagnostic, message};
-use crate::report::grouping::{find_or_push, group_entry};
+use crate::grouping::{group_entry, push_new};
 use crate::report::page::assumed;
 use crate::report::page::saved::{Body, Header};
 use crate::report::page::sheet::{Sheet, Words, money, quoted};
@@ -214,7 +214,7 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
     let mut groups: Vec<(Diagnostic, Vec<String>)> = Vec::new();
     for nodes in &design.nodes {
         let text = rates(nodes.mtbf_s, nodes.mttr_s, words);
-        find_or_push(group_entry(&mut groups, text), quoted(&nodes.group));
+        push_new(group_entry(&mut groups, text), quoted(&nodes.group));
     }
     let is_uniform = groups.len() == 1;
     let parts = groups.into_iter().map(|(text, names)| match is_uniform {

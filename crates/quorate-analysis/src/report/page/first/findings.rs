@@ -3,8 +3,8 @@
 use super::Composer;
 use super::designs::Designs;
 use crate::diagnostic::message;
+use crate::grouping::group_entry;
 use crate::report::causes;
-use crate::report::grouping::group_entry;
 use crate::report::page::commands::advise_command;
 use crate::report::page::saved::Body;
 use crate::report::page::sheet::{Cell, List, Sheet, Tone, quoted};

@@ -15,7 +15,7 @@ use super::saved::Header;
 use super::sheet::{Diagram, Sheet, Tone, Words, quoted};
 use crate::data::words::Text;
 use crate::diagnostic::{Diagnostic, Severity, message};
-use crate::report::grouping::{find_or_push, group_entry};
+use crate::grouping::{group_entry, push_new};
 use crate::report::text::decision::name;
 use crate::runner::description::Description;
 use crate::scenario::advice::Costs;
@@ -229,7 +229,7 @@ impl<'a> Composer<'a> {
                 None => result.warnings.clone(),
             };
             for text in texts {
-                find_or_push(group_entry(&mut remarks, text), name.clone());
+                push_new(group_entry(&mut remarks, text), name.clone());
             }
         }
         let designs = self.results.designs();
@@ -261,7 +261,7 @@ impl<'a> Composer<'a> {
                 None => note.is_about_input(),
             };
         for warning in self.remarks(Remarks::Warnings, &is_in_no_summary) {
-            find_or_push(&mut all, warning);
+            push_new(&mut all, warning);
         }
         if all.len() > MAX_CAUTIONS {
             let more = message("report-more-warnings").value("count", all.len() - MAX_CAUTIONS + 1);

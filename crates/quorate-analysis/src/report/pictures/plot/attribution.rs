@@ -14,7 +14,7 @@ use super::rows::Rows;
 use super::scene::{Label, Scene};
 use crate::diagnostic::Language;
 use crate::estimate::FEWEST;
-use crate::report::grouping::distinct;
+use crate::grouping::distinct;
 use crate::sort::Sort;
 
 /// One cause and the downtime it is charged with.

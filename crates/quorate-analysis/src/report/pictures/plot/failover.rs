@@ -10,8 +10,8 @@ use super::step_panels::{Curve, Panel, QUANTILES, StepPanels, time_cell};
 use super::style::Style;
 use crate::diagnostic::Language;
 use crate::estimate::{FEWEST, supports};
+use crate::grouping::distinct;
 use crate::report::failovers::Failovers;
-use crate::report::grouping::distinct;
 use crate::report::text::numbers::grouped;
 use crate::sort::Sort;
 

@@ -7,7 +7,7 @@ use super::names;
 use super::palette::{FAINT_GRID, PAPER};
 use super::scene::{Label, MARGIN, Scene};
 use super::style::Style;
-use crate::report::grouping::distinct;
+use crate::grouping::distinct;
 use crate::sort::Sort;
 
 /// Widest name in pixels before it is shortened: about 28 ordinary characters.

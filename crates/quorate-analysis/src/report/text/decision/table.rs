@@ -10,7 +10,7 @@ use crate::analysis::decision::{
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::grouping::distinct;
+use crate::grouping::distinct;
 use crate::report::text::disaster;
 use crate::report::text::forecast::{self, Spread};
 use crate::report::text::layout::{NONE, listed};

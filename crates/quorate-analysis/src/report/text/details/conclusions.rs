@@ -2,9 +2,9 @@
 
 use crate::automaton::Nanos;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
+use crate::grouping::distinct;
 use crate::report::causes;
 use crate::report::document::Document;
-use crate::report::grouping::distinct;
 use crate::report::ranking::{ClaimStatus, Experienced};
 use crate::report::text::comparison::{Comparison, is_claim};
 use crate::report::text::decision::sentences;

@@ -5,9 +5,9 @@ use crate::analysis::explore::Exploration;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{DeadEnd, Survival};
+use crate::grouping::group_entry;
 use crate::model::measure::Condition;
 use crate::report::document::{Cell, Details, Document, cells, headings};
-use crate::report::grouping::group_entry;
 use crate::report::text::explore::{late_losses, select, sets};
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -2,8 +2,8 @@
 
 use super::{labelled_services, row_label};
 use crate::diagnostic::{Diagnostic, message};
+use crate::grouping::group_entry;
 use crate::report::document::{Cell, Document, cells, headings};
-use crate::report::grouping::group_entry;
 use crate::report::text::load::latency;
 use crate::report::text::numbers::{self, intervals};
 use crate::runner::RunOutcome;
