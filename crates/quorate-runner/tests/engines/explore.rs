@@ -410,6 +410,28 @@ fn a_split_brain_is_a_dead_end_until_somebody_discards_one_half() {
     assert_eq!(found[0].protocol.as_deref(), Some("disk"), "{found:?}");
 }
 
+#[test]
+fn the_script_of_an_isolated_host_leaves_its_vms_with_it() {
+    let text = r#"
+schema = 1
+name = "lab"
+process.corosync.on = "n"
+process.pacemaker = { on = "n", after = ["corosync"] }
+protocol.corosync = { kind = "corosync", on = "n", quorum.two_node = true }
+protocol.disk = { kind = "drbd", on = "n", primary = "pacemaker.web" }
+protocol.pacemaker = { kind = "pacemaker", on = "n", stonith_enabled = false, resource.web.monitor = "60s" }
+node = [{ name = "n", count = 2, failure = "1000h", repair = "10h" }, { name = "vm", count = 2, hosts = "n" }]
+service.data.up = "any(pacemaker.web & disk.writable - disk.stale)"
+"#;
+    let progress = Nobody(AtomicBool::new(false));
+    let ends = explore::dead_ends(&scenario(text), &NoFiles, &progress).expect("a search");
+    let script = &ends[0].script;
+    assert!(
+        script.contains(r#"groups = [["n1"], ["n2", "clients"]]"#),
+        "{script}"
+    );
+}
+
 /// Stops the search after a few losses.
 struct Impatient(AtomicBool, u64);
 

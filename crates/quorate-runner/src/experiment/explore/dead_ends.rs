@@ -295,7 +295,8 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<Trial<W>> {
         nodes.collect()
     };
     let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
-    let all_names = Vec::from_iter(scenario.nodes.iter().map(|node| node.name.as_str()));
+    // A VM that a partition names stays on that side, instead of following its host.
+    let all_names = names(&Vec::from_iter(0..scenario.machines()));
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
         let batches = nodes.chunks(at_a_time);
         let mut steps = Vec::from_iter(batches.map(|batch| {
