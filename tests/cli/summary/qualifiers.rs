@@ -87,3 +87,14 @@ fn an_invalid_answer_is_refused_in_the_language_of_the_exercise() {
         1,
     );
 }
+
+#[test]
+fn busy_hours_from_midnight_to_midnight_cover_the_day_or_are_refused() {
+    let web = file("busy-hours", WEB);
+    for (from, to, times) in [(24, 0, 1), (9, 9, 1), (0, 24, 0), (24, 6, 0)] {
+        let day = format!(
+            "--set=load.day={{ shape = 'hours', peak = 1, from = '{from}h', to = '{to}h' }}"
+        );
+        assert_says(&["check", &web, &day], "at different times", times);
+    }
+}

@@ -166,7 +166,8 @@ fn wave(hour: usize, at: f64, peak: f64) -> f64 {
 }
 
 fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
-    if from.fract() != 0.0 || to.fract() != 0.0 || from == to {
+    let is_empty = from == to || from - to == HOURS as f64;
+    if from.fract() != 0.0 || to.fract() != 0.0 || is_empty {
         let message = "busy hours must start and end on the hour, at different times";
         return Err(ScenarioError::at(&origin.origin, message, "invalid hours"));
     }
