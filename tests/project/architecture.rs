@@ -306,7 +306,7 @@ fn no_protocol_is_known_by_name() {
 }
 
 /// Layers that decide when something happens.
-const TIMING: [&str; 4] = ["automaton", "world", "protocol", "model"];
+const TIMING: [&str; 5] = ["automaton", "scenario", "world", "protocol", "model"];
 /// What the C library computes, in the last digit differently on each platform.
 const OF_THE_PLATFORM: [&str; 10] = [
     ".ln()",

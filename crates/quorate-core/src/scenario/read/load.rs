@@ -161,7 +161,7 @@ fn shape(item: &Item) -> Result<Vec<f64>> {
 /// The mean over one hour of `1 + (peak - 1) cos(2 pi (t - at) / 24 h)`.
 fn wave(hour: usize, at: f64, peak: f64) -> f64 {
     let angle = |time: f64| std::f64::consts::TAU * (time - at) / HOURS as f64;
-    let integral = |time: f64| angle(time).sin() * HOURS as f64 / std::f64::consts::TAU;
+    let integral = |time: f64| libm::sin(angle(time)) * HOURS as f64 / std::f64::consts::TAU;
     1.0 + (peak - 1.0) * (integral(hour as f64 + 1.0) - integral(hour as f64))
 }
 
