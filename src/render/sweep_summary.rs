@@ -412,7 +412,7 @@ fn table(shown: &Shown, unbeaten: &[bool], sample: &Row) -> SummaryTable {
     let layouts = result_layouts(shown, unbeaten, sample);
 
     // Take the widest layout that fits, with full or short paths. If none does, drop paths.
-    let paths = [false, true].map(|is_short| path_columns(scores, chosen, is_short));
+    let paths = [false, true].map(|is_short| path_columns(shown, is_short));
     let [full_paths, short_paths] = &paths;
     let rows = |paths: &[Column], results: &[Column]| {
         let columns = [std::slice::from_ref(&point), paths, &fixed, results].concat();
@@ -481,7 +481,8 @@ fn interval(measure: Measure, value: &Estimate, language: Language) -> String {
 }
 
 /// A column for each varied path. `is_short` keeps only the ends of paths.
-fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Column> {
+fn path_columns(shown: &Shown, is_short: bool) -> Vec<Column> {
+    let (scores, chosen, language) = (shown.scores, shown.chosen, shown.summary.language());
     let paths = scores.space.columns.paths();
     let values = |&index: &usize| (scores.space.values)(scores.settings[index].point);
     let points: Vec<Vec<String>> = chosen.iter().map(values).collect();
@@ -492,15 +493,15 @@ fn path_columns(scores: &Scores<'_>, chosen: &[usize], is_short: bool) -> Vec<Co
         let is_file = [SCENARIO, PROFILE, FAULTS].contains(&path.as_str());
         let by_name = is_file && count(&mut whole().map(file_name)) == count(&mut whole());
         let values = || whole().map(|value| if by_name { file_name(value) } else { value });
-        let shown = distinct_labels(&Vec::from_iter(BTreeSet::from_iter(values())));
+        let labels = distinct_labels(&Vec::from_iter(BTreeSet::from_iter(values())));
         let title = if is_short {
             unique_end(path, paths)
         } else {
             path
         };
         let cells = values().map(|value| match settings::ends(value) {
-            Some(ends) => ends.join(" to "),
-            None => shown[value].clone(),
+            Some([low, high]) => numbers::range(low, high, language),
+            None => labels[value].clone(),
         });
         [title.to_owned()].into_iter().chain(cells).collect()
     };

@@ -98,3 +98,19 @@ fn busy_hours_from_midnight_to_midnight_cover_the_day_or_are_refused() {
         assert_says(&["check", &web, &day], "at different times", times);
     }
 }
+
+#[test]
+fn a_swept_range_is_written_in_the_chosen_language() {
+    let web = file(
+        "swept-range",
+        "schema = 1\nname = 'web'\nnode = [{ name = 'web', mtbf = '1y', mttr = '8h' }]\nservice.api.up = 'any(node.up)'",
+    );
+    let ranges = "--set=node.web.mttr={ between = ['1h', '2h'] },{ between = ['4h', '8h'] }";
+    for (language, range) in [("--lang=en", "4h to 8h"), ("--lang=ko", "4h~8h")] {
+        assert_says(
+            &["sweep", &web, ranges, language, "--format=human"],
+            range,
+            1,
+        );
+    }
+}
