@@ -183,7 +183,7 @@ pub mod solve {
     }
     pub mod stop {
         pub use quorate_engine::engine::solve::stop::{
-            NEVER_CANCELLED, NEVER_CANCELLED as NOBODY, Stopped, heed,
+            NEVER_CANCELLED, NEVER_CANCELLED as NOBODY, Stopped, check_cancelled as heed,
         };
     }
     pub mod transient {

@@ -184,7 +184,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
     #[doc(hidden)]
     pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
-        self.watchdog.heed(stop);
+        self.watchdog.set_cancellation(stop);
         self
     }
 

@@ -62,7 +62,7 @@ impl<'s> Watchdog<'s> {
     }
 
     /// Sets the cancellation flag.
-    pub fn heed(&mut self, stop: &'s AtomicBool) {
+    pub fn set_cancellation(&mut self, stop: &'s AtomicBool) {
         self.stop = Some(stop);
     }
 
@@ -188,7 +188,7 @@ mod tests {
     fn cancellation_takes_effect_at_the_next_check() {
         let stop = AtomicBool::new(true);
         let mut watchdog = Watchdog::new(2, u64::MAX);
-        watchdog.heed(&stop);
+        watchdog.set_cancellation(&stop);
         let (events, halted) = feed(&mut watchdog, (0..10_000).map(|i| i * 1_000_000_000));
         assert_eq!((events, halted), (CHECK_INTERVAL + 1, Err(Halt::Stopped)));
     }

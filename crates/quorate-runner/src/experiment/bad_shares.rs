@@ -3,7 +3,7 @@
 use crate::automaton::Nanos;
 use crate::engine::record::ReplicationRecord;
 use crate::engine::simulate::Simulator;
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::model::{Model, build, with_width};
 use crate::runner::incidents::demand_of;
 use crate::runner::pool::Pool;
@@ -76,7 +76,7 @@ impl ShareSampler<'_> {
         let stop = self.counter.observer.stop();
         let pool = Pool::new(|| self.config.simulator(&model, stop));
         let run = |simulator: &mut Simulator<'_, W>, number: u64| {
-            heed(stop)?;
+            check_cancelled(stop)?;
             let record = (simulator.replicate(number))
                 .map_err(|error| RunError::of_replication(number, error))?;
             let row = self

@@ -3,7 +3,7 @@
 use crate::automaton::{Alike, Node, NodeSet, State};
 use crate::engine::budget;
 use crate::engine::loss::{self, Loss};
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::experiment::choices::{self, binomial};
 use crate::experiment::loss_scope;
 use crate::experiment::lost::Lost;
@@ -106,7 +106,7 @@ struct LossSimulator<'a, const W: usize> {
 impl<const W: usize> LossSimulator<'_, W> {
     fn state(&self, lost: &[usize]) -> Result<(State<W>, u64), RunError> {
         // One loss takes fewer events than the event loop's polling interval.
-        heed(self.stop)?;
+        check_cancelled(self.stop)?;
         loss::after_with_work(
             &self.model,
             NodeSet::of_indices(lost),

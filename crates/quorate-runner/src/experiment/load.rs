@@ -16,7 +16,7 @@ use crate::engine::load::latency::{Percentiles, Route};
 use crate::engine::load::recovery::{self, Recovery};
 use crate::engine::load::steady::{Network, Steady};
 use crate::engine::loss::{self, Loss};
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::experiment::choices::{self, binomial};
 use crate::experiment::load_latency::{LatencyAfterLoss, Worst};
 use crate::experiment::lost::Lost;
@@ -349,7 +349,7 @@ impl<const W: usize> Context<'_, W> {
     /// The load after one choice, and the work that it took.
     fn after(&self, lost: NodeSet<W>) -> Result<(LossLoad, u64), RunError> {
         // One loss takes fewer events than the event loop's polling interval, so check here.
-        heed(self.stop)?;
+        check_cancelled(self.stop)?;
         let (how, seed) = (self.query.how, self.query.seed);
         let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
             .map_err(|error| RunError::of_replication(0, error))?;

@@ -4,7 +4,7 @@
 use crate::diagnostic::Diagnostic;
 use crate::engine::event_loop::EventLoop;
 use crate::engine::replay::Plan;
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::experiment::trajectory;
 pub use crate::experiment::trajectory::{Course, is_served};
 use crate::model::{Model, build, with_width};
@@ -232,7 +232,7 @@ impl Task<'_> {
         plan: &Plan<W>,
         replication: u64,
     ) -> Result<Course, RunError> {
-        heed(self.stop)?;
+        check_cancelled(self.stop)?;
         Ok(trajectory::play(event_loop, plan, self.seed, replication)?.swap_remove(0))
     }
 }

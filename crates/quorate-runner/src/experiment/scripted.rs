@@ -4,7 +4,7 @@
 use super::trajectory::{self, is_served};
 use crate::engine::event_loop::EventLoop;
 use crate::engine::replay::Plan;
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::estimate::{Estimate, Moments, mean, proportion, sample_quantile};
 use crate::model::{build, with_width};
 use crate::runner::{ProgressObserver, RunConfig, RunError};
@@ -59,7 +59,7 @@ fn run_with_width<const W: usize>(
     let mut seen = vec![(Moments::new(), Vec::new(), 0); model.services().len()];
     let mut events = 0;
     for replication in 0..config.replications {
-        heed(progress.stop())?;
+        check_cancelled(progress.stop())?;
         let trajectories = trajectory::play(&mut event_loop, &plan, config.seed, replication)?;
         events += event_loop.events();
         for (trajectory, (interruptions, recoveries, served)) in trajectories.iter().zip(&mut seen)

@@ -7,7 +7,7 @@ use super::RunConfig;
 use super::outcome::YearOutcome;
 use crate::automaton::Nanos;
 use crate::engine::solve::stationary::SteadyState;
-use crate::engine::solve::stop::{Stopped, heed};
+use crate::engine::solve::stop::{Stopped, check_cancelled};
 use crate::engine::solve::year::DownTime;
 use crate::engine::solve::{Chain, transient};
 use crate::sort::sort_numbers;
@@ -38,7 +38,7 @@ pub fn solved(
         return Ok(None);
     };
     let exceeded_with = |probability| {
-        heed(stop)?;
+        check_cancelled(stop)?;
         Ok(down.exceeded_with(probability))
     };
     let is_exact = chain.approximations.is_empty() && !chain.clocks.contains(&true);

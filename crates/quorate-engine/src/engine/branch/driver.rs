@@ -47,7 +47,7 @@ pub enum Overflow {
          the last was drawn by `{0}`"
     )]
     Alternatives(String, usize),
-    /// The search was cancelled (see [`SuccessorGenerator::heed`]) or exhausted its work budget.
+    /// The search was cancelled (see [`SuccessorGenerator::set_cancellation`]) or exhausted its work budget.
     #[error("stopped before all alternatives were listed")]
     Stopped,
 }
@@ -380,9 +380,15 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
     }
 
     /// Sets the cancellation flag and the memory limit for the successors of one cause.
-    pub fn heed(&mut self, stop: &'m AtomicBool, max_bytes: usize) {
+    #[doc(hidden)]
+    pub fn set_cancellation(&mut self, stop: &'m AtomicBool, max_bytes: usize) {
         self.stop = Some(stop);
         self.max_bytes = max_bytes;
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heed(&mut self, stop: &'m AtomicBool, max_bytes: usize) {
+        self.set_cancellation(stop, max_bytes);
     }
 
     /// Sets the memory limit for the successors of one cause.

@@ -184,9 +184,15 @@ impl<'m, const W: usize> Explorer<'m, W> {
     }
 
     /// Sets the cancellation flag, which ends a search with [`ExploreError::Interrupted`].
-    pub fn heed(&mut self, stop: &'m AtomicBool) {
+    #[doc(hidden)]
+    pub fn set_cancellation(&mut self, stop: &'m AtomicBool) {
         self.watchdog = Watchdog(Some(stop));
-        self.generator.heed(stop, usize::MAX);
+        self.generator.set_cancellation(stop, usize::MAX);
+    }
+
+    #[doc(hidden)] // The released name.
+    pub fn heed(&mut self, stop: &'m AtomicBool) {
+        self.set_cancellation(stop);
     }
 
     /// Allows `work` more units of the [budget](crate::engine::budget), after which a search ends

@@ -72,7 +72,7 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
     /// Sets the cancellation flag, which ends a replication with [`SimulationError::Stopped`].
     #[must_use]
     pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
-        self.simulator.trajectory.watchdog.heed(stop);
+        self.simulator.trajectory.watchdog.set_cancellation(stop);
         self
     }
 

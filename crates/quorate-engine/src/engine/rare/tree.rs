@@ -191,7 +191,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
     /// Sets the cancellation flag.
     #[doc(hidden)]
     pub fn cancellable(mut self, stop: &'m AtomicBool) -> Self {
-        self.watchdog.heed(stop);
+        self.watchdog.set_cancellation(stop);
         self
     }
 

@@ -8,7 +8,7 @@
 //! Reference: Stewart, *Introduction to the Numerical Solution of Markov Chains* (1994), chapter 3.
 
 use super::chain::Chain;
-use super::stop::{Stopped, heed};
+use super::stop::{Stopped, check_cancelled};
 use crate::automaton::{State, Timer};
 use crate::engine::branch::{Successor, TimedState, Wait};
 use crate::engine::causes::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
@@ -147,7 +147,7 @@ impl<L: Ord + Copy> LabelDistributions<L> {
         let width = self.labels.len();
         let mut weights = vec![0.0; width];
         for _ in 0..MAX_SWEEPS.min(1 + MAX_WORK / (transitions * width).max(1)) {
-            heed(stop)?;
+            check_cancelled(stop)?;
             let mut change = 0.0f64;
             for &state in states {
                 weights.fill(0.0);

@@ -7,7 +7,7 @@
 //! Reference: Grassmann, Taksar and Heyman, "Regenerative analysis and steady state distributions
 //! for Markov chains" (1985).
 
-use super::stop::{Stopped, heed};
+use super::stop::{Stopped, check_cancelled};
 use std::sync::atomic::AtomicBool;
 
 /// A sparse chain under elimination. Self-loops are implicit.
@@ -142,7 +142,7 @@ pub fn dense_visits(
 ) -> Result<Vec<f64>, Stopped> {
     let n = states;
     for k in (1..n).rev() {
-        heed(stop)?;
+        check_cancelled(stop)?;
         let (above, row) = matrix.split_at_mut(k * n);
         let row = &row[..k];
         let leaves: f64 = row.iter().sum();

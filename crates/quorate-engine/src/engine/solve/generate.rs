@@ -8,7 +8,7 @@ use super::causes::{Edge, Trace};
 use super::chain::{Chain, ServiceState, without_self_loop};
 pub use super::diagnosis::GenerateError;
 use super::diagnosis::{ChainError, approximations};
-use super::stop::heed;
+use super::stop::check_cancelled;
 use crate::automaton::{Distribution, Nanos, Timer};
 use crate::diagnostic::Diagnostic;
 use crate::engine::branch::hash::{BuildWordHasher, Numbers, hash_of};
@@ -255,7 +255,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         stop: &'m AtomicBool,
     ) -> Self {
         let max_bytes = limits.most_bytes();
-        generator.heed(stop, max_bytes);
+        generator.set_cancellation(stop, max_bytes);
         let budget = budget::of_model(generator.model());
         generator.meter.allow(limits.work(budget));
         ChainBuilder {
@@ -318,7 +318,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             if self.is_full(limit) {
                 return Ok(());
             }
-            heed(self.stop)?;
+            check_cancelled(self.stop)?;
             let row = self.expand(state)?;
             self.bytes += size_of_val(&row.next[..]);
             self.rows[state as usize] = Some(row);

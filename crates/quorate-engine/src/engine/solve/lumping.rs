@@ -11,7 +11,7 @@
 
 use super::chain::{Chain, without_self_loop};
 use super::stationary::sum_by;
-use super::stop::{NEVER_CANCELLED, Stopped, heed};
+use super::stop::{NEVER_CANCELLED, Stopped, check_cancelled};
 use std::collections::{HashMap, VecDeque};
 use std::sync::atomic::AtomicBool;
 
@@ -132,7 +132,7 @@ impl Partition {
         let mut rate_into = vec![0.0; chain.len()];
         let mut touched: Vec<u32> = Vec::new();
         while let Some(splitter) = self.waiting.pop_front() {
-            heed(stop)?;
+            check_cancelled(stop)?;
             self.is_waiting[splitter as usize] = false;
             let (begin, end) = self.range[splitter as usize];
             for to in &self.order[begin..end] {

@@ -7,7 +7,7 @@
 
 use super::diagnosis::{ChainError, approximations};
 use super::generate::{Limits, rates, total};
-use super::stop::heed;
+use super::stop::check_cancelled;
 use crate::automaton::{Nanos, Timer};
 use crate::engine::branch::hash::BuildWordHasher;
 use crate::engine::branch::{
@@ -149,7 +149,7 @@ impl<'m, 'l, const W: usize> Walker<'m, 'l, W> {
     ) -> Result<Option<TimedState<W>>, ChainError> {
         let mut now = first;
         for _ in 0..MAX_CLOCK_STEPS {
-            heed(self.stop)?;
+            check_cancelled(self.stop)?;
             weight *= now.probability;
             let left = now.situation.next_clock().map(|(left, _)| left);
             if self.exact {

@@ -7,7 +7,7 @@
 
 use super::chain::{Chain, positions};
 use super::eliminate::{Reduction, dense_visits};
-use super::stop::{NEVER_CANCELLED, Stopped, heed};
+use super::stop::{NEVER_CANCELLED, Stopped, check_cancelled};
 use crate::grouping::add_to_entry;
 use crate::sort::sort_numbers;
 use std::cmp::Reverse;
@@ -268,7 +268,7 @@ fn remove_cheap(
         if reduction.left() <= 1 || queued_cost > MAX_FILL_IN {
             break;
         }
-        heed(stop)?;
+        check_cancelled(stop)?;
         let cost = reduction.cost(state);
         if cost > queued_cost {
             heap.push(Reverse((cost, state)));
@@ -301,7 +301,7 @@ fn sweep(
     let mut ratio_before = 0.0;
     let mut expected = f64::INFINITY;
     for number in 0..max_sweeps {
-        heed(stop)?;
+        check_cancelled(stop)?;
         let mut change: f64 = 0.0;
         let mut step = |state: usize, visits: &mut Vec<f64>| {
             let inflow: f64 = incoming[state]
@@ -412,7 +412,7 @@ impl Components {
         let mut reduction = Reduction::new(reduced);
         for state in 0..count as u32 {
             if self.closed_of[state as usize].is_none() {
-                heed(stop)?;
+                check_cancelled(stop)?;
                 reduction.remove(state);
             }
         }

@@ -12,7 +12,7 @@ use super::chain::{Chain, positions, support};
 use super::eliminate::Reduction;
 use super::mixing::{Followed, Mixing};
 use super::stationary::SteadyState;
-use super::stop::{NEVER_CANCELLED, Stopped, heed};
+use super::stop::{NEVER_CANCELLED, Stopped, check_cancelled};
 use std::sync::atomic::AtomicBool;
 
 /// Maximum number of tangible states for scaling and squaring, whose cost is cubic: 3.4 million
@@ -181,7 +181,7 @@ impl TangibleChain {
         rows.push(chain.start.clone());
         let mut reduction = Reduction::new(rows);
         for state in (0..count).filter(|i| chain.sojourn_s[*i] == 0.0) {
-            heed(stop)?;
+            check_cancelled(stop)?;
             reduction.remove(state as u32);
         }
         let states: Vec<u32> = (0..count as u32)
@@ -236,7 +236,7 @@ impl TangibleChain {
             return Ok(Some((stays, from.to_vec())));
         }
         if self.states.len() <= DOUBLING_STATES {
-            heed(stop)?;
+            check_cancelled(stop)?;
             return Ok(Some(self.scale_and_square(from, time_s, largest, wanted)));
         }
         match self.is_affordable(time_s) {
@@ -280,7 +280,7 @@ impl TangibleChain {
         let mut time = vec![0.0; from.len()];
         let mut spread_before = f64::INFINITY;
         for piece in 1..=pieces as u64 {
-            heed(stop)?;
+            check_cancelled(stop)?;
             let (now, later) = self.piece(&at, largest * piece_s, largest);
             for (sum, value) in time.iter_mut().zip(&now) {
                 *sum += value;

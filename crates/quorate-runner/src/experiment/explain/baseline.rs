@@ -10,7 +10,7 @@
 use crate::automaton::Nanos;
 use crate::engine::causes::Sources;
 use crate::engine::simulate::Simulator;
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::estimate::{Moments, mean};
 use crate::model::{Model, build};
 use crate::runner::pool::Pool;
@@ -284,7 +284,7 @@ impl<const W: usize> ServiceModel<W> {
         horizon: Nanos,
         progress: &dyn ProgressObserver,
     ) -> Result<Summary, RunError> {
-        heed(progress.stop())?;
+        check_cancelled(progress.stop())?;
         simulator.set_horizon(horizon);
         let record = simulator.replicate(replication);
         let record = record.map_err(|error| RunError::of_replication(replication, error))?;

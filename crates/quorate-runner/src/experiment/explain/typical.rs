@@ -7,7 +7,7 @@ use crate::engine::EventLoop;
 use crate::engine::causes::Sources;
 use crate::engine::incidents::Classifier;
 use crate::engine::outage_timeline::{self, Outage, Replication};
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::experiment::error::AnalysisError;
 use crate::model::{build, with_width};
 use crate::runner::evaluator::{Design, Evaluator};
@@ -90,7 +90,7 @@ fn candidates<const W: usize>(
     let mut event_loop = EventLoop::new(&model, true, config.max_events);
     let (mut candidates, mut earlier, mut events) = (Vec::new(), 0, 0);
     for number in 0.. {
-        heed(progress.stop())?;
+        check_cancelled(progress.stop())?;
         let failed = |error| RunError::of_replication(number, error);
         let replication = Replication {
             seed: config.seed,

@@ -143,7 +143,7 @@ pub(super) fn of_groups<const W: usize>(
         let [mut explorer, mut sampled] =
             [MIDPOINTS, SAMPLED].map(|limits| Explorer::new(&group.model, &group.services, limits));
         for explorer in [&mut explorer, &mut sampled] {
-            explorer.heed(progress.stop());
+            explorer.set_cancellation(progress.stop());
             explorer.allow(budget / 4);
         }
         match of_group(&mut explorer, &mut sampled, scenario, &mut ends) {

@@ -229,7 +229,7 @@ impl<'a, const W: usize> Search<'a, W> {
     fn starts(&self) -> Result<Vec<(Explorer<'_, W>, QuiescentStates<W>)>, AnalysisError> {
         parallel::try_map(&self.groups, |group| {
             let mut explorer = Explorer::new(&group.model, &group.services, self.query.limits);
-            explorer.heed(self.progress.stop());
+            explorer.set_cancellation(self.progress.stop());
             explorer.allow(self.budget);
             let states = explorer
                 .start()

@@ -12,7 +12,7 @@ use crate::engine::SimulationError;
 use crate::engine::branch::{CutLimits, Cuts, Distance, cuts, searcher};
 use crate::engine::causes::Sources;
 use crate::engine::rare::{Levels, Splitter, Totals, TreeError};
-use crate::engine::solve::stop::heed;
+use crate::engine::solve::stop::check_cancelled;
 use crate::estimate::Concentration;
 use crate::model::measure::Condition;
 use crate::model::{Model, build};
@@ -182,7 +182,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         let stop = self.observer.stop();
         let result = cuts(&mut generator, &down, limits, stop);
         // The search may have ended before it knew them all.
-        heed(stop)?;
+        check_cancelled(stop)?;
         result.map_err(|overflow| RunError::Rare(overflow.to_string()))
     }
 
