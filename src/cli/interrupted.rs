@@ -38,7 +38,10 @@ pub(super) fn marked_json(result: &impl Serialize) -> String {
 pub(super) fn close(invocation: &Invocation) {
     if !PRINTED.load(Ordering::Relaxed) {
         say::always("interrupted");
-    } else if matches!(invocation.format.as_deref(), Some("human" | "md")) {
+    } else if matches!(
+        invocation.format.as_deref(),
+        Some("human" | "md" | "markdown")
+    ) {
         // The reader may be gone.
         let _ = writeln!(std::io::stdout(), "\n{CLOSING_LINE}");
     } else {
