@@ -253,9 +253,12 @@ fn check_files(
     }
     let (mut costs, mut assumed) = (Costs::default(), Assumed::default());
     let mut of_model = Vec::new();
-    let without_model = |reason: serde_json::Value| match options.no_cost {
-        true => model::not_checked(reason),
-        false => Diagnostic::note("audit-costs-unknown").value("reason", reason),
+    let without_model = |reason: serde_json::Value| {
+        if options.no_cost {
+            model::not_checked(reason)
+        } else {
+            Diagnostic::note("audit-costs-unknown").value("reason", reason)
+        }
     };
     match imported.scenario.as_deref().map(checked_design) {
         None => diagnostics.push(without_model(serde_json::json!(no_scenario(

@@ -120,9 +120,10 @@ fn name_lines(names: &ModelNames) -> impl Iterator<Item = String> {
 fn parameters(protocol: &ProtocolSpec) -> impl Iterator<Item = (String, CheckedParameter)> {
     protocol.parameters.iter().map(|(path, parameter)| {
         let origin = &parameter.item.origin;
-        let from = match parameter.overridden {
-            true => origin.line(),
-            false => parameter.source.clone(),
+        let from = if parameter.overridden {
+            origin.line()
+        } else {
+            parameter.source.clone()
         };
         let value = match parameter.item.value {
             Value::Table(_) => defaults::on_one_line(&parameter.item),

@@ -176,9 +176,10 @@ impl Design {
 
     /// Refuses a scenario of dependencies alone.
     pub(super) fn needs_nodes(&self) -> Result<(), Error> {
-        match self.scenario().has_nodes {
-            true => Ok(()),
-            false => Err(Error::invalid(Diagnostic::error("plan-without-nodes"))),
+        if self.scenario().has_nodes {
+            Ok(())
+        } else {
+            Err(Error::invalid(Diagnostic::error("plan-without-nodes")))
         }
     }
 

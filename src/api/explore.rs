@@ -103,9 +103,10 @@ pub fn explore(
     let mut unsearched = scenario.unsearched_demands();
     unsearched.retain(|name| exploration.start.iter().any(|(service, _)| service == name));
     if !unsearched.is_empty() {
-        let remark = match scenario.follows_queues() {
-            true => Diagnostic::warning("explore-overload-can-stop"),
-            false => Diagnostic::note("explore-demand-not-checked"),
+        let remark = if scenario.follows_queues() {
+            Diagnostic::warning("explore-overload-can-stop")
+        } else {
+            Diagnostic::note("explore-demand-not-checked")
         };
         exploration.diagnose([remark.services(unsearched)]);
         exploration.assumed = exploration.assumed.without_overload();

@@ -242,11 +242,12 @@ fn check_syntax(design: &GateInput, baseline: Option<&GateInput>) -> Result<(), 
     let baseline_errors = baseline.and_then(GateInput::syntax_errors);
     let baseline_errors = baseline_errors.map_or(0, |errors| errors.len());
     let errors = design.syntax_errors().unwrap_or_default();
-    match errors.len() > baseline_errors {
-        true => Err(Error::invalid(
+    if errors.len() > baseline_errors {
+        Err(Error::invalid(
             Diagnostic::error("gate-syntax-errors").value("errors", errors),
-        )),
-        false => Ok(()),
+        ))
+    } else {
+        Ok(())
     }
 }
 

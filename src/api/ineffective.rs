@@ -187,9 +187,10 @@ fn run(
     let outcome = Evaluator::of_config(config, &[])
         .rough(refines)
         .availability((&scenario, design.files()), &Silent(progress))?;
-    match outcome.interrupted {
-        true => Err(RunError::Interrupted),
-        false => Ok(outcome),
+    if outcome.interrupted {
+        Err(RunError::Interrupted)
+    } else {
+        Ok(outcome)
     }
 }
 

@@ -230,11 +230,12 @@ impl NewOptions {
             template: self.template.clone(),
             ..NewOptions::default()
         };
-        match *self == bare {
-            true => Ok(Origin::Shipped(text)),
-            false => Err(Error::invalid(Diagnostic::error(
+        if *self == bare {
+            Ok(Origin::Shipped(text))
+        } else {
+            Err(Error::invalid(Diagnostic::error(
                 "shipped-design-takes-no-options",
-            ))),
+            )))
         }
     }
 
@@ -309,9 +310,10 @@ fn invalid_value(option: &str, why: &str) -> Error {
 }
 
 fn unknown(name: &str) -> Error {
-    let hint = match name.contains('/') {
-        true => suggestion(name, library::shipped_names()),
-        false => suggestion(name, TEMPLATES.iter().map(|template| template.name)),
+    let hint = if name.contains('/') {
+        suggestion(name, library::shipped_names())
+    } else {
+        suggestion(name, TEMPLATES.iter().map(|template| template.name))
     };
     let diagnostic = Diagnostic::error("unknown-template").value("name", name);
     Error::invalid(diagnostic.value("hint", hint.unwrap_or_default()))
@@ -331,9 +333,10 @@ fn relocate(name: &str, text: &str) -> String {
 pub(crate) fn mean_time(text: &str) -> Result<String, String> {
     let text = &amount::ungrouped(text.trim());
     let seconds = units::duration_s(text).map_err(with_help)?;
-    match seconds > 0.0 {
-        true => Ok(text.trim().to_owned()),
-        false => Err("a mean time must be greater than zero".to_owned()),
+    if seconds > 0.0 {
+        Ok(text.trim().to_owned())
+    } else {
+        Err("a mean time must be greater than zero".to_owned())
     }
 }
 

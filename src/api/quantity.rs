@@ -37,9 +37,10 @@ pub(crate) fn with_help(error: UnitError) -> String {
 /// A duration in a fitting unit, or in seconds where that would round it.
 pub(crate) fn written(time: Nanos) -> String {
     let short = units::written(time.seconds());
-    match units::duration_s(&short).is_ok_and(|seconds| Nanos::from_seconds(seconds) == time) {
-        true => short,
-        false => format!("{}s", time.seconds()),
+    if units::duration_s(&short).is_ok_and(|seconds| Nanos::from_seconds(seconds) == time) {
+        short
+    } else {
+        format!("{}s", time.seconds())
     }
 }
 

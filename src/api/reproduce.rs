@@ -38,9 +38,10 @@ impl ReproduceOptions {
         if (1..=count).contains(&self.point) {
             return Ok(self.point - 1);
         }
-        let error = match self.row {
-            true => Diagnostic::error("study-has-no-such-row"),
-            false => Diagnostic::error("study-has-no-such-point"),
+        let error = if self.row {
+            Diagnostic::error("study-has-no-such-row")
+        } else {
+            Diagnostic::error("study-has-no-such-point")
         };
         Err(Error::invalid(error.value("count", count)))
     }
@@ -76,18 +77,20 @@ pub fn reproduce(
     progress: &dyn Progress,
 ) -> Result<Reproduction, Error> {
     let is_earlier = saved.is_file();
-    let manifest = match is_earlier {
-        true => Manifest::read_file(saved)?,
-        false => Manifest::read(saved)?,
+    let manifest = if is_earlier {
+        Manifest::read_file(saved)?
+    } else {
+        Manifest::read(saved)?
     };
     manifest.is_of_this_version()?;
     let opened = reopen(&manifest, options.command_reader)?;
     let (mut batch, host) = (opened.batch(), Collector::new(progress));
     let plans = batch.check(&host)?;
     let mut store = history::open_store(None, &batch.columns, &plans, &host)?;
-    match is_earlier {
-        true => store.add_earlier_from(&Path::new(".").join(saved).with_file_name("")),
-        false => store.add_from(&[saved.to_owned()])?,
+    if is_earlier {
+        store.add_earlier_from(&Path::new(".").join(saved).with_file_name(""));
+    } else {
+        store.add_from(&[saved.to_owned()])?;
     }
     let mut indices = Vec::new();
     if options.row {

@@ -67,11 +67,12 @@ pub(super) fn missing(option: &str) -> Error {
 
 /// Checks the price of an hour of downtime.
 pub(super) fn check_downtime_cost(price: Option<f64>) -> Result<(), Error> {
-    match price.is_none_or(|price| price >= 0.0 && price.is_finite()) {
-        true => Ok(()),
-        false => Err(Error::invalid(Diagnostic::error(
+    if price.is_none_or(|price| price >= 0.0 && price.is_finite()) {
+        Ok(())
+    } else {
+        Err(Error::invalid(Diagnostic::error(
             "decision-downtime-cost-invalid",
-        ))),
+        )))
     }
 }
 

@@ -116,9 +116,10 @@ pub(super) fn execute(arguments: &AuditArguments, invocation: &Invocation) -> Ou
         AuditFormat::Csv => report::csv(&audit.report),
         AuditFormat::Md => audit_details::markdown(&audit.report),
     })?;
-    Ok(match audit.failed {
-        true => Ending::Refuted,
-        false => Ending::Ok,
+    Ok(if audit.failed {
+        Ending::Refuted
+    } else {
+        Ending::Ok
     })
 }
 

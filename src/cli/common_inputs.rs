@@ -207,9 +207,10 @@ fn size(text: &str) -> Result<String, String> {
 }
 
 fn unambiguous(text: &str) -> Result<String, String> {
-    match amount::may_group_with_point(text) {
-        true => Err(message("amount-point-refused").to_string()),
-        false => Ok(amount::ungrouped(text)),
+    if amount::may_group_with_point(text) {
+        Err(message("amount-point-refused").to_string())
+    } else {
+        Ok(amount::ungrouped(text))
     }
 }
 

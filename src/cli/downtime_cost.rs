@@ -14,12 +14,15 @@ pub(super) struct DowntimeCost {
 
 fn checked_price(text: &str) -> Result<String, String> {
     let checked = units::money_per_hour(text).map(|_| text.to_owned());
-    checked.map_err(|error| match text.starts_with([',', '/', 'k']) {
-        true => message("price-lost-digit").to_string(),
-        false => format!(
-            "{}; write an amount, a slash and a unit of time, e.g. 5000/h or '2,500.50 USD/h'",
-            error.message
-        ),
+    checked.map_err(|error| {
+        if text.starts_with([',', '/', 'k']) {
+            message("price-lost-digit").to_string()
+        } else {
+            format!(
+                "{}; write an amount, a slash and a unit of time, e.g. 5000/h or '2,500.50 USD/h'",
+                error.message
+            )
+        }
     })
 }
 

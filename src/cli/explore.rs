@@ -88,9 +88,10 @@ pub(super) fn execute(arguments: &ExploreArguments, invocation: &Invocation) -> 
 /// the downtime that results.
 fn next(result: &FullExploration, arguments: &ExploreArguments, invocation: &Invocation) -> Next {
     let exploration = &result.exploration;
-    let command = match summary::explore::misses_outages(exploration) {
-        true => "load",
-        false => "run",
+    let command = if summary::explore::misses_outages(exploration) {
+        "load"
+    } else {
+        "run"
     };
     replay_of_harm(result, arguments, invocation)
         .or_else(|| replay_of_smallest_cut(exploration, arguments, invocation))
@@ -133,9 +134,10 @@ fn replay_of_smallest_cut(
     let (file, _) = report::scripts(exploration).find(is_meant)?;
     let next = replay_of(&file, arguments, invocation)?;
     // A cut that depends on chance may not stop the service in the first run.
-    Some(match smallest.is_some_and(|cut| cut.depends_on_chance()) {
-        true => next.option("replications", 20),
-        false => next,
+    Some(if smallest.is_some_and(|cut| cut.depends_on_chance()) {
+        next.option("replications", 20)
+    } else {
+        next
     })
 }
 

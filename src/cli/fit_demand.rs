@@ -143,8 +143,9 @@ fn series(fit: &DemandFit, options: &DemandOptions, written: Option<&Path>) -> O
         Some(format!(", {key} = {}", quoted(value.as_str()?)))
     };
     let given: String = given.as_object()?.iter().filter_map(pair).collect();
-    Some(match given.is_empty() {
-        true => quoted(file),
-        false => format!("{{ file = {}{given} }}", quoted(file)),
+    Some(if given.is_empty() {
+        quoted(file)
+    } else {
+        format!("{{ file = {}{given} }}", quoted(file))
     })
 }

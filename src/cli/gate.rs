@@ -233,10 +233,11 @@ impl GateArguments {
                 output.text(name, text)?;
             }
             if let Some(file) = file {
-                match is_special(file) {
-                    true => std::fs::write(file, text)
-                        .map_err(|error| format!("cannot write {}: {error}", file.display()))?,
-                    false => super::overwrite::write(file, text.as_bytes())?,
+                if is_special(file) {
+                    std::fs::write(file, text)
+                        .map_err(|error| format!("cannot write {}: {error}", file.display()))?
+                } else {
+                    super::overwrite::write(file, text.as_bytes())?
                 }
             }
         }

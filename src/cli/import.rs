@@ -123,9 +123,10 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
         None => output::print(&format!("{}\n", scenario.trim_end()))?,
         Some(file) => save(file, scenario)?,
     }
-    match invocation.wants_details {
-        true => print_details(&import, arguments, invocation),
-        false => print_summary(&import, arguments, invocation)?,
+    if invocation.wants_details {
+        print_details(&import, arguments, invocation);
+    } else {
+        print_summary(&import, arguments, invocation)?;
     }
     Ok(Ending::Ok)
 }

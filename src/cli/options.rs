@@ -237,9 +237,10 @@ pub(super) fn announce_after(path: &Path, design: &Design, earlier: &[Design]) {
 
 /// Prints a warning with the name of its design, unless it has a file position.
 pub(super) fn warn_of_design(warning: &api::Diagnostic, design: &Design) {
-    match warning.values.contains_key("place") {
-        true => say::diagnostic(warning),
-        false => say::diagnostic(&warning.clone().value("design", design.name())),
+    if warning.values.contains_key("place") {
+        say::diagnostic(warning);
+    } else {
+        say::diagnostic(&warning.clone().value("design", design.name()));
     }
 }
 

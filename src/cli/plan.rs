@@ -138,9 +138,10 @@ fn next(arguments: &PlanArguments, report: &PlanReport, invocation: &Invocation)
         .path(&arguments.scenario)
         .keeping(&["profile"]);
     let next = next.options("set", &design.set);
-    let next = match design.meets {
-        true => next,
-        false => next.option("service", &report.target.service),
+    let next = if design.meets {
+        next
+    } else {
+        next.option("service", &report.target.service)
     };
     Some(next)
 }

@@ -88,9 +88,10 @@ pub(super) fn execute(arguments: &ReplayArguments, invocation: &Invocation) -> O
     let labels = |service: &str| design.label(service, invocation.language).to_owned();
     let has_operators = !design.scenario().operators.is_empty();
     // `explore` does not model overload.
-    let command = match replay.timelines.iter().any(|run| run.has_overload()) {
-        true => "load",
-        false => "explore",
+    let command = if replay.timelines.iter().any(|run| run.has_overload()) {
+        "load"
+    } else {
+        "explore"
     };
     let next = Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
     if arguments.all && arguments.format == Format::Human {

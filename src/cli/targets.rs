@@ -13,13 +13,12 @@ pub(super) enum Target {
 
 impl Target {
     pub fn parse(text: &str) -> Result<Target, String> {
-        match text.contains("under") {
-            true => Ok(Target::Latency(text.to_owned())),
-            false => options::share(text)
+        if text.contains("under") {
+            Ok(Target::Latency(text.to_owned()))
+        } else {
+            options::share(text)
                 .map(Target::Availability)
-                .map_err(|help| {
-                    format!("{help}, or a latency objective, e.g. \"99% under 300ms\"")
-                }),
+                .map_err(|help| format!("{help}, or a latency objective, e.g. \"99% under 300ms\""))
         }
     }
 }

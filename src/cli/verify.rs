@@ -81,13 +81,14 @@ pub(super) fn execute(arguments: &VerifyArguments, invocation: &Invocation) -> O
 fn next(arguments: &VerifyArguments, result: &Verification, invocation: &Invocation) -> Next {
     let about =
         |command| Next::new(command, invocation).scenario(&arguments.scenario, &arguments.change);
-    match result.agrees {
-        true => about("run"),
-        false => (about("verify").option("seed", result.seed.wrapping_add(1))).keeping(&[
+    if result.agrees {
+        about("run")
+    } else {
+        (about("verify").option("seed", result.seed.wrapping_add(1))).keeping(&[
             "replications",
             "effort",
             "states",
-        ]),
+        ])
     }
 }
 

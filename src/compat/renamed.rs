@@ -124,9 +124,10 @@ pub mod runner_outcome {
 pub mod runner_solve {
     pub fn leaves_out(scenario: &crate::scenario::Scenario) -> Option<&'static str> {
         let omission = quorate_runner::runner::solve::omission(scenario)?;
-        Some(match omission.is("solve-omits-load") {
-            true => "how busy nodes are",
-            false => "planned and unplanned downtime apart",
+        Some(if omission.is("solve-omits-load") {
+            "how busy nodes are"
+        } else {
+            "planned and unplanned downtime apart"
         })
     }
 }

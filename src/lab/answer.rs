@@ -217,9 +217,10 @@ impl Solver<'_> {
             data_loss: self.data_loss,
         };
         let replay = analysis::replay::run(scenario, files, script, &question, self.progress)?;
-        match replay.interrupted {
-            true => Err(RunError::Interrupted),
-            false => Ok(replay),
+        if replay.interrupted {
+            Err(RunError::Interrupted)
+        } else {
+            Ok(replay)
         }
     }
 

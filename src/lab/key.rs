@@ -255,12 +255,13 @@ impl Key {
             }
             (Answer::Nines(nines), Some((down, _))) if !nines.is_finite() => {
                 let (low, _) = bounds(down);
-                match low.is_finite() {
-                    true => localised(
+                if low.is_finite() {
+                    localised(
                         &message("exercise-at-least-nines").value("nines", low),
                         self.language,
-                    ),
-                    false => "100%".to_owned(),
+                    )
+                } else {
+                    "100%".to_owned()
                 }
             }
             _ => tell::in_words(answer, self.language),

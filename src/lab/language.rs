@@ -42,9 +42,10 @@ impl Language {
     /// `ko`, or else English.
     pub fn named(name: &str) -> Result<Language> {
         let is_korean = name == "ko";
-        let waits = match is_korean {
-            true => WaitWords::korean(),
-            false => WaitWords::built_in()?,
+        let waits = if is_korean {
+            WaitWords::korean()
+        } else {
+            WaitWords::built_in()?
         };
         Ok(Language { is_korean, waits })
     }
@@ -56,9 +57,10 @@ impl Language {
 
     /// A step of a fault script.
     pub fn fault(&self, words: &FaultWords) -> String {
-        match self.is_korean {
-            true => words.in_korean(),
-            false => words.to_string(),
+        if self.is_korean {
+            words.in_korean()
+        } else {
+            words.to_string()
         }
     }
 

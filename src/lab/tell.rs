@@ -104,9 +104,10 @@ pub(crate) fn verdict(
     correct: bool,
     language: Language,
 ) -> String {
-    let verdict = match correct {
-        true => message("exercise-correct"),
-        false => message("exercise-incorrect"),
+    let verdict = if correct {
+        message("exercise-correct")
+    } else {
+        message("exercise-incorrect")
     };
     let mut document = Document::new(Wording::NEUTRAL);
     document.line(localised(&verdict.value("answer", answer), language));

@@ -179,9 +179,10 @@ fn line_of(location: &Place) -> String {
         .rfind('\n')
         .map_or(0, |at| at + 1);
     let line = text[start..].lines().next().unwrap_or_default();
-    match secret::has_secret(line) {
-        true => String::new(),
-        false => terminal(&line.trim_end().replace('\t', " ")).into_owned(),
+    if secret::has_secret(line) {
+        String::new()
+    } else {
+        terminal(&line.trim_end().replace('\t', " ")).into_owned()
     }
 }
 

@@ -74,9 +74,10 @@ fn most_downtime(groups: &[Group<'_>], wording: Wording) -> Option<Diagnostic> {
     };
     let seconds = cost.minutes_per_year.scaled(60.0);
     let interval = numbers::duration_interval(&seconds, wording.language());
-    let downtime = match interval.is_empty() {
-        true => message("summary-audit-downtime-exact"),
-        false => message("summary-audit-downtime").value("interval", interval),
+    let downtime = if interval.is_empty() {
+        message("summary-audit-downtime-exact")
+    } else {
+        message("summary-audit-downtime").value("interval", interval)
     };
     let sentence = message("summary-audit-most-downtime")
         .value("code", &worst.code)

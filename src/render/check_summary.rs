@@ -63,9 +63,10 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         .chain(notes)
         .collect();
     for note in findings.iter().take(MAX_FINDINGS) {
-        let finding = match is_warning(note) {
-            true => message("summary-check-warning"),
-            false => message("summary-check-note"),
+        let finding = if is_warning(note) {
+            message("summary-check-warning")
+        } else {
+            message("summary-check-note")
         };
         summary.finding(&finding.value("text", note));
     }

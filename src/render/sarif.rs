@@ -98,9 +98,10 @@ fn uri(path: &str) -> String {
         }
     };
     for byte in rest.bytes() {
-        match byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) {
-            true => uri.push(char::from(byte)),
-            false => drop(write!(uri, "%{byte:02X}")),
+        if byte.is_ascii_alphanumeric() || b"-._~/".contains(&byte) {
+            uri.push(char::from(byte));
+        } else {
+            let _ = write!(uri, "%{byte:02X}");
         }
     }
     uri

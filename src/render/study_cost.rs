@@ -60,9 +60,10 @@ impl Details for StudyCost {
 }
 
 fn size(bytes: f64) -> String {
-    match bytes < 1e6 {
-        true => format!("{} kB", (bytes / 1e3).ceil()),
-        false => format!("{:.1} MB", bytes / 1e6),
+    if bytes < 1e6 {
+        format!("{} kB", (bytes / 1e3).ceil())
+    } else {
+        format!("{:.1} MB", bytes / 1e6)
     }
 }
 

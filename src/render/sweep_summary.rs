@@ -188,12 +188,13 @@ fn verdict(
             let cost = format!("{} {unit}", money(scores.cost(setting).unwrap_or_default()));
             cost.trim_end().to_owned()
         };
-        let sentence = match scores.cost(cheapest) < scores.cost(best) {
-            true => message("sweep-cheapest-tie")
+        let sentence = if scores.cost(cheapest) < scores.cost(best) {
+            message("sweep-cheapest-tie")
                 .value("point", cheapest.point + 1)
                 .value("lower_cost", cost(cheapest))
-                .value("result", measure.text(&cheapest.worst.0)),
-            false => message("sweep-cost"),
+                .value("result", measure.text(&cheapest.worst.0))
+        } else {
+            message("sweep-cost")
         };
         summary.verdict(Tone::Neutral, &sentence.value("cost", cost(best)));
     } else if is_decided && ties > 0 {

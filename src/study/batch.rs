@@ -101,9 +101,12 @@ impl Batch<'_> {
                 .add(Extras::those(|extra| extra == Extra::Choice));
         }
         for first in (0..count).step_by(CHECK_CHUNK) {
-            let plan = |offset| match progress.stop().load(Ordering::Relaxed) {
-                true => Err(Failure::Interrupted),
-                false => self.plan(first + offset, twins.is_first(first + offset)),
+            let plan = |offset| {
+                if progress.stop().load(Ordering::Relaxed) {
+                    Err(Failure::Interrupted)
+                } else {
+                    self.plan(first + offset, twins.is_first(first + offset))
+                }
             };
             for mut plan in parallel::try_count(CHECK_CHUNK.min(count - first), &plan)? {
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();

@@ -94,11 +94,12 @@ impl Batch<'_> {
                 size = next_chunk_size(size, began.elapsed()).clamp(min_size, max_size);
                 pending = later;
             }
-            let point = match is_simulated {
-                true => chunk.next(),
-                false => finished.get(&simulation).map(|twin| {
+            let point = if is_simulated {
+                chunk.next()
+            } else {
+                finished.get(&simulation).map(|twin| {
                     self.copy(index, *twin, runs.get(&simulation).map(Box::as_ref), store)
-                }),
+                })
             };
             match point {
                 Some(Ok(point)) => {

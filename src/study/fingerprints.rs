@@ -51,9 +51,10 @@ pub(super) fn has_layout(value: &str) -> bool {
 pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
     let mut meaning = Meaning::default();
     for value in values {
-        match has_layout(value) {
-            true => meaning.argument("", value),
-            false => meaning.word(value),
+        if has_layout(value) {
+            meaning.argument("", value);
+        } else {
+            meaning.word(value);
         }
     }
     meaning.hash() ^ hash

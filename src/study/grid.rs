@@ -46,9 +46,10 @@ impl SweepValues {
                 None => values.push(part.to_owned()),
             }
         }
-        Ok(match is_swept {
-            true => SweepValues::Swept(values),
-            false => SweepValues::Fixed(values.concat()),
+        Ok(if is_swept {
+            SweepValues::Swept(values)
+        } else {
+            SweepValues::Fixed(values.concat())
         })
     }
 

@@ -47,9 +47,12 @@ impl Opened {
         given: Request,
     ) -> Result<Opened, Failure> {
         let mut opened = Opened::new(name, text, given)?;
-        let locate = |file: &str| match file.starts_with('@') {
-            true => PathBuf::from(file),
-            false => folder.join(file),
+        let locate = |file: &str| {
+            if file.starts_with('@') {
+                PathBuf::from(file)
+            } else {
+                folder.join(file)
+            }
         };
         let read = |path: &Path| read_text(path).map_err(|why| format!("{name}: {why}"));
         for file in opened.study.scenarios.clone() {

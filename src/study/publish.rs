@@ -23,12 +23,13 @@ const PARQUET: &str = "sweep.parquet";
 const MAX_DRAWN_POINTS: usize = 120 * 120;
 
 /// Why a program cannot write Parquet, if it cannot.
-pub const NO_PARQUET: Option<&str> = match cfg!(feature = "parquet") {
-    true => None,
-    false => Some(
+pub const NO_PARQUET: Option<&str> = if cfg!(feature = "parquet") {
+    None
+} else {
+    Some(
         "this program was built without Parquet: use the release archive or the Python package, \
          or install it with --features parquet",
-    ),
+    )
 };
 
 /// Writes all rows as Parquet.
@@ -151,9 +152,10 @@ pub(crate) fn study_assuming(
             Ok(())
         })
         .map_err(|error| error.to_string())?;
-    let mut figures = match study.figures.is_empty() {
-        true => default_study_figures(study, &samples, store, host)?,
-        false => Vec::new(),
+    let mut figures = if study.figures.is_empty() {
+        default_study_figures(study, &samples, store, host)?
+    } else {
+        Vec::new()
     };
     for measure in samples.empty_measures() {
         host.tell(&Diagnostic::warning("study-measure-empty").value("measure", measure));
@@ -189,9 +191,10 @@ fn default_study_figures(
     store: &Store<'_>,
     host: &dyn Host,
 ) -> Result<Vec<(String, Chart)>, Failure> {
-    let mut figures = match study.is_sampled {
-        true => Vec::new(),
-        false => default_figures(study, store, host.language())?,
+    let mut figures = if study.is_sampled {
+        Vec::new()
+    } else {
+        default_figures(study, store, host.language())?
     };
     if figures.is_empty() {
         let kind = match study.paths().count() {

@@ -80,9 +80,10 @@ impl Plan {
         Plan {
             fingerprints,
             meaning_key: Some(fingerprints::key(fingerprints.meaning, texts())),
-            spelling: match texts().any(fingerprints::has_layout) {
-                true => values.into(),
-                false => Box::default(),
+            spelling: if texts().any(fingerprints::has_layout) {
+                values.into()
+            } else {
+                Box::default()
             },
             ..self
         }
@@ -254,14 +255,15 @@ impl<'a> Store<'a> {
         if matches!(purpose, Purpose::Merge(study) if study.is_stored_in(folder)) {
             origin = origin.adopting(self.plans);
         }
-        let current = match path.exists() {
-            true => Some(self.read(&path, &origin).map_err(|error| {
+        let current = if path.exists() {
+            Some(self.read(&path, &origin).map_err(|error| {
                 format!(
                     "{} cannot be continued: {error}; choose another folder or move it away",
                     path.display()
                 )
-            })?),
-            false => None,
+            })?)
+        } else {
+            None
         };
         // Set-aside files that hold only rows of this sweep are absorbed into `sweep.csv`.
         let mut absorbed = Vec::new();
@@ -424,9 +426,10 @@ impl<'a> Store<'a> {
         let services = &self.plans[index].services;
         rows.order_by_key(|row| services.iter().position(|name| name == row.service()));
         // A shipped scenario may have had other services.
-        match self.is_earlier(index) || rows.iter().map(Row::service).eq(services.iter()) {
-            true => self.partial_points.remove(&index),
-            false => self.partial_points.insert(index),
+        if self.is_earlier(index) || rows.iter().map(Row::service).eq(services.iter()) {
+            self.partial_points.remove(&index)
+        } else {
+            self.partial_points.insert(index)
         };
         self.put(index, rows)
     }
@@ -467,9 +470,10 @@ impl<'a> Store<'a> {
 
     /// The rows of a point; none where it is not finished.
     pub fn rows(&self, index: usize) -> Result<Vec<Row>, Failure> {
-        match self.has(index) {
-            true => self.rows_of(&[index]),
-            false => Ok(Vec::new()),
+        if self.has(index) {
+            self.rows_of(&[index])
+        } else {
+            Ok(Vec::new())
         }
     }
 

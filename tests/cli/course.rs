@@ -38,9 +38,10 @@ fn play(subject: &Value, faults: &Value, until: f64) -> Vec<Value> {
     for fault in &mut faults {
         fault["at"] = format!("{}s", fault["at"]).into();
     }
-    let script = match faults.is_empty() {
-        true => String::new(),
-        false => toml::to_string(&json!({ "fault": faults })).expect("a script"),
+    let script = if faults.is_empty() {
+        String::new()
+    } else {
+        toml::to_string(&json!({ "fault": faults })).expect("a script")
     };
     let played =
         ask(&json!({ "ask": "play", "subject": subject, "faults": script, "until_s": until }));

@@ -105,9 +105,12 @@ fn is_as_explained(name: &str, variation: usize, expected: &str) -> Result<(), S
     let said = bounds.map_or(expected, |(low, _)| low);
     let judged =
         ask(json!({ "ask": "answer", "name": name, "variation": variation, "said": said }));
-    let check = |holds: bool, what: &str| match holds {
-        true => Ok(()),
-        false => Err(format!("{name} {variation}, {what}: {judged}")),
+    let check = |holds: bool, what: &str| {
+        if holds {
+            Ok(())
+        } else {
+            Err(format!("{name} {variation}, {what}: {judged}"))
+        }
     };
     check(judged["correct"] == true, "verdict")?;
     let says = judged["says"].as_str().unwrap();

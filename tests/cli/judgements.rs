@@ -170,9 +170,10 @@ fn with_ranges_a_total_adds_up_and_the_gate_decides_a_close_target() {
 /// A pool that needs some of its servers; some pools have ranges, a demand, growth or a dated peak.
 fn random_design(dice: &mut Xoshiro256PlusPlus) -> String {
     let days = dice.random_range(20..200);
-    let mtbf = match dice.random_bool(0.5) {
-        true => format!("{{ between = ['{}d', '{}d'] }}", days / 2, 2 * days),
-        false => format!("'{days}d'"),
+    let mtbf = if dice.random_bool(0.5) {
+        format!("{{ between = ['{}d', '{}d'] }}", days / 2, 2 * days)
+    } else {
+        format!("'{days}d'")
     };
     let mut text = format!(
         "schema = 1\nname = 'pool'\nrun = {{ replications = 40, horizon = '10y' }}\n\

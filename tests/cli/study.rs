@@ -489,13 +489,14 @@ fn parquet_is_written_or_refused_before_any_work() {
         "--out",
         &inside(&place, "out"),
     ]);
-    match cfg!(feature = "parquet") {
-        true => assert!(
+    if cfg!(feature = "parquet") {
+        assert!(
             std::fs::read(place.join("out/sweep.parquet"))
                 .unwrap()
                 .ends_with(b"PAR1")
-        ),
-        false => assert!(ran.stderr.contains("--features parquet") && !place.join("out").exists()),
+        );
+    } else {
+        assert!(ran.stderr.contains("--features parquet") && !place.join("out").exists());
     }
 }
 

@@ -80,10 +80,13 @@ fn renamed(text: &str) -> String {
         }
     };
     let is_separator = |c: char| !(c.is_alphanumeric() || "._[".contains(c));
-    let of_line = |line: &str| match line.starts_with(['n', 'u', 'd']) {
-        // The lines that name nodes: `name`, `nodes`, `up` and `demand`.
-        true => line.split_inclusive(is_separator).map(rename).collect(),
-        false => line.to_owned(),
+    let of_line = |line: &str| {
+        if line.starts_with(['n', 'u', 'd']) {
+            // The lines that name nodes: `name`, `nodes`, `up` and `demand`.
+            line.split_inclusive(is_separator).map(rename).collect()
+        } else {
+            line.to_owned()
+        }
     };
     text.split_inclusive('\n').map(of_line).collect()
 }
@@ -146,9 +149,10 @@ fn commands_agree(seed: u64) {
     let slo = json("slo", &text, &[&["--target", "99%"], &asked[..]].concat());
     let budget = Interval::of(&slo["services"][name]["year"]["budget_used"], 0.01);
     let served = Interval::of(&service["request_availability"], 1.0);
-    let objective = match design.has_demand() {
-        true => Interval(1.0 - served.1, 1.0 - served.0),
-        false => time,
+    let objective = if design.has_demand() {
+        Interval(1.0 - served.1, 1.0 - served.0)
+    } else {
+        time
     };
     for (command, found, expected) in [
         (

@@ -47,13 +47,16 @@ pub(super) fn files(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let entries = std::fs::read_dir(folder).expect("a folder");
     let paths = entries.map(|entry| entry.expect("an entry").path());
     paths
-        .flat_map(|path| match path.is_dir() {
-            true => files(&path, extension),
-            false => Vec::from_iter(
-                path.extension()
-                    .is_some_and(|e| e == extension)
-                    .then_some(path),
-            ),
+        .flat_map(|path| {
+            if path.is_dir() {
+                files(&path, extension)
+            } else {
+                Vec::from_iter(
+                    path.extension()
+                        .is_some_and(|e| e == extension)
+                        .then_some(path),
+                )
+            }
         })
         .collect()
 }

@@ -2,6 +2,8 @@
 //!
 //! Internal to Quorate: programs use the crate `quorate`.
 
+#![allow(clippy::match_bool)]
+
 pub mod configuration;
 pub mod data;
 

@@ -202,9 +202,10 @@ impl<'a> ModelAudit<'a> {
             if point.is_some_and(|point| point.loss == Loss::Nothing) {
                 return None;
             }
-            let problem = match down.low > MAX_UNAVAILABILITY {
-                true => message("audit-low-availability"),
-                false => message("audit-possibly-low-availability"),
+            let problem = if down.low > MAX_UNAVAILABILITY {
+                message("audit-low-availability")
+            } else {
+                message("audit-possibly-low-availability")
             };
             let problem = (problem.service(service))
                 .value("low", (1.0 - down.high).max(0.0))

@@ -149,11 +149,12 @@ fn files_at(path: &Path) -> Result<Vec<PathBuf>, Error> {
     }
     files.retain(|file| file.is_file());
     files.order();
-    match files.is_empty() {
-        true => Err(error(format!(
+    if files.is_empty() {
+        Err(error(format!(
             "there is no {FILE} in {folder} or in the folders below it"
-        ))),
-        false => Ok(files),
+        )))
+    } else {
+        Ok(files)
     }
 }
 

@@ -50,9 +50,10 @@ impl ConfigurationFiles {
             return Err(Error::invalid(Diagnostic::error("import-no-paths")));
         }
         let is_empty = |(name, path): &(String, PathBuf)| name.is_empty() || path == Path::new("");
-        match self.hosts.iter().any(is_empty) {
-            true => Err(Error::invalid(Diagnostic::error("import-host-is-empty"))),
-            false => Ok(()),
+        if self.hosts.iter().any(is_empty) {
+            Err(Error::invalid(Diagnostic::error("import-host-is-empty")))
+        } else {
+            Ok(())
         }
     }
 

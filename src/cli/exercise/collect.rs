@@ -113,20 +113,22 @@ fn read_class(folder: &Path) -> Result<Vec<Results>, Failure> {
     let mut class: Vec<Results> = Vec::new();
     for file in &files {
         let name = file.display().to_string();
-        let results = match file.is_file() {
-            true => read_text(file)
+        let results = if file.is_file() {
+            read_text(file)
                 .map_err(|_| format!("{name} cannot be read as text"))
-                .and_then(|text| Results::read(&name, &text)),
-            false => Err(format!("{name} is not a file")),
+                .and_then(|text| Results::read(&name, &text))
+        } else {
+            Err(format!("{name} is not a file"))
         };
         match results {
             Ok(results) => add(&mut class, results, &name),
             Err(why) => warn(&format!("{why}; skipped")),
         }
     }
-    match class.is_empty() {
-        true => Err(format!("there are no results in {}", folder.display()).into()),
-        false => Ok(class),
+    if class.is_empty() {
+        Err(format!("there are no results in {}", folder.display()).into())
+    } else {
+        Ok(class)
     }
 }
 
@@ -146,12 +148,13 @@ fn add(class: &mut Vec<Results>, results: Results, file: &str) {
     let pairs = earlier.answers.iter().zip(&results.answers);
     let shared = pairs.take_while(same).count();
     warn(
-        &match shared == earlier.answers.len().min(results.answers.len()) {
-            true => format!("{file} repeats an earlier file of {student}; its answers count once"),
-            false => format!(
+        &if shared == earlier.answers.len().min(results.answers.len()) {
+            format!("{file} repeats an earlier file of {student}; its answers count once")
+        } else {
+            format!(
                 "{file} and an earlier file of {student} have different answers; those of the earlier \
              file count first"
-            ),
+            )
         },
     );
     earlier
@@ -160,9 +163,12 @@ fn add(class: &mut Vec<Results>, results: Results, file: &str) {
 }
 
 fn find(name: &str) -> Result<Exercise, String> {
-    exercise::named(name).or_else(|_| match Path::new(name).is_file() {
-        true => Exercise::read(name, &read_text(Path::new(name))?),
-        false => Err("there is no such exercise here; name its file with --exercise".to_owned()),
+    exercise::named(name).or_else(|_| {
+        if Path::new(name).is_file() {
+            Exercise::read(name, &read_text(Path::new(name))?)
+        } else {
+            Err("there is no such exercise here; name its file with --exercise".to_owned())
+        }
     })
 }
 

@@ -96,9 +96,10 @@ impl ExerciseFile {
         let key = |variation| {
             let progress = Progress::start(self.name(), true);
             let key = Key::find(&self.exercise, variation, files, &progress, language);
-            match progress::is_stopped() {
-                true => Err(Failure::Interrupted),
-                false => key.map_err(|error| self.locate(error, variation)),
+            if progress::is_stopped() {
+                Err(Failure::Interrupted)
+            } else {
+                key.map_err(|error| self.locate(error, variation))
             }
         };
         self.variations().map(key).collect()

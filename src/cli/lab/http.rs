@@ -89,9 +89,10 @@ impl Request {
             let why = format!("a question may have at most {} MiB", MAX_BODY_BYTES >> 20);
             return refuse("413 Content Too Large", &why);
         };
-        match stream.take(length).read_to_end(&mut request.body)? as u64 == length {
-            true => Ok(Ok(request)),
-            false => refuse("400 Bad Request", "the question is incomplete"),
+        if stream.take(length).read_to_end(&mut request.body)? as u64 == length {
+            Ok(Ok(request))
+        } else {
+            refuse("400 Bad Request", "the question is incomplete")
         }
     }
 }

@@ -42,9 +42,10 @@ impl SbatchOption {
 
     /// The option with which a text begins, and the rest.
     fn first(text: &str) -> (SbatchOption, &str) {
-        let length = match text.starts_with("--") {
-            true => text.find(['=', ' ']).unwrap_or(text.len()),
-            false => 2,
+        let length = if text.starts_with("--") {
+            text.find(['=', ' ']).unwrap_or(text.len())
+        } else {
+            2
         };
         let (name, rest) = text.split_at(length);
         let (value, rest) = match rest.strip_prefix('=') {
@@ -159,14 +160,15 @@ pub(super) fn sbatch(script: &str, options: &[&str]) -> Result<String, Failure> 
     }
     let done = child.wait_with_output().map_err(failed)?;
     let stdout = String::from_utf8_lossy(&done.stdout);
-    match done.status.success() {
+    if done.status.success() {
         // With several clusters, sbatch prints `NUMBER;CLUSTER`.
-        true => Ok(stdout
+        Ok(stdout
             .trim()
             .split(';')
             .next()
             .unwrap_or_default()
-            .to_owned()),
-        false => Err("sbatch rejected the job".to_owned().into()),
+            .to_owned())
+    } else {
+        Err("sbatch rejected the job".to_owned().into())
     }
 }

@@ -78,9 +78,10 @@ impl Rules {
                     .find_map(|frame| frame["harm"]["lost_s"].as_f64());
                 let lost =
                     lost.ok_or_else(|| Failed::says("this cluster does not track writes"))?;
-                let seen = match lost > 0.0 {
-                    true => message("course-lost").value("seconds", lost),
-                    false => message("course-nothing-lost"),
+                let seen = if lost > 0.0 {
+                    message("course-lost").value("seconds", lost)
+                } else {
+                    message("course-nothing-lost")
                 };
                 (lost, vec![seen])
             }

@@ -29,9 +29,12 @@ pub(super) fn shown(service: &ServiceOutcome, language: Language) -> Value {
 /// The figures for a share of failed requests, given as its value and the ends of its range.
 pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -> Value {
     let spread = Spread::from([low, share, high]);
-    let with_range = |value: String, range: String| match range == value {
-        true => [value, String::new()],
-        false => [value, range],
+    let with_range = |value: String, range: String| {
+        if range == value {
+            [value, String::new()]
+        } else {
+            [value, range]
+        }
     };
     json!({
         "nines": with_range(forecast::nines(share), spread.nines(language)),
@@ -41,9 +44,10 @@ pub(super) fn shown_requests([share, low, high]: [f64; 3], language: Language) -
 
 fn sampled(service: &ServiceOutcome, language: Language) -> ([String; 2], [String; 2]) {
     let (share, time) = (&service.unavailability, &service.downtime_s_per_year);
-    let times = match numbers::is_bound(time) {
-        true => String::new(),
-        false => numbers::duration_interval(time, language),
+    let times = if numbers::is_bound(time) {
+        String::new()
+    } else {
+        numbers::duration_interval(time, language)
     };
     let nines = if times.is_empty() {
         String::new()

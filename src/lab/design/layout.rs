@@ -140,11 +140,12 @@ impl<'a> Layout<'a> {
     }
 
     pub fn check_size_limit(&self) -> Refusable {
-        match self.scenario.nodes.len() < MAX_MACHINES {
-            true => Ok(()),
-            false => Err(message("board-too-many")
+        if self.scenario.nodes.len() < MAX_MACHINES {
+            Ok(())
+        } else {
+            Err(message("board-too-many")
                 .value("count", MAX_MACHINES)
-                .into()),
+                .into())
         }
     }
 

@@ -74,13 +74,14 @@ impl Sample {
     }
 
     fn predicted_timeline(&self) -> Timeline {
-        let (load, check) = match self.0["checks_queue"] == true {
-            true => (
+        let (load, check) = if self.0["checks_queue"] == true {
+            (
                 "load.unresponsive = '2s'",
                 "check = { ok = 'proc.app - load.unresponsive', hang = 'load.unresponsive' }
                 requests = { ok = 'proc.app', hang = 'proc.app.frozen' }",
-            ),
-            false => ("", "check.ok = 'proc.app'"),
+            )
+        } else {
+            ("", "check.ok = 'proc.app'")
         };
         let budget = self.0["budget"].as_f64();
         let budget = budget.map_or(String::new(), |share| format!("retry.budget = {share}"));

@@ -455,9 +455,10 @@ impl<'a> Search<'a> {
         let extended = length == RunLength::UntilDecided;
         let service = &self.targets.service;
         let by_requests = objective::has_demand(scenario, service);
-        let part = match by_requests {
-            true => objective::with_demands_only(scenario),
-            false => Read::downtime_of(service).of(scenario, self.files),
+        let part = if by_requests {
+            objective::with_demands_only(scenario)
+        } else {
+            Read::downtime_of(service).of(scenario, self.files)
         };
         let slice = told(&part);
         let before = base.map(|base| &base.run);

@@ -249,9 +249,10 @@ impl Search<'_, '_> {
         let mut steepness = slope(&a, &b);
         loop {
             let (ya, yb) = (a.y * weight_a, b.y * weight_b);
-            let x = match ya == yb {
-                true => a.x,
-                false => a.x - ya * (b.x - a.x) / (yb - ya),
+            let x = if ya == yb {
+                a.x
+            } else {
+                a.x - ya * (b.x - a.x) / (yb - ya)
             };
             let nearest = if a.y.abs() < b.y.abs() { a } else { b };
             // Steps well within the sampling error would follow noise.

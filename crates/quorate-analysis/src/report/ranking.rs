@@ -97,9 +97,10 @@ fn rank(
     };
     let (mut best, mut worse) = (Vec::new(), Vec::new());
     for (rank, &design) in results.iter().enumerate() {
-        match results[..rank].iter().any(|&lower| is_worse(design, lower)) {
-            true => worse.push(design.0),
-            false => best.push(design.0),
+        if results[..rank].iter().any(|&lower| is_worse(design, lower)) {
+            worse.push(design.0);
+        } else {
+            best.push(design.0);
         }
     }
     ServiceRanking {

@@ -201,9 +201,10 @@ pub(crate) fn with_unit(path: &str, (currency, unit): (&str, &str), language: La
 
 /// The name of a range in this language. A path stays as an override takes it.
 pub(crate) fn input(range: &str, language: Language) -> String {
-    match range.contains('.') {
-        true => range.to_owned(),
-        false => name(range, language),
+    if range.contains('.') {
+        range.to_owned()
+    } else {
+        name(range, language)
     }
 }
 
@@ -230,9 +231,10 @@ pub(crate) fn value(text: &str) -> String {
     let Ok(number) = digits.parse::<f64>() else {
         return text.to_owned();
     };
-    let number = match is_sampled(text) {
-        true => rounded(number),
-        false => digits.to_owned(),
+    let number = if is_sampled(text) {
+        rounded(number)
+    } else {
+        digits.to_owned()
     };
     match unit {
         "" | "%" => number + unit,

@@ -132,9 +132,12 @@ impl Table {
     }
 
     fn measured(&self, trials: &[Trial]) -> Outcome {
-        let gap = |trial: &Trial| match self.script(trial).mended {
-            true => trial.gap_after_mending_s.expect("measured"),
-            false => trial.write_gap_s,
+        let gap = |trial: &Trial| {
+            if self.script(trial).mended {
+                trial.gap_after_mending_s.expect("measured")
+            } else {
+                trial.write_gap_s
+            }
         };
         Outcome {
             gap_s: quantile(trials.iter().map(gap), 0.5),

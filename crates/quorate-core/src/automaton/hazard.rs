@@ -63,9 +63,10 @@ impl Distribution {
             }
             Distribution::Gamma { shape, mean } => {
                 let x = age_s * shape / mean;
-                match age_s < *mean {
-                    true => -log1p(-gamma_below(*shape, x)),
-                    false => -log(gamma_above(*shape, x)),
+                if age_s < *mean {
+                    -log1p(-gamma_below(*shape, x))
+                } else {
+                    -log(gamma_above(*shape, x))
                 }
             }
             Distribution::Scaled { factor, base } => base.cumulative_hazard(age_s / factor),

@@ -214,18 +214,20 @@ impl<const W: usize> NodeSet<W> {
 #[inline(never)]
 fn count_ones<const W: usize>(words: &[u64; W]) -> usize {
     let count = |words: &[u64]| words.iter().map(|word| word.count_ones() as usize).sum();
-    match is_short(words) {
-        true => count(&words[..W.min(2)]),
-        false => count(words),
+    if is_short(words) {
+        count(&words[..W.min(2)])
+    } else {
+        count(words)
     }
 }
 
 #[inline(never)]
 fn first_occupied<const W: usize>(words: &[u64; W]) -> usize {
     let first = |words: &[u64]| words.iter().position(|word| *word != 0).unwrap_or(W);
-    match is_short(words) {
-        true => first(&words[..W.min(2)]),
-        false => first(words),
+    if is_short(words) {
+        first(&words[..W.min(2)])
+    } else {
+        first(words)
     }
 }
 

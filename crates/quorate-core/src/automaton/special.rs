@@ -189,9 +189,12 @@ pub fn gamma_quantile(shape: f64, p: f64) -> f64 {
         return 0.0;
     }
     // The smaller tail is more precise.
-    let above = |x: f64| match p < 0.5 {
-        true => gamma_below(shape, x) - p,
-        false => 1.0 - p - gamma_above(shape, x),
+    let above = |x: f64| {
+        if p < 0.5 {
+            gamma_below(shape, x) - p
+        } else {
+            1.0 - p - gamma_above(shape, x)
+        }
     };
     // The first term of the series gives a lower bound, which is tight for small shapes.
     let mut low = exp((log(p) + libm::lgamma(shape + 1.0)) / shape);

@@ -150,9 +150,10 @@ pub(super) fn formatted(value: &Value, format: &str, wording: Wording) -> Option
         _ => return None,
     };
     let last = items.pop().unwrap_or_default();
-    Some(match items.is_empty() {
-        true => last,
-        false => format!("{}{conjunction}{last}", items.join(", ")),
+    Some(if items.is_empty() {
+        last
+    } else {
+        format!("{}{conjunction}{last}", items.join(", "))
     })
 }
 

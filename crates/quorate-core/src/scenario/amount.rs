@@ -35,9 +35,10 @@ pub fn ungrouped(text: &str) -> String {
     let begins_well = groups
         .next()
         .is_some_and(|first| (1..=3).contains(&first.len()) && !first.starts_with('0'));
-    match begins_well && groups.all(|group| group.len() == 3) {
-        true => whole.replace(',', "") + rest,
-        false => text.to_owned(),
+    if begins_well && groups.all(|group| group.len() == 3) {
+        whole.replace(',', "") + rest
+    } else {
+        text.to_owned()
     }
 }
 

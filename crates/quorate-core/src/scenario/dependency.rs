@@ -26,9 +26,10 @@ pub struct Dependency {
 impl Dependency {
     /// `dependency.NAME` or `component.NAME`, which also names its automaton.
     pub fn signal(&self) -> String {
-        match self.is_component {
-            true => format!("component.{}", self.name),
-            false => format!("{DEPENDENCY}.{}", self.name),
+        if self.is_component {
+            format!("component.{}", self.name)
+        } else {
+            format!("{DEPENDENCY}.{}", self.name)
         }
     }
 }

@@ -27,9 +27,12 @@ pub fn text(bytes: Vec<u8>) -> Result<String, usize> {
     }
     let text = String::from_utf8(bytes);
     // Classic Mac OS ends lines with a bare CR.
-    let text = text.map(|text| match text.contains('\r') && !text.contains('\n') {
-        true => text.replace('\r', "\n"),
-        false => text,
+    let text = text.map(|text| {
+        if text.contains('\r') && !text.contains('\n') {
+            text.replace('\r', "\n")
+        } else {
+            text
+        }
     });
     text.map_err(|error| {
         let valid = &error.as_bytes()[..error.utf8_error().valid_up_to()];

@@ -122,10 +122,13 @@ fn describe(action: &Action) -> (&'static str, String, String) {
             action: (action, _),
             nodes,
             ..
-        } => match nodes.is_empty() {
-            true => ("operator", action.clone(), none()),
-            false => ("operator_on_nodes", action.clone(), list(nodes)),
-        },
+        } => {
+            if nodes.is_empty() {
+                ("operator", action.clone(), none())
+            } else {
+                ("operator_on_nodes", action.clone(), list(nodes))
+            }
+        }
     }
 }
 

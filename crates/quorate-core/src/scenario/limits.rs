@@ -47,13 +47,12 @@ pub struct Quantity {
 
 impl fmt::Display for Quantity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self.is_time {
+        if self.is_time {
             // Round, because a bound such as `timeout / 3` may be a repeating decimal.
-            true => {
-                let digits = format!("{:.2e}", self.amount).parse();
-                f.write_str(&units::written(digits.unwrap_or(self.amount)))
-            }
-            false => write!(f, "{}", self.amount),
+            let digits = format!("{:.2e}", self.amount).parse();
+            f.write_str(&units::written(digits.unwrap_or(self.amount)))
+        } else {
+            write!(f, "{}", self.amount)
         }
     }
 }

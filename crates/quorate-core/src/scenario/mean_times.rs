@@ -222,9 +222,10 @@ impl MeanTime {
             );
         }
         if bare_number == Some(0.0) || reader::mean_s(mean)? <= 0.0 {
-            let help = match self == MTBF {
-                true => "for something that never fails, write mtbf = \"never\"",
-                false => "for an instant repair, write repair = \"0s\"",
+            let help = if self == MTBF {
+                "for something that never fails, write mtbf = \"never\""
+            } else {
+                "for an instant repair, write repair = \"0s\""
             };
             let message = format!("`{key}` must be greater than zero");
             return refuse(message, "zero", help.to_owned());

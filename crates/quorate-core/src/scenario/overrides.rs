@@ -193,11 +193,13 @@ fn set_witness(scenario: &mut Item, value: &str) -> Result<Vec<Diagnostic>> {
 }
 
 fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result<Applied> {
-    let full =
-        |(path, _): &(String, String)| match path == NODES && Cluster::find(scenario).is_some() {
-            true => path.clone(),
-            false => full_path(scenario, path).join("."),
-        };
+    let full = |(path, _): &(String, String)| {
+        if path == NODES && Cluster::find(scenario).is_some() {
+            path.clone()
+        } else {
+            full_path(scenario, path).join(".")
+        }
+    };
     let paths: Vec<String> = overrides.iter().map(full).collect();
     let mut applied = Applied::default();
     for (index, (path, value)) in overrides.iter().enumerate() {

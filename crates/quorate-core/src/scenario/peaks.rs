@@ -43,9 +43,10 @@ impl Peak {
                 (self.start_in(year), self.start_in(year + 1))
             }
         };
-        match now < began + self.lasts {
-            true => (true, began + self.lasts),
-            false => (false, next),
+        if now < began + self.lasts {
+            (true, began + self.lasts)
+        } else {
+            (false, next)
         }
     }
 

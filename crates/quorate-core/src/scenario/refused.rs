@@ -36,9 +36,10 @@ impl fmt::Display for Refused {
             origin,
             ..
         } = self;
-        match origin.is_typed() {
-            true => write!(f, "{message}: {says}"),
-            false => write!(f, "{}: {message}: {says}", origin.line()),
+        if origin.is_typed() {
+            write!(f, "{message}: {says}")
+        } else {
+            write!(f, "{}: {message}: {says}", origin.line())
         }
     }
 }

@@ -261,9 +261,10 @@ pub fn rate_per_s(text: &str) -> Result<f64, UnitError> {
         error(format!("`{text}` is not a rate"), help)
     })?;
     let time = time.trim();
-    let seconds = match time.starts_with(|c: char| c.is_ascii_digit()) {
-        true => mean_s(time)?,
-        false => unit_s(time)?,
+    let seconds = if time.starts_with(|c: char| c.is_ascii_digit()) {
+        mean_s(time)?
+    } else {
+        unit_s(time)?
     };
     if number < 0.0 {
         return Err(error("a rate cannot be negative", help));

@@ -83,9 +83,10 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
     ) -> Result<Vec<Vec<Interval>>, SimulationError> {
         let mut changes = Vec::with_capacity(2 * outages.len());
         for outage in outages {
-            let down = match outage.is_planned {
-                true => Change::Shutdown,
-                false => Change::Crash,
+            let down = if outage.is_planned {
+                Change::Shutdown
+            } else {
+                Change::Crash
             };
             changes.push((outage.start, down, outage.node.0));
             changes.push((outage.end, Change::Return, outage.node.0));

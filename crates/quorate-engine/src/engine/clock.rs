@@ -26,9 +26,10 @@ impl Clock {
         Clock {
             queue: EventQueue::new(timers),
             streams: Streams::new(registry),
-            disabled: match by_chance {
-                true => Vec::new(),
-                false => (0..timers).map(disabled).collect(),
+            disabled: if by_chance {
+                Vec::new()
+            } else {
+                (0..timers).map(disabled).collect()
             },
         }
     }

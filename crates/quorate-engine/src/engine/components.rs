@@ -131,9 +131,10 @@ impl Components {
     /// [`Kind::word`] of a component, or `dependency`.
     #[doc(hidden)]
     pub fn kind_word(&self, index: usize) -> &'static str {
-        match index >= self.dependencies {
-            true => DEPENDENCY,
-            false => self.kind(index).word(),
+        if index >= self.dependencies {
+            DEPENDENCY
+        } else {
+            self.kind(index).word()
         }
     }
 

@@ -122,9 +122,10 @@ impl<const W: usize> CausalTrace<W> {
         });
         let is_random = model.registry().is_random(timer);
         let lost = before.set(model.node_up()) - event_loop.state().set(model.node_up());
-        let accident = match is_random && !lost.is_empty() {
-            true => in_vain(&mut self.why, model, self.service, before),
-            false => None,
+        let accident = if is_random && !lost.is_empty() {
+            in_vain(&mut self.why, model, self.service, before)
+        } else {
+            None
         };
         self.log.push(LogEntry {
             accident,

@@ -26,9 +26,10 @@ impl ServiceReading {
     /// Evaluates a service.
     pub fn of<const W: usize>(service: &Service<W>, state: &State<W>) -> ServiceReading {
         let reading = service.read(state);
-        let cause = match reading.is_down() {
-            true => service.blame.cause(state),
-            false => 0,
+        let cause = if reading.is_down() {
+            service.blame.cause(state)
+        } else {
+            0
         };
         ServiceReading { reading, cause }
     }

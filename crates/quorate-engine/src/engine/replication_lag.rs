@@ -421,9 +421,12 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             let behind = all_late.filter(|copy| lag(copy) >= age);
             let lags = (all_late - behind).iter().map(lag);
             let younger = lags.max().unwrap_or(Nanos::ZERO);
-            let holders = flows.clone().map(|flow| match behind.is_empty() {
-                true => flow.to,
-                false => flow.to - (late(flow) & behind),
+            let holders = flows.clone().map(|flow| {
+                if behind.is_empty() {
+                    flow.to
+                } else {
+                    flow.to - (late(flow) & behind)
+                }
             });
             self.enter(Entry {
                 until: self.unsaved_until(self.since.since(younger)),

@@ -128,17 +128,19 @@ impl Totals {
     #[doc(hidden)]
     pub fn diagnostic(&self) -> Option<Diagnostic> {
         let sum = self.all.sum();
-        let effective_events = match self.largest.is_empty() {
-            true => 0.0,
-            false => sum * sum / self.all.sum_of_squares(),
+        let effective_events = if self.largest.is_empty() {
+            0.0
+        } else {
+            sum * sum / self.all.sum_of_squares()
         };
         diagnostic(self.all.count(), effective_events, || {
             let largest = self.largest.iter().map(|bits| f64::from_bits(bits.0));
             let mut largest: Vec<f64> = largest.collect();
             largest.sort_unstable_by(|a, b| b.total_cmp(a));
-            match largest.iter().sum::<f64>() < sum / 2.0 {
-                true => None,
-                false => Some(count_for_half(&largest, sum)),
+            if largest.iter().sum::<f64>() < sum / 2.0 {
+                None
+            } else {
+                Some(count_for_half(&largest, sum))
             }
         })
     }

@@ -144,13 +144,15 @@ fn total(
     let largest = per_replication.max().max(unseen);
     let many = y * y > MANY_EVENTS * v;
     let student = mean(per_replication, confidence);
-    let low = match many {
-        true => student.low.max(0.0),
-        false => lower(y, v, tail) / n,
+    let low = if many {
+        student.low.max(0.0)
+    } else {
+        lower(y, v, tail) / n
     };
-    let high = match many && y > MANY_EVENTS * unseen {
-        true => student.high,
-        false => upper(y, v, largest, tail) / n,
+    let high = if many && y > MANY_EVENTS * unseen {
+        student.high
+    } else {
+        upper(y, v, largest, tail) / n
     };
     within(low, high)
 }
@@ -445,9 +447,12 @@ mod tests {
                 let rate = expected / f64::from(n);
                 let truth = rate + small;
                 let covered = (0..rounds).filter(|_| {
-                    let draw = |_| match random.random::<f64>() < rate {
-                        true => small - (1.0 - random.random::<f64>()).ln(),
-                        false => small,
+                    let draw = |_| {
+                        if random.random::<f64>() < rate {
+                            small - (1.0 - random.random::<f64>()).ln()
+                        } else {
+                            small
+                        }
                     };
                     let seen: Moments = (0..n).map(draw).collect();
                     let result = open_total(&seen, 1.0, 0.95);

@@ -41,9 +41,10 @@ pub(super) fn fit(
         return None;
     }
     let exact = tabulate(|time_s| cdf(distribution, time_s), horizon_s);
-    let kept = match horizon_s < LONG_HORIZON * mean {
-        true => by_share(mean, &exact, aim),
-        false => None,
+    let kept = if horizon_s < LONG_HORIZON * mean {
+        by_share(mean, &exact, aim)
+    } else {
+        None
     };
     let fine = match kept {
         Some(phases) => (phases, Kept::Share),
@@ -188,9 +189,10 @@ fn cdf(distribution: &Distribution, time_s: f64) -> f64 {
     let (mut below, mut above) = (0.0, 1.0);
     for _ in 0..50 {
         let middle = 0.5 * (below + above);
-        match distribution.quantile(middle) <= time_s {
-            true => below = middle,
-            false => above = middle,
+        if distribution.quantile(middle) <= time_s {
+            below = middle;
+        } else {
+            above = middle;
         }
     }
     below
@@ -204,9 +206,10 @@ fn bisect(low: f64, high: f64, function: impl Fn(f64) -> f64) -> Option<f64> {
     let (mut low, mut high) = (low, high);
     for _ in 0..50 {
         let middle = 0.5 * (low + high);
-        match function(middle) < 0.0 {
-            true => low = middle,
-            false => high = middle,
+        if function(middle) < 0.0 {
+            low = middle;
+        } else {
+            high = middle;
         }
     }
     Some(0.5 * (low + high))

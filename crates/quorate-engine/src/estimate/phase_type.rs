@@ -43,9 +43,10 @@ pub fn fit_for(distribution: &Distribution, aim: &Aim) -> (PhaseType, Kept) {
     if let Some(fit) = limited::fit(distribution, &moments, aim) {
         return fit;
     }
-    let phases = match aim.coarse {
-        true => by_other_moments(&moments, aim.max_stages),
-        false => by_moments(&moments, aim.max_stages),
+    let phases = if aim.coarse {
+        by_other_moments(&moments, aim.max_stages)
+    } else {
+        by_moments(&moments, aim.max_stages)
     };
     (phases, Kept::Moments)
 }
@@ -85,9 +86,10 @@ pub fn fit_shifted(shift_s: f64, distribution: &Distribution, aim: &Aim) -> Phas
         b + 2.0 * s * a + s * s,
         c + 3.0 * s * b + 3.0 * s * s * a + s * s * s,
     ];
-    match aim.coarse {
-        true => by_other_moments(&shifted, aim.max_stages),
-        false => by_moments(&shifted, aim.max_stages),
+    if aim.coarse {
+        by_other_moments(&shifted, aim.max_stages)
+    } else {
+        by_moments(&shifted, aim.max_stages)
     }
 }
 

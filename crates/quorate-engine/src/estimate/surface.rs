@@ -219,9 +219,10 @@ fn select_terms(design: &Design<'_>, shape: Shape) -> Fit {
 fn max_terms(values: &[f64], is_exact: bool) -> usize {
     let max = MAX_TERMS.min(values.len() / 2);
     let positive = values.iter().filter(|value| **value > 0.0).count();
-    match is_exact {
-        true => max,
-        false => max.min(2 + positive / POSITIVE_PER_TERM),
+    if is_exact {
+        max
+    } else {
+        max.min(2 + positive / POSITIVE_PER_TERM)
     }
 }
 
@@ -294,9 +295,10 @@ fn candidates(fit: &Fit, inputs: &[usize]) -> impl Iterator<Item = Term> {
 fn sign(replicate: usize, number: usize) -> f64 {
     let is_positive =
         sobol_burley::sample(0, 0, (number * REPLICATES + replicate / 2) as u32) < 0.5;
-    match is_positive == replicate.is_multiple_of(2) {
-        true => 1.0,
-        false => -1.0,
+    if is_positive == replicate.is_multiple_of(2) {
+        1.0
+    } else {
+        -1.0
     }
 }
 

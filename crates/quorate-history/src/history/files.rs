@@ -105,9 +105,10 @@ fn text(bytes: &[u8]) -> Option<Cow<'_, str>> {
     };
     let is_binary = text.bytes().take(4096).any(|byte| byte == 0);
     // Classic Mac OS ends lines with a lone CR.
-    let text = match !text.contains('\n') && text.contains('\r') {
-        true => Cow::Owned(text.replace('\r', "\n")),
-        false => text,
+    let text = if !text.contains('\n') && text.contains('\r') {
+        Cow::Owned(text.replace('\r', "\n"))
+    } else {
+        text
     };
     (!is_binary).then_some(text)
 }

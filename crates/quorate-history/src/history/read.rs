@@ -40,9 +40,12 @@ pub fn examples<'a>(texts: impl IntoIterator<Item = &'a str>) -> Vec<String> {
 }
 
 pub(super) fn quoted<'a>(texts: impl IntoIterator<Item = &'a str>, limit: usize) -> Vec<String> {
-    let shown = |(index, text)| match index < limit {
-        true => format!("`{}`", excerpt(text)),
-        false => "...".to_owned(),
+    let shown = |(index, text)| {
+        if index < limit {
+            format!("`{}`", excerpt(text))
+        } else {
+            "...".to_owned()
+        }
     };
     texts
         .into_iter()

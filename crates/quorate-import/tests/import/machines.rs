@@ -285,9 +285,10 @@ fn a_check_script_is_judged_by_what_it_tests() {
         .with(&["--members=keepalived=master,backup"]);
         assert_eq!(
             case.scenario()["protocol"]["keepalived"]["track_script"]["ok"],
-            match body.contains("grep") {
-                true => "proc.haproxy.present",
-                false => "proc.haproxy",
+            if body.contains("grep") {
+                "proc.haproxy.present"
+            } else {
+                "proc.haproxy"
             },
             "{name}"
         );

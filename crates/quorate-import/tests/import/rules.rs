@@ -9,9 +9,10 @@ use quorate_import::configuration::source::Source;
 /// The files of an example: `=== HOST/FILE` begins one of several.
 pub(super) fn files_of(format: &str, example: &str) -> Vec<File> {
     let mut files = Vec::new();
-    let text = match example.starts_with("=== ") {
-        true => example.to_owned(),
-        false => format!("=== /{}\n{example}", file_of(format)),
+    let text = if example.starts_with("=== ") {
+        example.to_owned()
+    } else {
+        format!("=== /{}\n{example}", file_of(format))
     };
     for part in text.split("=== ").skip(1) {
         let (path, text) = part.split_once('\n').unwrap_or((part, ""));
@@ -119,9 +120,10 @@ fn every_rule_speaks_of_its_example() {
             || rule.example.starts_with("=== init.js")
             || rule.example.contains("=== setup.sql")
         {
-            let files = match rule.example.starts_with("=== ") {
-                true => rule.example.clone(),
-                false => format!("=== {}.conf\n{}", rule.format, rule.example),
+            let files = if rule.example.starts_with("=== ") {
+                rule.example.clone()
+            } else {
+                format!("=== {}.conf\n{}", rule.format, rule.example)
             };
             let case = case_of(&rule.code, &files);
             assert!(

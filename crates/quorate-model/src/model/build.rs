@@ -190,9 +190,10 @@ impl<'a, const W: usize> Builder<'a, W> {
         self.healthy = Some(nodes.healthy());
         self.nodes = Some(nodes);
         // The power of a VM also depends on its host.
-        let powered = match scenario.vms.is_empty() {
-            true => powered,
-            false => self.registry.private_set("node.supplied"),
+        let powered = if scenario.vms.is_empty() {
+            powered
+        } else {
+            self.registry.private_set("node.supplied")
         };
         self.powered = Some(powered);
         self.add(Placeholder);

@@ -137,12 +137,13 @@ impl<const W: usize> Pools<W> {
                 .filter_map(|pool| self.of_pool(pool, up, &visit.on, timeout));
             // Several pools of one tier may hold the same failed server.
             let share = shares.reduce(min)?;
-            Some(match visit.share < 1.0 {
-                true => Share::Sum(vec![
+            Some(if visit.share < 1.0 {
+                Share::Sum(vec![
                     Share::Constant(1.0 - visit.share),
                     product(Share::Constant(visit.share), share),
-                ]),
-                false => share,
+                ])
+            } else {
+                share
             })
         };
         let visits = self

@@ -276,9 +276,10 @@ impl Missing {
         let (needs, tables) = (unique(|item| &item.needs), unique(|item| &item.table));
         let several = tables.contains(',');
         let first = all.into_iter().next()?.error;
-        Some(match several {
-            true => first.saying(needs).help(format!("add {tables}")),
-            false => first,
+        Some(if several {
+            first.saying(needs).help(format!("add {tables}"))
+        } else {
+            first
         })
     }
 }

@@ -234,9 +234,10 @@ impl<const W: usize> Prometheus<W> {
             return;
         }
         let has_notified = !step.get(view.notified).is_empty();
-        let wait = match has_notified {
-            true => Delay::phase(self.group_interval),
-            false => Delay::Fixed(self.group_wait),
+        let wait = if has_notified {
+            Delay::phase(self.group_interval)
+        } else {
+            Delay::Fixed(self.group_wait)
         };
         step.arm(view.flush, wait);
     }

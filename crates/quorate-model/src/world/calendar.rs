@@ -104,9 +104,10 @@ impl<const W: usize> Automaton<W> for Calendars<W> {
             let index = step.count(calendar.next_change) as usize;
             let (now_s, open) = calendar.changes[index];
             let attended = step.get(self.attended);
-            let attended = match open {
-                true => attended | calendar.nodes,
-                false => attended - calendar.nodes,
+            let attended = if open {
+                attended | calendar.nodes
+            } else {
+                attended - calendar.nodes
             };
             step.put(self.attended, attended);
             let next = (index + 1) % calendar.changes.len();

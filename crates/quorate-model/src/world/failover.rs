@@ -94,9 +94,10 @@ impl<const W: usize> Failovers<W> {
     fn decide(&self, lost: NodeSet<W>, healthy: NodeSet<W>, step: &mut Step<'_, W>) {
         let risk = |pool: &Pool<W>| {
             let seen = step.get(pool.seen);
-            match seen.intersects(lost) && healthy.intersects(pool.domain) {
-                true => self.fails * (seen & lost).len() as f64 / seen.len() as f64,
-                false => 0.0,
+            if seen.intersects(lost) && healthy.intersects(pool.domain) {
+                self.fails * (seen & lost).len() as f64 / seen.len() as f64
+            } else {
+                0.0
             }
         };
         let risks: Vec<f64> = self.pools.iter().map(risk).collect();

@@ -110,12 +110,12 @@ impl<const W: usize> Network<W> {
             let wired = local | followed(peers, machines, step);
             let usual_side = side(machine, machine, step);
             for node in local {
-                let side = match node != machine
-                    && listed.iter().any(|anchored| anchored.contains(node))
-                {
-                    true => side(node, machine, step),
-                    false => usual_side,
-                };
+                let side =
+                    if node != machine && listed.iter().any(|anchored| anchored.contains(node)) {
+                        side(node, machine, step)
+                    } else {
+                        usual_side
+                    };
                 let others = (wired & side) - step.get(self.blocked.at(node));
                 self.set_reach(node, others.when(open.contains(node)), step);
             }

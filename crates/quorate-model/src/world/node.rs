@@ -474,9 +474,12 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
         for (number, crew) in self.crews.iter().enumerate() {
             // Repair in list order distinguishes all nodes of the crew.
             if crew.order == CrewOrder::Listed {
-                alike.tell_apart_by(|node| match self.crew_of[node.index()] == Some(number) {
-                    true => node.index() + 1,
-                    false => 0,
+                alike.tell_apart_by(|node| {
+                    if self.crew_of[node.index()] == Some(number) {
+                        node.index() + 1
+                    } else {
+                        0
+                    }
                 });
             }
             let slots = crew.row.nth(QUEUE);

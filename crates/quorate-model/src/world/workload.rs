@@ -99,9 +99,10 @@ impl Stream {
 impl Stage {
     /// The mean service time of a call, in seconds.
     pub fn service_s(&self, stream: &Stream) -> f64 {
-        match stream.rate_per_s > 0.0 {
-            true => self.work.cpu * self.workers / (stream.rate_per_s * self.serving.calls),
-            false => 0.0,
+        if stream.rate_per_s > 0.0 {
+            self.work.cpu * self.workers / (stream.rate_per_s * self.serving.calls)
+        } else {
+            0.0
         }
     }
 

@@ -115,11 +115,12 @@ impl Expected {
                     .sum()
             };
             let mean = runs.iter().map(down).sum::<f64>() / runs.len() as f64;
-            return match (least..=most).contains(&mean) {
-                true => Ok(()),
-                false => Err(format!(
+            return if (least..=most).contains(&mean) {
+                Ok(())
+            } else {
+                Err(format!(
                     "{what}: {service} is down for {mean:.1} s, not {least} to {most}"
-                )),
+                ))
             };
         }
         let at = self.at.expect("a time");
@@ -132,12 +133,13 @@ impl Expected {
         let all: Vec<String> = runs.iter().map(found).collect();
         let share = all.iter().filter(|found| *found == wanted).count() as f64 / all.len() as f64;
         let [least, most] = self.share.unwrap_or([0.9, 1.0]);
-        match (least..=most).contains(&share) {
-            true => Ok(()),
-            false => Err(format!(
+        if (least..=most).contains(&share) {
+            Ok(())
+        } else {
+            Err(format!(
                 "{what}: `{wanted}` at {at} s in {share:.2} of the replications; others: {:?}",
                 all.iter().find(|found| *found != wanted)
-            )),
+            ))
         }
     }
 }

@@ -260,9 +260,10 @@ impl<'a> Cluster<'a> {
         script.now += REST_S;
         self.repair(&mut script);
         script.now += REST_S;
-        match self.replay(&script).losses.is_empty() {
-            true => Ok(()),
-            false => Err(self.failure("acknowledged writes are lost", &script)),
+        if self.replay(&script).losses.is_empty() {
+            Ok(())
+        } else {
+            Err(self.failure("acknowledged writes are lost", &script))
         }
     }
 
@@ -371,9 +372,10 @@ impl<'a> Cluster<'a> {
                 self.lab.scenario().nodes[0].name
             ));
         }
-        match outages(&script) == before {
-            true => Ok(()),
-            false => Err(self.failure("faults at the end change the timeline", &script)),
+        if outages(&script) == before {
+            Ok(())
+        } else {
+            Err(self.failure("faults at the end change the timeline", &script))
         }
     }
 

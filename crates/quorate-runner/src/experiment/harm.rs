@@ -229,9 +229,10 @@ struct Observer<'m, const W: usize> {
 impl<const W: usize> Observer<'_, W> {
     fn read_services(&mut self, event_loop: &EventLoop<'_, W>) {
         for (down, service) in self.services.iter_mut().zip(event_loop.model().services()) {
-            match is_served(service.read(event_loop.state()).condition) {
-                true => down.end(event_loop.now()),
-                false => down.since = down.since.or(Some(event_loop.now())),
+            if is_served(service.read(event_loop.state()).condition) {
+                down.end(event_loop.now());
+            } else {
+                down.since = down.since.or(Some(event_loop.now()));
             }
         }
     }

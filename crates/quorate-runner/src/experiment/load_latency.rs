@@ -45,9 +45,12 @@ impl Worst {
         let distinct: BTreeMap<_, _> = routes.map(|route| (digest(route), route)).collect();
         let mut routes: Vec<&Route> = distinct.into_values().collect();
         // Ranks cases only. The high power puts routes with an unbounded backlog first.
-        let slowness = |route: &Route| match route.failed < 1.0 {
-            true => (route.service_s + route.delay_s + 1e-9) / (1.0 - route.unbounded).powi(100),
-            false => 0.0,
+        let slowness = |route: &Route| {
+            if route.failed < 1.0 {
+                (route.service_s + route.delay_s + 1e-9) / (1.0 - route.unbounded).powi(100)
+            } else {
+                0.0
+            }
         };
         routes.order_by(|a, b| slowness(b).total_cmp(&slowness(a)));
         if let Some(rest) = routes.get_mut(MAX_CASES..) {

@@ -42,18 +42,20 @@ impl LossScope {
 
     /// A number of lost nodes: `one web node`.
     pub fn nodes(&self, lost: usize) -> Diagnostic {
-        let nodes = match self.tested.len() <= NAMED {
-            true => message("loss-of-groups").value("groups", &self.tested),
-            false => message("loss-of-serving-nodes"),
+        let nodes = if self.tested.len() <= NAMED {
+            message("loss-of-groups").value("groups", &self.tested)
+        } else {
+            message("loss-of-serving-nodes")
         };
         nodes.value("lost", lost)
     }
 
     /// Says that the other nodes may be single points of failure.
     pub fn caution(&self) -> Diagnostic {
-        let nodes = match self.untested.len() <= NAMED {
-            true => message("loss-of-named-nodes").value("names", &self.untested),
-            false => message("loss-of-other-nodes"),
+        let nodes = if self.untested.len() <= NAMED {
+            message("loss-of-named-nodes").value("names", &self.untested)
+        } else {
+            message("loss-of-other-nodes")
         };
         message("loss-not-tested").value("nodes", nodes)
     }

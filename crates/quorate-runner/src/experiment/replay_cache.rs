@@ -202,9 +202,10 @@ impl Task<'_> {
     ) -> Result<Vec<Replayed>, RunError> {
         // Gray failures are part of a model, so scripts with any get one of their own.
         let mut faults = scripts.iter().flat_map(|script| &script.faults);
-        let sliced = match faults.any(|fault| fault.action.gray().is_some()) {
-            true => &SlicedModel::new(design, observed, scripts)?,
-            false => sliced_model(models, (index, design), observed)?,
+        let sliced = if faults.any(|fault| fault.action.gray().is_some()) {
+            &SlicedModel::new(design, observed, scripts)?
+        } else {
+            sliced_model(models, (index, design), observed)?
         };
         let SlicedModel { scenario, model } = sliced;
         let plans = scripts

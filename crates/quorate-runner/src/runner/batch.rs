@@ -82,9 +82,12 @@ mod tests {
     use std::sync::atomic::AtomicBool;
 
     fn fails_from(first: u64) -> impl FnMut(u64) -> Result<u64, RunError> {
-        move |replication| match replication >= first {
-            true => Err(RunError::Rare(format!("{replication} fails"))),
-            false => Ok(replication),
+        move |replication| {
+            if replication >= first {
+                Err(RunError::Rare(format!("{replication} fails")))
+            } else {
+                Ok(replication)
+            }
         }
     }
 

@@ -50,15 +50,10 @@ impl<const W: usize> Traced<W> {
             Some(solution) => solution,
             None => {
                 new_run = stationary::long_run_cancellable(&self.chain, stop)?;
-                new_span = match services.iter().any(|(_, over_horizon)| *over_horizon) {
-                    true => transient::span_cancellable(
-                        &self.chain,
-                        &new_run,
-                        warm_up_s,
-                        horizon_s,
-                        stop,
-                    )?,
-                    false => None,
+                new_span = if services.iter().any(|(_, over_horizon)| *over_horizon) {
+                    transient::span_cancellable(&self.chain, &new_run, warm_up_s, horizon_s, stop)?
+                } else {
+                    None
                 };
                 (&new_run, new_span.as_ref())
             }

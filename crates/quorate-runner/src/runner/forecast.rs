@@ -141,9 +141,10 @@ impl Forecast {
             Some(response) => this.with_response(response),
             None => this.clone(),
         };
-        match self.median <= other.median {
-            true => [self.clone(), beside(other, self)],
-            false => [beside(self, other), other.clone()],
+        if self.median <= other.median {
+            [self.clone(), beside(other, self)]
+        } else {
+            [beside(self, other), other.clone()]
         }
     }
 
@@ -247,9 +248,12 @@ impl Forecast {
     /// A difference within sampling error thus tends to 50%, not to 0% or 100%.
     #[doc(hidden)]
     pub fn probability_better(&self, other: &Forecast) -> f64 {
-        let win = |(this, other): (&f64, &f64)| match (this - other).abs() <= 1e-9 * this {
-            true => 0.5,
-            false => f64::from(this < other),
+        let win = |(this, other): (&f64, &f64)| {
+            if (this - other).abs() <= 1e-9 * this {
+                0.5
+            } else {
+                f64::from(this < other)
+            }
         };
         let [this, other] = self.pair(other);
         let wins: f64 = this.cases().iter().zip(other.cases()).map(win).sum();

@@ -63,9 +63,10 @@ impl Evidence<'_> {
         let choices = [
             (condition, wait),
             (condition, short_wait),
-            match condition.is_some() && (AWAIT_REPAIR.contains(&self.kind) || wait == short_wait) {
-                true => (condition, None),
-                false => (None, wait),
+            if condition.is_some() && (AWAIT_REPAIR.contains(&self.kind) || wait == short_wait) {
+                (condition, None)
+            } else {
+                (None, wait)
             },
             (None, short_wait),
         ];
@@ -100,9 +101,10 @@ impl Evidence<'_> {
             upstream.find(|(_, is_any)| *is_any)
         };
         let (weakness, is_any) = direct.or_else(inherited)?;
-        let key = match is_any {
-            true => "main_any_server",
-            false => "main_one_server",
+        let key = if is_any {
+            "main_any_server"
+        } else {
+            "main_one_server"
         };
         Some(self.phrase(key, &[("weakness", &weakness)]))
     }
@@ -139,9 +141,10 @@ impl Evidence<'_> {
 /// Drops the noun after a name that already ends with it, such as "Mail service".
 fn without_repeated_noun(sentence: &str, name: &str, noun: &str) -> String {
     let (start, last) = name.split_at(name.rfind(' ').map_or(0, |at| at + 1));
-    match last.eq_ignore_ascii_case(noun) {
-        true => sentence.replace(&format!("{name} {noun}"), &format!("{start}{noun}")),
-        false => sentence.to_owned(),
+    if last.eq_ignore_ascii_case(noun) {
+        sentence.replace(&format!("{name} {noun}"), &format!("{start}{noun}"))
+    } else {
+        sentence.to_owned()
     }
 }
 

@@ -44,9 +44,12 @@ impl Months {
     /// Adds the months of one replication, as seconds of full outage that fail as many requests.
     pub(super) fn add_failed(&mut self, failed: &[f64], requests_per_s: f64) {
         self.in_replication = failed.len();
-        let seconds = |failed: &f64| match *failed > 0.0 {
-            true => failed / requests_per_s,
-            false => 0.0,
+        let seconds = |failed: &f64| {
+            if *failed > 0.0 {
+                failed / requests_per_s
+            } else {
+                0.0
+            }
         };
         self.down_s.extend(failed.iter().map(seconds));
     }

@@ -226,9 +226,10 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             };
         };
         let part = by.and_then(|by| model.automata().nth(by));
-        let says = match !is_rule && self.scenario.nodes.len() == 1 {
-            true => message("board-only-server-off").text(Wording::neutral(self.language)),
-            false => text::reason(&reason, self.language),
+        let says = if !is_rule && self.scenario.nodes.len() == 1 {
+            message("board-only-server-off").text(Wording::neutral(self.language))
+        } else {
+            text::reason(&reason, self.language)
         };
         DownReason {
             part: part.map_or_else(String::new, |part| part.name().to_owned()),
@@ -298,9 +299,10 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                     continue;
                 }
                 let info = registry.set_info(*id);
-                match info.public {
-                    true => signals.insert(info.name.clone(), numbers(*value)),
-                    false => reach.insert((id.0 - first_reach).to_string(), numbers(*value)),
+                if info.public {
+                    signals.insert(info.name.clone(), numbers(*value))
+                } else {
+                    reach.insert((id.0 - first_reach).to_string(), numbers(*value))
                 };
             }
             let services = frame.services.iter().map(|(index, status)| {

@@ -211,9 +211,10 @@ fn share_over(distribution: &Distribution, at: f64) -> f64 {
     let (mut low, mut high) = (0.0, 1.0);
     for _ in 0..40 {
         let middle = 0.5 * (low + high);
-        match distribution.quantile(middle) <= at {
-            true => low = middle,
-            false => high = middle,
+        if distribution.quantile(middle) <= at {
+            low = middle;
+        } else {
+            high = middle;
         }
     }
     low
@@ -251,9 +252,10 @@ fn two_servers_and_one_crew_with_every_kind_of_repair() {
         let rest = mean(&repair, |d| {
             let x = lambda * d;
             let cancelled = x - 1.0 + (-x).exp();
-            match x < 1e-3 {
-                true => x * x / 2.0 - x * x * x / 6.0,
-                false => cancelled,
+            if x < 1e-3 {
+                x * x / 2.0 - x * x * x / 6.0
+            } else {
+                cancelled
             }
         }) / lambda;
         let meets = mean(&repair, |d| -(-lambda * d).exp_m1());

@@ -42,9 +42,10 @@ struct Servers {
 
 impl Servers {
     fn scenario(&self, horizon: &str) -> Scenario {
-        let (crew, joins) = match self.one_crew {
-            true => ("[[crew]]\nname = 'crew'\nsize = 1\n", "crew = 'crew'\n"),
-            false => ("", ""),
+        let (crew, joins) = if self.one_crew {
+            ("[[crew]]\nname = 'crew'\nsize = 1\n", "crew = 'crew'\n")
+        } else {
+            ("", "")
         };
         let shape = match self.repair {
             "weibull" => "shape = 2, ",

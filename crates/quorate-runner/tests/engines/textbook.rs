@@ -242,9 +242,10 @@ fn solve_and_simulate_agree_in_every_number() {
         }
         let (scenario, _) = load(&path, &[]);
         let long = scenario.run.horizon.years() + scenario.run.warm_up.years();
-        let set: &[(&str, &str)] = match long > LONG_YEARS {
-            true => &[("run.horizon", "10y")],
-            false => &[],
+        let set: &[(&str, &str)] = if long > LONG_YEARS {
+            &[("run.horizon", "10y")]
+        } else {
+            &[]
         };
         let solved = numbers(&solve(&path, set));
         let simulated = run_untraced(&path, set, |effort| {
@@ -299,9 +300,12 @@ fn primary_component(nodes: u32, bootstrap: f64) -> f64 {
                 ((size + 1, None), f64::from(nodes - size) * mends),
             ];
         };
-        let back = |inside: u32, outside: u32| match inside == size {
-            true => (size + outside, None),
-            false => (size, Some((inside, outside))),
+        let back = |inside: u32, outside: u32| {
+            if inside == size {
+                (size + outside, None)
+            } else {
+                (size, Some((inside, outside)))
+            }
         };
         let mut next = vec![
             (back(inside + 1, outside), f64::from(size - inside) * mends),

@@ -120,13 +120,12 @@ fn leading_changes<'a>(
 ) -> Vec<(&'a Tried, &'a Scenario)> {
     let with_gain = |(tried, scenario): (&'a Tried, &'a Option<&'a Scenario>)| {
         let mut services = tried.found.iter().flatten();
-        let gain = match advice.ranks_by_requests {
-            true => tried.requests?.saved_share,
-            false => {
-                services
-                    .find(|saving| saving.service == service)?
-                    .saved_minutes
-            }
+        let gain = if advice.ranks_by_requests {
+            tried.requests?.saved_share
+        } else {
+            services
+                .find(|saving| saving.service == service)?
+                .saved_minutes
         };
         (gain.estimate != 0.0).then_some((gain, tried, (*scenario)?))
     };

@@ -29,9 +29,10 @@ pub(super) fn is_absence(code: &str) -> bool {
 /// The gray failures that a result includes.
 pub(super) fn included(scenario: &Scenario, basis: Basis) -> Vec<&GrayFault> {
     let all = scenario.gray.faults.iter();
-    match basis.is_random() {
-        true => scenario.gray.occurring().map(|(fault, _)| fault).collect(),
-        false => all.filter(|fault| fault.arrival.is_none()).collect(),
+    if basis.is_random() {
+        scenario.gray.occurring().map(|(fault, _)| fault).collect()
+    } else {
+        all.filter(|fault| fault.arrival.is_none()).collect()
     }
 }
 

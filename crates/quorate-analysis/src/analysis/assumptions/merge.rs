@@ -31,9 +31,12 @@ pub(super) fn lists(
             group_entry(&mut subjects[index], entry).push(design);
         }
     }
-    let entry = |(entry, names): &Variant<'_>| match names.len() >= designs.len() {
-        true => (*entry).clone(),
-        false => (*entry).clone().value(DESIGNS, names),
+    let entry = |(entry, names): &Variant<'_>| {
+        if names.len() >= designs.len() {
+            (*entry).clone()
+        } else {
+            (*entry).clone().value(DESIGNS, names)
+        }
     };
     let of_subject = |variants: &Vec<Variant<'_>>| match &variants[..] {
         [(first, _), .., (last, _)] if variants.len() > MAX_VARIANTS => {

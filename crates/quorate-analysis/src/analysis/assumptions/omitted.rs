@@ -150,9 +150,10 @@ fn changes(scenario: &Scenario, task: &MaintenanceSpec, role: Role) -> bool {
     let is_released = |name: &str| task.processes.iter().any(|process| process == name);
     let mut daemons = scenario.protocols.iter().flat_map(|spec| spec.daemons());
     let mut roles = environment.roles.iter();
-    match environment.roles.is_empty() {
-        true => role == Role::Application || daemons.any(is_released),
-        false => roles.any(|(name, assigned)| *assigned == role && is_released(name)),
+    if environment.roles.is_empty() {
+        role == Role::Application || daemons.any(is_released)
+    } else {
+        roles.any(|(name, assigned)| *assigned == role && is_released(name))
     }
 }
 

@@ -77,9 +77,12 @@ fn of_data(data: &DataSet) -> Vec<Diagnostic> {
     });
     let defaults = (!defaults.is_empty())
         .then(|| named("assumed-data-defaults", &data.name).value("values", defaults));
-    let spare = (data.copies < data.nodes.len()).then(|| match data.has_spare {
-        true => named("assumed-data-spare", &data.name),
-        false => named("assumed-data-no-spare", &data.name),
+    let spare = (data.copies < data.nodes.len()).then(|| {
+        if data.has_spare {
+            named("assumed-data-spare", &data.name)
+        } else {
+            named("assumed-data-no-spare", &data.name)
+        }
     });
     defaults.into_iter().chain(spare).chain(backups).collect()
 }

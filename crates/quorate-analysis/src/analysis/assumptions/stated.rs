@@ -36,9 +36,10 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
             all.push(Diagnostic::note("assumed-not-applying").value("sections", skipped));
         }
         if scenario.nodes.len() > 1 {
-            all.push(match omitted::is_correlated(scenario) {
-                true => Diagnostic::note("assumed-otherwise-independent"),
-                false => Diagnostic::note("assumed-independent-failures"),
+            all.push(if omitted::is_correlated(scenario) {
+                Diagnostic::note("assumed-otherwise-independent")
+            } else {
+                Diagnostic::note("assumed-independent-failures")
             });
         }
         let transitions = scenario.transitions.iter().map(|transition| {
@@ -329,11 +330,13 @@ fn failovers(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         named("assumed-failing-action", &name).value("probability", rounded(share))
     }));
     if scenario.nodes.len() > 1 && all.is_empty() {
-        all.push(match scenario.protocols.is_empty() {
-            true if scenario.coverages.is_empty() && scenario.vms.is_empty() => {
-                Diagnostic::note("assumed-instant-failover")
-            }
-            _ => Diagnostic::note("assumed-failovers-work"),
+        let is_static = scenario.protocols.is_empty()
+            && scenario.coverages.is_empty()
+            && scenario.vms.is_empty();
+        all.push(if is_static {
+            Diagnostic::note("assumed-instant-failover")
+        } else {
+            Diagnostic::note("assumed-failovers-work")
         });
     }
     all

@@ -62,9 +62,10 @@ impl Groups {
         let orders: f64 = (1..=size).map(|n| n as f64).product();
         let is_ordered = size <= pool.len() && sets * orders <= max_groups;
         let all = enumerate(pool, size.min(pool.len()), is_ordered);
-        let rounds = match is_chosen {
-            true => runs / all.len(),
-            false => (runs / all.len()).min(MAX_ROUNDS),
+        let rounds = if is_chosen {
+            runs / all.len()
+        } else {
+            (runs / all.len()).min(MAX_ROUNDS)
         };
         let mut runs = Vec::new();
         for group in all.iter().cycle().take(rounds.max(2) * all.len()) {
@@ -186,9 +187,10 @@ fn enumerate(pool: &[u32], size: usize, is_ordered: bool) -> Vec<Vec<u32>> {
     for position in 0..size {
         let mut longer = Vec::new();
         for group in &groups {
-            let candidates = match is_ordered {
-                true => 0..pool.len(),
-                false => group.last().map_or(0, |last| last + 1)..pool.len() - size + position + 1,
+            let candidates = if is_ordered {
+                0..pool.len()
+            } else {
+                group.last().map_or(0, |last| last + 1)..pool.len() - size + position + 1
             };
             let candidates = candidates.filter(|next| !is_ordered || !group.contains(next));
             longer.extend(candidates.map(|next| [&group[..], &[next]].concat()));

@@ -178,9 +178,10 @@ fn add_forecasts(result: &mut Backtest, fitted: &Fitted, record: Option<&RunOutc
     });
     // Pinned nodes are in every group, so the groups are not independent.
     let is_pinned = (result.nodes.iter()).any(|node| node.source == NodeSource::Recorded);
-    let disjoint = match is_pinned {
-        true => 1,
-        false => (result.fleet / result.nodes.len()).max(1),
+    let disjoint = if is_pinned {
+        1
+    } else {
+        (result.fleet / result.nodes.len()).max(1)
     };
     let mut scattered = Vec::new();
     for (name, service) in &mut result.services {

@@ -177,9 +177,10 @@ impl<'a> Replayer<'a> {
         let outages = without_indices(&self.outages(&groups.runs[run], run));
         let down = self.replay(engine, &outages, run)?;
         let failures = Vec::from_iter(outages.iter().copied().filter(|span| !span.is_planned));
-        let unplanned = match failures.len() < outages.len() {
-            true => &self.replay(engine, &failures, run)?,
-            false => &down,
+        let unplanned = if failures.len() < outages.len() {
+            &self.replay(engine, &failures, run)?
+        } else {
+            &down
         };
         let totals = |(down, unplanned): (&Vec<Interval>, &Vec<Interval>)| Totals {
             down_s: total_s(down),

@@ -304,9 +304,10 @@ impl Planner<'_> {
         // A size that is not valid bounds the search like one that is enough.
         let ends = |index| Ok(capacity(index)?.is_none_or(|after| fits(target, after)));
         let index = first_of(low, high, ends)?;
-        match capacity(index)?.is_some_and(|after| helps(index, after)) {
-            true => self.with_hosts(from, option, levels[index]),
-            false => Ok(None),
+        if capacity(index)?.is_some_and(|after| helps(index, after)) {
+            self.with_hosts(from, option, levels[index])
+        } else {
+            Ok(None)
         }
     }
 
@@ -389,9 +390,10 @@ fn first_of(
 ) -> Result<usize, RunError> {
     while low < high {
         let middle = low.midpoint(high);
-        match holds(middle)? {
-            true => high = middle,
-            false => low = middle + 1,
+        if holds(middle)? {
+            high = middle;
+        } else {
+            low = middle + 1;
         }
     }
     Ok(low)

@@ -67,9 +67,10 @@ pub(super) fn choices_or_sample(
     nodes: &[String],
     count: usize,
 ) -> Result<Vec<Vec<String>>, RunError> {
-    match binomial(nodes.len(), count) > MAX_CHOICES as f64 {
-        true => Ok(named(nodes, count, SAMPLED_CHOICES)),
-        false => choices(nodes, count),
+    if binomial(nodes.len(), count) > MAX_CHOICES as f64 {
+        Ok(named(nodes, count, SAMPLED_CHOICES))
+    } else {
+        choices(nodes, count)
     }
 }
 

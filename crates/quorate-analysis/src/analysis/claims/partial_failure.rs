@@ -38,9 +38,12 @@ impl PartialFailure {
             return vec![fault.clone()];
         };
         let (ends, origin) = (*verb == Verb::Start, &fault.origin);
-        let gray = |effect: Effect| match ends {
-            true => probes::end(&effect, nodes.clone(), origin),
-            false => probes::begin(effect, nodes.clone(), false, origin),
+        let gray = |effect: Effect| {
+            if ends {
+                probes::end(&effect, nodes.clone(), origin)
+            } else {
+                probes::begin(effect, nodes.clone(), false, origin)
+            }
         };
         let actions = match self {
             Self::Path(peer) => {

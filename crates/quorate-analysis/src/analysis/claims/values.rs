@@ -332,9 +332,10 @@ const UNBOUNDED: &[f64] = &[f64::NEG_INFINITY, f64::INFINITY];
 /// The smallest interval that contains all `ends`.
 fn combined(a: &Estimate, b: &Estimate, estimate: f64, ends: &[f64]) -> Estimate {
     // `min` and `max` skip NaN, which would turn an undefined value into an interval.
-    let ends = match ends.iter().any(|end| end.is_nan()) {
-        true => UNBOUNDED,
-        false => ends,
+    let ends = if ends.iter().any(|end| end.is_nan()) {
+        UNBOUNDED
+    } else {
+        ends
     };
     Estimate {
         estimate,

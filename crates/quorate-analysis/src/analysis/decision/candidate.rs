@@ -117,9 +117,12 @@ impl Candidate {
     /// Interpolates. That is exact for prices and targets, and for figures that follow a power law.
     pub(super) fn interpolate(&self, next: &Candidate, position: Position) -> Candidate {
         let linear = |from: f64, to: f64| from + position.linear * (to - from);
-        let geometric = |from: f64, to: f64| match from > 0.0 && to > 0.0 {
-            true => from * libm::pow(to / from, position.logarithmic),
-            false => linear(from, to),
+        let geometric = |from: f64, to: f64| {
+            if from > 0.0 && to > 0.0 {
+                from * libm::pow(to / from, position.logarithmic)
+            } else {
+                linear(from, to)
+            }
         };
         let estimate = |from: &Estimate, to: &Estimate| Estimate {
             estimate: geometric(from.estimate, to.estimate),

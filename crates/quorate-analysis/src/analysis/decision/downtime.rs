@@ -96,9 +96,10 @@ impl<'a> Downtimes<'a> {
 
     /// The share to display: of failed requests if downtime hides them, otherwise of time.
     pub fn shown(&self, design: usize) -> Option<Estimate> {
-        match self.hides_failures {
-            true => self.judged(design),
-            false => self.by_time[design],
+        if self.hides_failures {
+            self.judged(design)
+        } else {
+            self.by_time[design]
         }
     }
 

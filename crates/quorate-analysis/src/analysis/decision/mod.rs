@@ -123,9 +123,12 @@ pub fn decide(
 }
 
 fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> Option<Estimate> {
-    |a: usize, b: usize, service: &str, by_requests: bool| match by_requests {
-        true => paired::failed_share(&outcomes[a], &outcomes[b], service),
-        false => paired::unavailability(&outcomes[a], &outcomes[b], service),
+    |a: usize, b: usize, service: &str, by_requests: bool| {
+        if by_requests {
+            paired::failed_share(&outcomes[a], &outcomes[b], service)
+        } else {
+            paired::unavailability(&outcomes[a], &outcomes[b], service)
+        }
     }
 }
 

@@ -96,12 +96,13 @@ fn adopt_means(outcomes: &mut [RunOutcome], saved: &Decision) {
             ),
         ];
         for (name, by_requests, mean) in others.chain(deciding) {
-            let forecast = outcome
-                .service_mut(name)
-                .and_then(|service| match by_requests {
-                    true => service.request_forecast.as_mut(),
-                    false => service.forecast.as_mut(),
-                });
+            let forecast = outcome.service_mut(name).and_then(|service| {
+                if by_requests {
+                    service.request_forecast.as_mut()
+                } else {
+                    service.forecast.as_mut()
+                }
+            });
             if let Some((forecast, mean)) = forecast.zip(mean) {
                 forecast.mean = mean;
             }

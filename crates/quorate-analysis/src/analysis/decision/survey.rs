@@ -71,16 +71,16 @@ impl Input {
 
     pub fn set_own(&mut self, value: &str) {
         let number = |value: &str| axis::number_in(self.unit(), value);
-        self.own = match self.is_continuous {
-            true => number(value),
-            false => self
-                .values
+        self.own = if self.is_continuous {
+            number(value)
+        } else {
+            self.values
                 .iter()
                 .position(|listed| {
                     listed == value
                         || number(listed).is_some_and(|listed| Some(listed) == number(value))
                 })
-                .map(|index| index as f64),
+                .map(|index| index as f64)
         };
     }
 

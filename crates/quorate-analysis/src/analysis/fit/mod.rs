@@ -178,10 +178,13 @@ fn together(nodes: usize, unavailability: f64, levels: &Levels, model: &Model) -
     let independent = [1.0, 2.0, 3.0, 4.0].map(|group| libm::pow(unavailability, group));
     let fitted = model.all_down();
     let row = |(down, group): (usize, usize)| {
-        let minutes = |all_down: [f64; 4]| match down == group {
-            true => all_down[group - 1] * YEAR_MINUTES,
-            // At least two of three, by inclusion and exclusion.
-            false => (3.0 * all_down[1] - 2.0 * all_down[2]) * YEAR_MINUTES,
+        let minutes = |all_down: [f64; 4]| {
+            if down == group {
+                all_down[group - 1] * YEAR_MINUTES
+            } else {
+                // At least two of three, by inclusion and exclusion.
+                (3.0 * all_down[1] - 2.0 * all_down[2]) * YEAR_MINUTES
+            }
         };
         Together {
             group,

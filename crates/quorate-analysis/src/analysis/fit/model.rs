@@ -96,12 +96,15 @@ impl Model {
 
         // A failure whose end is not recorded overlaps with others for as long as is usual.
         let together_s = repair.shortest_of_s(2);
-        let assumed = |outage: &Outage| match outage.is_open {
-            true => (
-                outage.start_s,
-                outage.end_s.max(outage.start_s + together_s),
-            ),
-            false => span(outage),
+        let assumed = |outage: &Outage| {
+            if outage.is_open {
+                (
+                    outage.start_s,
+                    outage.end_s.max(outage.start_s + together_s),
+                )
+            } else {
+                span(outage)
+            }
         };
         let levels = Levels::of(frame, node_outages.map(assumed));
         let count = sample.repairs + sample.open;

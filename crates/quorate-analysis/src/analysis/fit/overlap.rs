@@ -173,9 +173,12 @@ impl Levels {
             }
         }
         let total: f64 = sums.iter().map(|(excess, _)| excess).sum();
-        sums.map(|(excess, size)| match excess > 0.0 {
-            true => (excess / total * self.excess(), size / excess),
-            false => (0.0, 0.0),
+        sums.map(|(excess, size)| {
+            if excess > 0.0 {
+                (excess / total * self.excess(), size / excess)
+            } else {
+                (0.0, 0.0)
+            }
         })
     }
 }

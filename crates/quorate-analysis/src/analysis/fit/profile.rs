@@ -100,9 +100,10 @@ fn introduction(text: &mut ProfileWriter, fit: &Fit) {
         "A failure profile, fitted to an outage record. Each range is the central 90% for a future \
          period: it allows for sampling error and for drift. Ranges with the same name move together.",
     );
-    text.comment(match fit.is_service {
-        true => "It describes the service as one node. Use it as the profile of a design with one node, or copy the keys of [node] into the [[node]] that stands for this dependency. An outage counts with its length times its severity.",
-        false => "It suits a cluster of any size whose nodes are like those of the record.",
+    text.comment(if fit.is_service {
+        "It describes the service as one node. Use it as the profile of a design with one node, or copy the keys of [node] into the [[node]] that stands for this dependency. An outage counts with its length times its severity."
+    } else {
+        "It suits a cluster of any size whose nodes are like those of the record."
     });
     for warning in (fit.diagnostics.iter()).filter(|entry| entry.severity == Severity::Warning) {
         text.comment(&format!("Caution: {warning}."));

@@ -131,9 +131,10 @@ impl Bins {
         let gaps = Vec::from_iter(gaps.filter(|(gap_s, _)| *gap_s > 0.9 * self.width_s));
         let (longest_s, time_s) = gaps.iter().max_by(|a, b| a.0.total_cmp(&b.0))?;
         let share = gaps.iter().map(|(gap_s, _)| gap_s).sum::<f64>() / self.span_s();
-        let note = match share > 0.1 {
-            true => Diagnostic::warning("series-gaps"),
-            false => Diagnostic::note("series-gaps"),
+        let note = if share > 0.1 {
+            Diagnostic::warning("series-gaps")
+        } else {
+            Diagnostic::note("series-gaps")
         };
         let note = note.value("share", share).value("longest", longest_s);
         Some(note.value("time", self.zone.date_and_time(time_s + self.width_s / 2.0)))

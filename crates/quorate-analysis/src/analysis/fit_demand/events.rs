@@ -68,9 +68,12 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
     // With few weeks, weekdays stand in for each other, and so do the days of the weekend.
     let of_day = (24 / bins.slot_hours).max(1);
     let is_pooled = bins.span_s() < SHORT_SERIES_S && bins.slots > of_day;
-    let class = |bin: &Bin| match is_pooled {
-        true => bin.slot % of_day + of_day * usize::from(bin.slot >= 5 * of_day),
-        false => bin.slot,
+    let class = |bin: &Bin| {
+        if is_pooled {
+            bin.slot % of_day + of_day * usize::from(bin.slot >= 5 * of_day)
+        } else {
+            bin.slot
+        }
     };
     let radius = if bins.slot_hours > 24 { 2 } else { DAYS_AROUND };
     let mut shape = Vec::new();
@@ -139,9 +142,10 @@ fn outages(bins: &mut Bins, usual: &[f64], sigma: f64) -> Option<Diagnostic> {
     let is_current = outages
         .last()
         .is_some_and(|run| run.end == usual.len() && run.len() > 1);
-    let note = match is_current || length_s > 0.05 * bins.span_s() {
-        true => Diagnostic::warning("series-outages"),
-        false => Diagnostic::note("series-outages"),
+    let note = if is_current || length_s > 0.05 * bins.span_s() {
+        Diagnostic::warning("series-outages")
+    } else {
+        Diagnostic::note("series-outages")
     };
     let note = note.value("count", outages.len()).value("length", length_s);
     for at in outages.into_iter().flatten() {

@@ -28,12 +28,13 @@ pub(super) fn text(fit: &DemandFit) -> String {
     let has_hours = fit.shape_step_hours < 24;
     let weights = weights(fit);
     // The mean of a scenario's demand is its peak times the mean weight.
-    let (key, share) = match has_hours {
-        true => ("peak", 1.0),
-        false => (
+    let (key, share) = if has_hours {
+        ("peak", 1.0)
+    } else {
+        (
             "rate",
             weights.iter().sum::<f64>() / weights.len() as f64 / 100.0,
-        ),
+        )
     };
     let peak = fit.peak_per_s;
     let [low, high] = [peak.low, peak.high].map(|end| rounded(share * end, 4));

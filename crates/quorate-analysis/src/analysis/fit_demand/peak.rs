@@ -102,9 +102,10 @@ pub(super) fn one_off(
     let mut all: Vec<OneOffPeak> = events.iter().map(describe).collect();
     all.order_by(|a, b| b.times_peak.total_cmp(&a.times_peak));
     if let Some(highest) = all.first() {
-        let note = match highest.times_peak > 1.0 {
-            true => Diagnostic::warning("series-one-off"),
-            false => Diagnostic::note("series-one-off"),
+        let note = if highest.times_peak > 1.0 {
+            Diagnostic::warning("series-one-off")
+        } else {
+            Diagnostic::note("series-one-off")
         };
         let note = note.value("count", all.len()).value("time", &highest.start);
         let note = note.value("rate", highest.highest_per_s);

@@ -162,9 +162,10 @@ fn merge_duplicates(all: &mut [Samples], zone: &Zone) -> Result<Option<Diagnosti
     let about = |note: Diagnostic| {
         (note.value("count", differing)).value("time", zone.date_and_time(first_s))
     };
-    match 10 * differing > kept {
-        true => Err(about(Diagnostic::error("series-times-repeat"))),
-        false => Ok(Some(about(Diagnostic::note("series-duplicates-differ")))),
+    if 10 * differing > kept {
+        Err(about(Diagnostic::error("series-times-repeat")))
+    } else {
+        Ok(Some(about(Diagnostic::note("series-duplicates-differ"))))
     }
 }
 

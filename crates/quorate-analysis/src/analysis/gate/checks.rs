@@ -45,9 +45,10 @@ pub(super) fn list(
     unchecked.retain(|name| Some(*name) != limited && !design.rpo_targets_s.contains_key(*name));
     let is_empty = checks.is_empty() && limited.is_none() && !design.has_recovery_targets();
     if is_empty || (!named.is_empty() && !unchecked.is_empty()) {
-        return Err(AnalysisError::Refused(match unchecked.is_empty() {
-            true => Diagnostic::error("gate-no-services").value("design", &design.name),
-            false => Diagnostic::error("gate-nothing-to-check").services(unchecked),
+        return Err(AnalysisError::Refused(if unchecked.is_empty() {
+            Diagnostic::error("gate-no-services").value("design", &design.name)
+        } else {
+            Diagnostic::error("gate-nothing-to-check").services(unchecked)
         }));
     }
     if !unchecked.is_empty() {

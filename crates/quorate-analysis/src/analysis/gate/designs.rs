@@ -74,9 +74,10 @@ impl<'a> Designs<'a> {
         case: Option<usize>,
         check: &GateCheck,
     ) -> Option<(String, Vec<Vec<u8>>)> {
-        let read = match self.needs_load(check) {
-            true => Read::default(),
-            false => Read::downtime_of(&check.service),
+        let read = if self.needs_load(check) {
+            Read::default()
+        } else {
+            Read::downtime_of(&check.service)
         };
         let mut slice = read.of(&self.at(side, case).ok()?, self.files(side));
         let files = Recording {

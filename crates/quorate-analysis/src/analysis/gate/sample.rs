@@ -95,18 +95,17 @@ impl<'a> Sample<'a> {
             let sides = (0..count).map(|side| self.designs.at(side, case));
             sides.collect::<Result<Vec<Scenario>, RunError>>()
         };
-        let cases = match self.designs.evaluator.has_ranges() {
-            false => vec![Ok(simulate(read(None)?, self.runs..until)?)],
-            true => {
-                let cases = Vec::from_iter(self.runs / RUNS_PER_CASE..until / RUNS_PER_CASE);
-                parallel::try_map(&cases, |case| match read(Some(*case as usize)) {
-                    Ok(scenarios) => {
-                        let first = case * RUNS_PER_CASE;
-                        simulate(scenarios, first..first + RUNS_PER_CASE).map(Ok)
-                    }
-                    Err(invalid) => Ok(Err(invalid)),
-                })?
-            }
+        let cases = if self.designs.evaluator.has_ranges() {
+            let cases = Vec::from_iter(self.runs / RUNS_PER_CASE..until / RUNS_PER_CASE);
+            parallel::try_map(&cases, |case| match read(Some(*case as usize)) {
+                Ok(scenarios) => {
+                    let first = case * RUNS_PER_CASE;
+                    simulate(scenarios, first..first + RUNS_PER_CASE).map(Ok)
+                }
+                Err(invalid) => Ok(Err(invalid)),
+            })?
+        } else {
+            vec![Ok(simulate(read(None)?, self.runs..until)?)]
         };
         for case in cases {
             match case {
@@ -162,14 +161,13 @@ impl<'a> Sample<'a> {
         let read = || self.checks.iter().filter(|check| side < check.sides());
         let names = Vec::from_iter(read().map(|check| check.service.clone()));
         let with_load = read().any(|check| self.designs.needs_load(check));
-        let part = match with_load {
-            true => {
-                // All demands compete for the nodes.
-                let mut part = scenario.clone();
-                (part.services).retain(|spec| spec.demand.is_some() || names.contains(&spec.name));
-                part
-            }
-            false => restricted_to(scenario, &names),
+        let part = if with_load {
+            // All demands compete for the nodes.
+            let mut part = scenario.clone();
+            (part.services).retain(|spec| spec.demand.is_some() || names.contains(&spec.name));
+            part
+        } else {
+            restricted_to(scenario, &names)
         };
         let measure = |check: &GateCheck| {
             let mut services = part.services.iter();

@@ -216,9 +216,10 @@ impl OutageComparison {
             let matching = runs.iter().filter(|run| run.is_open == is_open);
             matching.count() as f64 / runs.len() as f64
         };
-        let min_s = match (measured_s == 0.0) != (predicted.median_s == 0.0) {
-            true => self.one_sided_tolerance_s(),
-            false => self.least_tolerance_s(),
+        let min_s = if (measured_s == 0.0) != (predicted.median_s == 0.0) {
+            self.one_sided_tolerance_s()
+        } else {
+            self.least_tolerance_s()
         };
         let tolerance_s = |predicted_s: f64| min_s.max(TOLERANCE * predicted_s);
         let mut row = ComparedOutage {

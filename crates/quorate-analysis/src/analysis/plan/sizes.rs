@@ -37,9 +37,10 @@ impl NodeCounts {
             Some((from, to)) => (number(from)?..=number(to.trim_start_matches('='))?).collect(),
             None => list.split(',').map(number).collect::<Result<_, _>>()?,
         };
-        match counts.is_empty() {
-            true => Err(invalid()),
-            false => Ok(NodeCounts { group, counts }),
+        if counts.is_empty() {
+            Err(invalid())
+        } else {
+            Ok(NodeCounts { group, counts })
         }
     }
 }

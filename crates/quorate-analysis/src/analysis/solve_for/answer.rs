@@ -203,9 +203,10 @@ impl Query<'_> {
                     cost: counts.iter().sum::<u64>() as f64,
                 }))
             })?;
-            answer.notes.push(match result.is_over_budget {
-                true => Diagnostic::note("solve-for-over-budget"),
-                false => Diagnostic::note("solve-for-groups-searched"),
+            answer.notes.push(if result.is_over_budget {
+                Diagnostic::note("solve-for-over-budget")
+            } else {
+                Diagnostic::note("solve-for-groups-searched")
             });
             let best = result.best.filter(|(_, score)| score.misses == 0);
             Ok(best.map(|(counts, _)| modification::resize_all(self.scenario, &counts)))

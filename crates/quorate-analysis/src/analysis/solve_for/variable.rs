@@ -46,9 +46,10 @@ impl Variable {
             let error = Diagnostic::error("solve-for-dependency").value("path", name);
             return Err(AnalysisError::Refused(error));
         }
-        let of_load = match objective::has_demand(scenario, service) {
-            true => settings::of_load(&design.document()?, scenario, design.files),
-            false => Vec::new(),
+        let of_load = if objective::has_demand(scenario, service) {
+            settings::of_load(&design.document()?, scenario, design.files)
+        } else {
+            Vec::new()
         };
         if Variable::is_demand(name) {
             let scale = of_load

@@ -68,9 +68,10 @@ impl Rows {
 /// Results of every replication, ready for a spreadsheet.
 pub fn replications(designs: &[RunOutcome]) -> String {
     let mut services = designs.iter().flat_map(|design| &design.services);
-    let forecast_columns = match services.any(|(_, service)| service.forecast.is_some()) {
-        true => &FORECAST_COLUMNS[..],
-        false => &[],
+    let forecast_columns = if services.any(|(_, service)| service.forecast.is_some()) {
+        &FORECAST_COLUMNS[..]
+    } else {
+        &[]
     };
     let header = [
         "scenario",

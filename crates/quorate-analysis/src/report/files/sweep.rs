@@ -401,17 +401,19 @@ fn unguarded(cell: &str) -> &str {
 
 /// Prefixes a path that collides with the name of a fixed column.
 fn column_name(path: &str) -> String {
-    match FRONT.contains(&path) || PROVENANCE.contains(&path) || MEASURES.contains(&path) {
-        true => format!("set.{path}"),
-        false => path.to_owned(),
+    if FRONT.contains(&path) || PROVENANCE.contains(&path) || MEASURES.contains(&path) {
+        format!("set.{path}")
+    } else {
+        path.to_owned()
     }
 }
 
 /// A number that reads back as the same number; what is unknown is empty.
 pub(crate) fn number(value: f64) -> String {
-    match value.is_finite() {
-        true => value.to_string(),
-        false => String::new(),
+    if value.is_finite() {
+        value.to_string()
+    } else {
+        String::new()
     }
 }
 
@@ -456,9 +458,10 @@ impl Row {
         let column = made.map(|at| FRONT.len() + self.paths + at);
         let cells = self.cells().enumerate().map(|(at, cell)| {
             let value = columns.path_at(at).and_then(|path| values.get(path));
-            match column == Some(at) {
-                true => fingerprint,
-                false => value.map_or(cell, String::as_str),
+            if column == Some(at) {
+                fingerprint
+            } else {
+                value.map_or(cell, String::as_str)
             }
         });
         Row::new(cells, columns)

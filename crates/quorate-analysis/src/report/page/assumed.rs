@@ -103,9 +103,10 @@ pub fn ranges(assumed: &Assumed, has_forecast: bool, words: Words) -> Option<(St
         .filter(|entry| entry.is("assumed-range"));
     let mut names = Vec::from_iter(ranges.map(|entry| entry.values.get("name")));
     names.dedup();
-    let text = match has_forecast {
-        true => message("report-ranges-forecast"),
-        false => message("report-ranges-central"),
+    let text = if has_forecast {
+        message("report-ranges-forecast")
+    } else {
+        message("report-ranges-central")
     };
     let text = text.value("count", names.len());
     (!names.is_empty()).then(|| row(message("report-term-ranges"), text, words))

@@ -82,9 +82,10 @@ fn text(value: &Value) -> String {
 
 /// Prefixes a file name that would be parsed as an option.
 fn file(name: &str) -> String {
-    match name.starts_with('-') {
-        true => format!("./{name}"),
-        false => name.to_owned(),
+    if name.starts_with('-') {
+        format!("./{name}")
+    } else {
+        name.to_owned()
     }
 }
 

@@ -34,9 +34,12 @@ pub fn names(subjects: &[Subject<'_>]) -> Vec<String> {
         let fingerprint = subject.folder.and(subject.result.fingerprint.as_ref())?;
         Some(vec![format!("fingerprint {fingerprint:.8}")])
     });
-    let name = |(subject, labels): (&Subject<'_>, Vec<String>)| match labels.is_empty() {
-        true => scenario(subject).to_owned(),
-        false => format!("{} ({})", scenario(subject), labels.join(", ")),
+    let name = |(subject, labels): (&Subject<'_>, Vec<String>)| {
+        if labels.is_empty() {
+            scenario(subject).to_owned()
+        } else {
+            format!("{} ({})", scenario(subject), labels.join(", "))
+        }
     };
     subjects.iter().zip(labels).map(name).collect()
 }

@@ -45,9 +45,10 @@ pub fn input_range(input: &InputShare, words: Words) -> String {
 
 /// The value of one input at which a decision flips.
 pub fn break_even(threshold: &BreakEven, words: Words) -> Diagnostic {
-    let condition = match threshold.above {
-        true => message("report-input-above"),
-        false => message("report-input-below"),
+    let condition = if threshold.above {
+        message("report-input-above")
+    } else {
+        message("report-input-below")
     };
     (condition.value("input", input_name(&threshold.input, words)))
         .value("value", input_value(&threshold.value, words))

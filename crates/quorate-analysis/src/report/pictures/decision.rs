@@ -41,23 +41,25 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let mut panels = vec![
         first,
         panel("figure-failover-panel", Unit::Seconds, None, &failover),
-        match has(|design| design.utilisation.is_some()) {
-            true => panel(
+        if has(|design| design.utilisation.is_some()) {
+            panel(
                 "figure-peak-utilisation",
                 Unit::Share,
                 Some(1.0),
                 &utilisation,
-            ),
-            false => panel("figure-shared-load", Unit::Number, None, &load_factor),
+            )
+        } else {
+            panel("figure-shared-load", Unit::Number, None, &load_factor)
         },
     ];
     let money = |value: Option<f64>| {
         let format = |amount| numbers::money_in(amount, &decision.currency);
         plain(value, format, text!("decision-unknown", language))
     };
-    let title = match decision.has_example_prices {
-        true => "figure-example-cost",
-        false => "figure-yearly-cost",
+    let title = if decision.has_example_prices {
+        "figure-example-cost"
+    } else {
+        "figure-yearly-cost"
     };
     panels.push(panel(title, Unit::Number, None, &|design, _| {
         money(design.cost_per_year)

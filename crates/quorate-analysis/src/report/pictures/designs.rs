@@ -129,9 +129,10 @@ impl<'a> Figures<'a> {
                 .to_owned()
         };
         let label = of(service);
-        match rows(designs).any(|(_, other, _)| other != service && of(other) == label) {
-            true => service.to_owned(),
-            false => label,
+        if rows(designs).any(|(_, other, _)| other != service && of(other) == label) {
+            service.to_owned()
+        } else {
+            label
         }
     }
 }
@@ -180,9 +181,10 @@ fn availability(figures: &Figures) -> Option<Chart> {
                 high: share.high,
             });
             let decides = is_by_requests == is_judged_by_requests(service);
-            let forecast = match is_by_requests {
-                true => &service.request_forecast,
-                false => &service.forecast,
+            let forecast = if is_by_requests {
+                &service.request_forecast
+            } else {
+                &service.forecast
             };
             let claimed = service
                 .claimed
@@ -275,9 +277,10 @@ fn cause_name(designs: &[RunOutcome], root: &RootCause, language: Language) -> S
     let legend = causes::legend(root, language);
     let all = rows(designs).flat_map(|(.., service)| &service.expected_causes().root_causes);
     let mut same = all.filter(|other| (other.kind, &other.subject) == (root.kind, &root.subject));
-    match same.all(|other| causes::legend(other, language) == legend) {
-        true => legend,
-        false => causes::root(root, language),
+    if same.all(|other| causes::legend(other, language) == legend) {
+        legend
+    } else {
+        causes::root(root, language)
     }
 }
 

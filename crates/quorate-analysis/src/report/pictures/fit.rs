@@ -31,9 +31,10 @@ pub fn charts(fit: &Fit, zone: &Zone, language: Language) -> [(&'static str, Opt
 }
 
 fn caption(fit: &Fit, code: &str, language: Language) -> Caption {
-    let subject = match fit.is_service {
-        true => text!("figure-one-service", language),
-        false => text!("figure-fleet", language, count = fit.nodes),
+    let subject = if fit.is_service {
+        text!("figure-one-service", language)
+    } else {
+        text!("figure-fleet", language, count = fit.nodes)
     };
     let (count, from, to) = (fit.failures, &fit.from, &fit.to);
     Caption {
@@ -45,9 +46,10 @@ fn caption(fit: &Fit, code: &str, language: Language) -> Caption {
 /// An axis of whole numbers, which has no ticks between them.
 fn counts(name: &str, min: usize, max: usize) -> Option<Scale> {
     let levels = (min..=max.min(FEW)).map(|count| (count as f64, count.to_string()));
-    let unit = match max <= FEW {
-        true => Unit::Levels(levels.collect()),
-        false => Unit::Number,
+    let unit = if max <= FEW {
+        Unit::Levels(levels.collect())
+    } else {
+        Unit::Number
     };
     Scale::new(name, unit, &[min as f64, max as f64])
 }

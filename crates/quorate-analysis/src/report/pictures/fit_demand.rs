@@ -77,9 +77,10 @@ fn over_time(fit: &DemandFit, language: Language) -> Option<Chart> {
         .chain(band.iter().map(|part| part[3]));
     let top = tops.fold(peak.high, f64::max);
     let has_hours = fit.shape_step_hours < 24;
-    let (mean_code, highest) = match has_hours {
-        true => ("figure-daily-mean", highest),
-        false => ("figure-measured", Vec::new()),
+    let (mean_code, highest) = if has_hours {
+        ("figure-daily-mean", highest)
+    } else {
+        ("figure-measured", Vec::new())
     };
     let window = language.times(&round_length(fit.peak_window_s));
     let named = |(code, style, shape)| Series::from((text!(code, language, window), style, shape));
@@ -118,13 +119,14 @@ fn shape(fit: &DemandFit, language: Language) -> Option<Chart> {
         band.push([left, left + step, mean * slot.low, mean * slot.high]);
         line.push((left + step / 2.0, mean * slot.estimate));
     }
-    let ticks = match hours > 24.0 {
-        true => Vec::from_iter(
+    let ticks = if hours > 24.0 {
+        Vec::from_iter(
             (0..)
                 .zip(text!("figure-weekdays", language).split(' '))
                 .map(|(day, name)| (f64::from(24 * day), name.to_owned())),
-        ),
-        false => Vec::from_iter((0..=8).map(|at| (f64::from(3 * at), format!("{:02}:00", 3 * at)))),
+        )
+    } else {
+        Vec::from_iter((0..=8).map(|at| (f64::from(3 * at), format!("{:02}:00", 3 * at))))
     };
     let peak = fit.peak_per_s.estimate;
     let top = band.iter().map(|part| part[3]).fold(peak, f64::max);

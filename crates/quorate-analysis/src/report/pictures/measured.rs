@@ -106,12 +106,13 @@ fn marks(result: &MeasuredReplay, language: Language) -> Vec<(f64, String)> {
         let faults = step.faults.iter();
         let faults = Vec::from_iter(faults.map(|text| result.first_run.fault_in(text, language)));
         let is_worst = worst.iter().any(|row| row.step == **step);
-        match is_worst || steps.len() <= Stacked::MAX_MARKS {
-            true => (
+        if is_worst || steps.len() <= Stacked::MAX_MARKS {
+            (
                 step.at_s,
                 text!("figure-step", language, at = step.at_s, faults),
-            ),
-            false => (step.at_s, String::new()),
+            )
+        } else {
+            (step.at_s, String::new())
         }
     };
     steps.iter().map(mark).collect()

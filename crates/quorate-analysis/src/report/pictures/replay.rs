@@ -62,11 +62,12 @@ pub fn chart(
     let is_retried = samples
         .iter()
         .any(|sample| sample.attempts_per_s > 1.001 * sample.requests_per_s);
-    let mut requests = match is_retried {
-        true => line(&name("figure-attempts"), 1, samples, |sample| {
+    let mut requests = if is_retried {
+        line(&name("figure-attempts"), 1, samples, |sample| {
             Some(sample.attempts_per_s)
-        }),
-        false => Vec::new(),
+        })
+    } else {
+        Vec::new()
     };
     requests.extend(line(&name("figure-requests"), 0, samples, |sample| {
         Some(sample.requests_per_s)

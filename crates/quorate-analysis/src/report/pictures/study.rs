@@ -69,9 +69,10 @@ fn estimate_of(row: &Row, measure: &str) -> Estimate {
         "failover_p99_s" => value.estimate,
         _ => return value,
     };
-    match value.high >= largest && value.low < 0.9 * value.high {
-        true => value.scaled(f64::NAN),
-        false => value,
+    if value.high >= largest && value.low < 0.9 * value.high {
+        value.scaled(f64::NAN)
+    } else {
+        value
     }
 }
 
@@ -100,9 +101,10 @@ impl Sample {
     /// Its estimate; where nines have none, their bound.
     fn value(&self, measure: &str) -> f64 {
         let [value, _, high] = self.band.map(f64::from);
-        match is_nines(measure) {
-            true => -libm::log10(if value == 0.0 { high } else { value }),
-            false => value,
+        if is_nines(measure) {
+            -libm::log10(if value == 0.0 { high } else { value })
+        } else {
+            value
         }
     }
 

@@ -88,9 +88,10 @@ pub(super) fn labels(values: &[String]) -> Vec<String> {
         .iter()
         .map(|v| settings::value(unquoted(v)))
         .collect();
-    match rounded.iter().collect::<BTreeSet<_>>().len() == values.len() {
-        true => rounded,
-        false => values.iter().map(|v| unquoted(v).to_owned()).collect(),
+    if rounded.iter().collect::<BTreeSet<_>>().len() == values.len() {
+        rounded
+    } else {
+        values.iter().map(|v| unquoted(v).to_owned()).collect()
     }
 }
 
@@ -166,9 +167,10 @@ fn by_service(
                 line.points.push(point);
                 continue;
             }
-            let service = match is_by_requests {
-                true => text!("figure-requests-of", language, service = row.service()),
-                false => stem.clone(),
+            let service = if is_by_requests {
+                text!("figure-requests-of", language, service = row.service())
+            } else {
+                stem.clone()
             };
             let points = vec![point];
             lines.push((stem, ServiceLine { service, points }));
@@ -239,9 +241,10 @@ pub(super) fn with_basis(
 
 /// What the bands of [`banded`] are.
 pub(super) fn band(row: &Row, language: Language) -> String {
-    match row.is_among_forecasts() {
-        true => text!("figure-forecast-range", language),
-        false => interval(row, language),
+    if row.is_among_forecasts() {
+        text!("figure-forecast-range", language)
+    } else {
+        interval(row, language)
     }
 }
 

@@ -53,9 +53,12 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
         let name = entry.values.remove("name");
         group_entry(&mut groups, entry).extend(name);
     }
-    let named = |(entry, names): (Diagnostic, Vec<Value>)| match names.is_empty() {
-        true => entry,
-        false => entry.value("name", abridged(&names)),
+    let named = |(entry, names): (Diagnostic, Vec<Value>)| {
+        if names.is_empty() {
+            entry
+        } else {
+            entry.value("name", abridged(&names))
+        }
     };
     groups.into_iter().map(named).collect()
 }

@@ -167,9 +167,10 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
     }
     let has_dates = plan.growth_per_year.is_some() || plan.first_shortfall_days > Some(0.0);
     all.extend(day_zero(plan).filter(|_| has_dates).map(|origin| {
-        match plan.after_days == 0.0 && plan.growth_per_year.is_some() {
-            true => message("capacity-days-count-until-today").value("origin", origin),
-            false => message("capacity-days-count").value("origin", origin),
+        if plan.after_days == 0.0 && plan.growth_per_year.is_some() {
+            message("capacity-days-count-until-today").value("origin", origin)
+        } else {
+            message("capacity-days-count").value("origin", origin)
         }
     }));
     all
@@ -235,9 +236,10 @@ fn finding(row: &Headroom) -> Diagnostic {
         (Some(_), Some(days)) => message("capacity-row-lasts").value("days", day(days)),
         (Some(_), None) => message("capacity-row-fits"),
     };
-    let label = match row.is_sampled && row.down.is_empty() {
-        true => message("capacity-label-sampled").value("label", loss_label(row.lost)),
-        false => loss_label(row.lost),
+    let label = if row.is_sampled && row.down.is_empty() {
+        message("capacity-label-sampled").value("label", loss_label(row.lost))
+    } else {
+        loss_label(row.lost)
     };
     (text.value("label", label).value("remedy", remedy))
         .value("headroom", row.headroom.map(percent))
@@ -296,9 +298,10 @@ pub(crate) fn legend(plan: &CapacityPlan) -> Vec<Diagnostic> {
         Some(_) => lead_time,
         None => message("capacity-legend-from-today").value("text", lead_time),
     }];
-    let costs = match plan.has_assumed_prices {
-        true => message("capacity-legend-assumed-cost"),
-        false => message("capacity-legend-cost"),
+    let costs = if plan.has_assumed_prices {
+        message("capacity-legend-assumed-cost")
+    } else {
+        message("capacity-legend-cost")
     };
     all.push(costs.value("years", plan.years));
     let notes = plan.diagnostics.iter().filter(|note| is_in_legend(note));

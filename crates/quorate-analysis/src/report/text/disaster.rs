@@ -17,9 +17,10 @@ const MIN_SHOWN: f64 = 1e-9;
 /// A probability, to two digits.
 pub(crate) fn probability(share: f64) -> String {
     let percent = |share| numbers::exact_percent(numbers::rounded(share, 2));
-    match share > 0.0 && share < MIN_SHOWN {
-        true => format!("< {}", percent(MIN_SHOWN)),
-        false => percent(share),
+    if share > 0.0 && share < MIN_SHOWN {
+        format!("< {}", percent(MIN_SHOWN))
+    } else {
+        percent(share)
     }
 }
 

@@ -31,9 +31,10 @@ pub(super) fn select<'f>(report: &'f Exploration, how: &str, lost: usize) -> Vec
 /// The number of sets of `lost` nodes that can be lost in this way.
 pub(super) fn sets(report: &Exploration, how: &str, lost: usize) -> usize {
     let is_cut = [LossOrder::CutOff, LossOrder::WithUsers].map(LossOrder::words);
-    match lost == report.nodes.len() && is_cut.contains(&how) {
-        true => 0,
-        false => binomial(report.nodes.len(), lost).round() as usize,
+    if lost == report.nodes.len() && is_cut.contains(&how) {
+        0
+    } else {
+        binomial(report.nodes.len(), lost).round() as usize
     }
 }
 

@@ -68,9 +68,10 @@ pub(super) fn rows(fit: &Fit, language: Language) -> [(Diagnostic, [String; 4]);
 
 /// What was fitted: `4 failures of 6 nodes from 2023-01-01 to 2026-01-01`.
 pub(super) fn subject(fit: &Fit) -> Diagnostic {
-    let subject = match fit.is_service {
-        true => message("fit-subject-service"),
-        false => message("fit-subject-nodes").value("nodes", fit.nodes),
+    let subject = if fit.is_service {
+        message("fit-subject-service")
+    } else {
+        message("fit-subject-nodes").value("nodes", fit.nodes)
     };
     (subject.value("failures", fit.failures))
         .value("from", &fit.from)

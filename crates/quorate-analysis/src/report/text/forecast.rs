@@ -81,9 +81,10 @@ impl Spread {
 }
 
 fn ends(first: String, second: String, language: Language) -> String {
-    match first == second {
-        true => first,
-        false => range(&first, &second, language),
+    if first == second {
+        first
+    } else {
+        range(&first, &second, language)
     }
 }
 
@@ -127,9 +128,10 @@ pub(crate) fn input_share(input: &InputShare, language: Language) -> String {
             .clamp(0.0, 100.0)
             .round()
     });
-    match high - low > 2.0 {
-        true => range(&low.to_string(), &format!("{high}%"), language),
-        false => probability_cell(input.share),
+    if high - low > 2.0 {
+        range(&low.to_string(), &format!("{high}%"), language)
+    } else {
+        probability_cell(input.share)
     }
 }
 

@@ -332,9 +332,10 @@ impl<'a> Words<'a> {
             other => method_name(other),
         };
         if !methods.is_empty() {
-            let text = match has_intervals {
-                true => message("gate-legend-sampled"),
-                false => message("gate-legend-method"),
+            let text = if has_intervals {
+                message("gate-legend-sampled")
+            } else {
+                message("gate-legend-method")
             };
             let methods = Vec::from_iter(methods.into_iter().map(described));
             let level = trimmed_percent(report.confidence);
@@ -486,9 +487,10 @@ impl<'a> Words<'a> {
         end: &dyn Fn(f64) -> String,
     ) -> String {
         let (low, high) = (end(value.low), end(value.high));
-        match in_full && low != high {
-            true => format!("{shown} ({})", numbers::range(&low, &high, self.language)),
-            false => shown,
+        if in_full && low != high {
+            format!("{shown} ({})", numbers::range(&low, &high, self.language))
+        } else {
+            shown
         }
     }
 }

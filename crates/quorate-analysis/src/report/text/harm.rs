@@ -18,11 +18,12 @@ pub(super) fn finding(case: &HarmFinding, subjects: &[String]) -> Diagnostic {
     let sentence = (sentence.value("subjects", subjects))
         .value("faults", &case.faults)
         .value("reason", &case.reason);
-    match case.not_modelled.is_empty() {
-        true => sentence,
-        false => message("harm-uncertain")
+    if case.not_modelled.is_empty() {
+        sentence
+    } else {
+        message("harm-uncertain")
             .value("text", sentence)
-            .value("systems", &case.not_modelled),
+            .value("systems", &case.not_modelled)
     }
 }
 
@@ -68,9 +69,12 @@ pub(super) fn no_lost_writes(search: &HarmSearch) -> Option<Diagnostic> {
         .findings
         .iter()
         .any(|case| case.harm == HarmKind::LostWrites);
-    (!is_lost).then(|| match search.replicated.is_empty() {
-        true => message("harm-writes-not-modelled"),
-        false => message("harm-no-lost-writes").value("systems", &search.replicated),
+    (!is_lost).then(|| {
+        if search.replicated.is_empty() {
+            message("harm-writes-not-modelled")
+        } else {
+            message("harm-no-lost-writes").value("systems", &search.replicated)
+        }
     })
 }
 

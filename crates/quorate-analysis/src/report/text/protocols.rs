@@ -104,9 +104,12 @@ pub struct Basis {
 impl Basis {
     fn of(kind: &str, texts: &Description) -> Option<Basis> {
         let basis = texts.basis.get(kind)?;
-        let range = |pair: &[String]| match pair[0] == pair[1] {
-            true => pair[0].clone(),
-            false => pair.join(" to "),
+        let range = |pair: &[String]| {
+            if pair[0] == pair[1] {
+                pair[0].clone()
+            } else {
+                pair.join(" to ")
+            }
         };
         Some(Basis {
             kind: kind.to_owned(),

@@ -9,13 +9,15 @@ pub(crate) fn sentence(analysis: &CapacityAnalysis) -> Option<Diagnostic> {
     let limit = analysis
         .recovers_below
         .filter(|limit| limit.is_metastable)?;
-    let sentence = match limit.factor > 1.0 {
-        true => message("load-recovers"),
-        false => message("load-does-not-recover"),
+    let sentence = if limit.factor > 1.0 {
+        message("load-recovers")
+    } else {
+        message("load-does-not-recover")
     };
-    let rate = match limit.requests_per_s < 100.0 {
-        true => format!("{}", (100.0 * limit.requests_per_s).floor() / 100.0),
-        false => grouped((limit.requests_per_s + 1e-6) as u64),
+    let rate = if limit.requests_per_s < 100.0 {
+        format!("{}", (100.0 * limit.requests_per_s).floor() / 100.0)
+    } else {
+        grouped((limit.requests_per_s + 1e-6) as u64)
     };
     Some(
         sentence

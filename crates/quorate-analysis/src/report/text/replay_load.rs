@@ -38,12 +38,13 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
             .fold(0.0, f64::max);
         let peak = (samples.iter()).max_by(|a, b| a.utilisation.total_cmp(&b.utilisation));
         let peak = peak.filter(|peak| peak.utilisation > PEAK_FACTOR * shown);
-        let kinds = notable
-            .into_iter()
-            .map(|sample| match sample.t_s < timeline.until_s() {
-                true => (sample, message("replay-load-kind")),
-                false => (sample, message("replay-load-kind-final")),
-            });
+        let kinds = notable.into_iter().map(|sample| {
+            if sample.t_s < timeline.until_s() {
+                (sample, message("replay-load-kind"))
+            } else {
+                (sample, message("replay-load-kind-final"))
+            }
+        });
         let kinds = kinds.chain(peak.map(|peak| (peak, message("replay-load-kind-peak"))));
         moments.extend(kinds.map(|(sample, kind)| Moment {
             service,

@@ -68,10 +68,11 @@ pub(crate) fn total(downtime: &Estimate, wording: Wording) -> Diagnostic {
 /// How much of the downtime no number of nodes can remove.
 pub(crate) fn floor(risks: &[Risk]) -> Diagnostic {
     let common_s = downtime_s(risks.iter().filter(|risk| risk.is_common_to_all_nodes));
-    match common_s > 0.0 {
-        true => (message("risk-floor").value("downtime", time(common_s)))
-            .value("share", whole_percent(common_s / downtime_s(risks.iter()))),
-        false => message("risk-no-floor"),
+    if common_s > 0.0 {
+        (message("risk-floor").value("downtime", time(common_s)))
+            .value("share", whole_percent(common_s / downtime_s(risks.iter())))
+    } else {
+        message("risk-no-floor")
     }
 }
 

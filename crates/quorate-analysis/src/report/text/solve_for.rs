@@ -451,17 +451,19 @@ fn binding(trials: &[Trial], chosen: Option<&Trial>, allowed: f64) -> Option<Tar
     // A target is met by the upper end of its interval.
     let missed = trial.missed?;
     let is_latency = missed.share.high / missed.target.allowed() >= trial.down().high / allowed;
-    Some(match is_latency {
-        true => TargetKind::Latency,
-        false => TargetKind::RequestAvailability,
+    Some(if is_latency {
+        TargetKind::Latency
+    } else {
+        TargetKind::RequestAvailability
     })
 }
 
 /// The highest demand in words. Rates are rounded down to three digits.
 pub(crate) fn demand_in_words(demand: &HighestDemand) -> Diagnostic {
-    let words = match demand.peak_requests_per_s > demand.requests_per_s {
-        true => message("solve-demand-with-peak").value("peak", rate(demand.peak_requests_per_s)),
-        false => message("solve-demand-constant"),
+    let words = if demand.peak_requests_per_s > demand.requests_per_s {
+        message("solve-demand-with-peak").value("peak", rate(demand.peak_requests_per_s))
+    } else {
+        message("solve-demand-constant")
     };
     (words.value("mean", rate(demand.requests_per_s))).value("factor", rate(demand.factor))
 }

@@ -36,9 +36,12 @@ pub fn distinct_labels<'v>(values: &[&'v str]) -> BTreeMap<&'v str, String> {
         });
     let begin = shared.map_or(0, str::len);
     let shown = |of: &dyn Fn(&str) -> String| -> BTreeMap<&'v str, String> {
-        let text = |value: &&'v str| match is_long(&value) {
-            true => of(value),
-            false => (*value).to_owned(),
+        let text = |value: &&'v str| {
+            if is_long(&value) {
+                of(value)
+            } else {
+                (*value).to_owned()
+            }
         };
         values.iter().map(|value| (*value, text(value))).collect()
     };
@@ -68,9 +71,10 @@ fn common_prefix<'t>(a: &'t str, b: &str) -> &'t str {
 }
 
 fn clipped(value: &str) -> String {
-    match value.chars().count() > MAX_CHARS {
-        true => value.chars().take(MAX_CHARS - 1).chain(['…']).collect(),
-        false => value.to_owned(),
+    if value.chars().count() > MAX_CHARS {
+        value.chars().take(MAX_CHARS - 1).chain(['…']).collect()
+    } else {
+        value.to_owned()
     }
 }
 

@@ -51,9 +51,10 @@ impl Injection {
                     .map(|every| {
                         let off_s = seconds(every)? - on_s;
                         let message = "`every` must be longer than the `length` of a pause";
-                        match off_s > 0.0 {
-                            true => Ok(Cycle { on_s, off_s }),
-                            false => Err(every.error(message, "too short")),
+                        if off_s > 0.0 {
+                            Ok(Cycle { on_s, off_s })
+                        } else {
+                            Err(every.error(message, "too short"))
                         }
                     })
                     .transpose()?;

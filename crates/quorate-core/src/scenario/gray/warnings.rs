@@ -164,9 +164,12 @@ fn of_clients(fault: &GrayFault, scenario: &Scenario) -> Option<Diagnostic> {
             loss,
             delay_s,
         } if !matches!(fault.peer, Peer::Node(_)) => {
-            let unless = |spared| match direction == spared {
-                true => Quality::default(),
-                false => Quality { loss, delay_s },
+            let unless = |spared| {
+                if direction == spared {
+                    Quality::default()
+                } else {
+                    Quality { loss, delay_s }
+                }
             };
             let path = Path {
                 forward: unless(Direction::Outgoing),

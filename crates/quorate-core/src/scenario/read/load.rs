@@ -172,9 +172,12 @@ fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
         return Err(ScenarioError::at(&origin.origin, message, "invalid hours"));
     }
     let (from, to) = (from as usize, to as usize);
-    let inside = |hour: usize| match from < to {
-        true => (from..to).contains(&hour),
-        false => hour >= from || hour < to,
+    let inside = |hour: usize| {
+        if from < to {
+            (from..to).contains(&hour)
+        } else {
+            hour >= from || hour < to
+        }
     };
     Ok((0..HOURS).map(inside).collect())
 }

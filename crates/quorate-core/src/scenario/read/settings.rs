@@ -597,13 +597,12 @@ mod tests {
             let (before, after) = (means(&plain), means(&turned));
             let ratios: Vec<f64> = before.0.iter().zip(after.0).map(|(a, b)| b / a).collect();
             let changed = ratios.iter().filter(|ratio| **ratio != 1.0);
-            match setting.is_continuous() {
-                true => {
-                    let changed: Vec<&f64> = changed.collect();
-                    assert_eq!(changed.len(), 1, "{}", setting.path);
-                    assert!((changed[0] - 1.25).abs() < 1e-9, "{}", setting.path);
-                }
-                false => assert_ne!(before.1, after.1),
+            if setting.is_continuous() {
+                let changed: Vec<&f64> = changed.collect();
+                assert_eq!(changed.len(), 1, "{}", setting.path);
+                assert!((changed[0] - 1.25).abs() < 1e-9, "{}", setting.path);
+            } else {
+                assert_ne!(before.1, after.1);
             }
         }
     }

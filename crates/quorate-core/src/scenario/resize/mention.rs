@@ -78,9 +78,10 @@ impl Search<'_> {
     fn visit(&mut self, item: &Item, path: &str, role: &Role, takes_list: bool) {
         match &item.value {
             Value::Text(text) => {
-                let form = match takes_list {
-                    true => Form::List,
-                    false => self.form_of(text),
+                let form = if takes_list {
+                    Form::List
+                } else {
+                    self.form_of(text)
                 };
                 let names = words(text).map(|span| &text[span]);
                 self.add(item, path, names, form, role);

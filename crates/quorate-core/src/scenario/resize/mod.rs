@@ -115,9 +115,10 @@ pub(super) fn adapt(
     };
     // The name of a single node becomes that of the group, so all values stay right.
     let is_numbered = table.is_some_and(|table| table.child("count").is_some());
-    let mut mentions = match is_numbered {
-        true => mention::find(before, &resize),
-        false => Vec::new(),
+    let mut mentions = if is_numbered {
+        mention::find(before, &resize)
+    } else {
+        Vec::new()
     };
     let is_stated = |mention: &Mention| {
         stated(&mention.path) || mention.members.iter().any(|member| *member >= from)
@@ -135,9 +136,10 @@ pub(super) fn adapt(
         from,
         table.map_or(1, |table| zones::period(before, table)),
     );
-    let sources = match to > from {
-        true => spread.grow(&resize)?,
-        false => spread.shrink(to),
+    let sources = if to > from {
+        spread.grow(&resize)?
+    } else {
+        spread.shrink(to)
     };
     rewrite::all(after, &mentions, &sources, &mut resize)?;
     parameters::adapt(before, after, &sources, stated, &mut resize)?;

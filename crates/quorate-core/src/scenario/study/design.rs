@@ -158,9 +158,12 @@ impl Range {
     /// The value at a share of the way, with four digits or as many as tell it from the next step:
     /// the same text on every platform.
     fn at(&self, share: f64) -> String {
-        let at = |share: f64| match self.is_log {
-            true => self.low * libm::pow(self.high / self.low, share),
-            false => self.low + share * (self.high - self.low),
+        let at = |share: f64| {
+            if self.is_log {
+                self.low * libm::pow(self.high / self.low, share)
+            } else {
+                self.low + share * (self.high - self.low)
+            }
         };
         let (value, step) = (
             at(share),

@@ -144,9 +144,10 @@ impl Study {
         let services = reader.item("services").map_or(Ok(Vec::new()), names)?;
         let faults = reader.item("faults").map_or(Ok(Vec::new()), names)?;
         let further = [&LOSS_MEASURES[..], &OPTIONAL_MEASURES].concat();
-        let (usual, more): (&[&str], &[&str]) = match faults.is_empty() {
-            true => (&MEASURES, &further),
-            false => (&SCRIPT_MEASURES, &[]),
+        let (usual, more): (&[&str], &[&str]) = if faults.is_empty() {
+            (&MEASURES, &further)
+        } else {
+            (&SCRIPT_MEASURES, &[])
         };
         let named_measures = reader.item("measures").map_or(Ok(usual.to_vec()), |item| {
             measures(item, &[usual, more].concat())

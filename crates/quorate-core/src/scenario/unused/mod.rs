@@ -53,9 +53,10 @@ pub(super) fn warnings(scenario: &Scenario, document: &Item) -> Vec<Diagnostic> 
     for spec in &scenario.dependencies {
         let is_of_data = scenario.data_sets.iter().any(|data| data.name == spec.name);
         if !is_of_data && !read.contains(spec.signal().as_str()) {
-            let warning = match spec.is_component {
-                true => Diagnostic::warning("design-storage-unused"),
-                false => Diagnostic::warning("design-dependency-unused"),
+            let warning = if spec.is_component {
+                Diagnostic::warning("design-storage-unused")
+            } else {
+                Diagnostic::warning("design-dependency-unused")
             };
             warnings.push(warning.value("name", &spec.name));
         }

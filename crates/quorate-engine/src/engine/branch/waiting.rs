@@ -229,11 +229,12 @@ impl Waiting {
         if let Some(value) = distribution.constant() {
             return vec![Nanos::from_seconds(value)];
         }
-        let shares: Vec<f64> = match self.ends {
-            true => vec![TAIL_PROBABILITY, 0.5, 1.0 - TAIL_PROBABILITY],
-            false => (0..self.points)
+        let shares: Vec<f64> = if self.ends {
+            vec![TAIL_PROBABILITY, 0.5, 1.0 - TAIL_PROBABILITY]
+        } else {
+            (0..self.points)
                 .map(|i| (i as f64 + 0.5) / self.points as f64)
-                .collect(),
+                .collect()
         };
         (shares.into_iter())
             .map(|u| Nanos::from_seconds(distribution.quantile(u)))

@@ -456,17 +456,19 @@ fn is_single(scenario: &Scenario, node: usize) -> bool {
 
 fn node_subject(scenario: &Scenario, node: usize) -> &str {
     let group = &scenario.groups[scenario.nodes[node].group];
-    match group.members.len() == scenario.nodes.len() {
-        true => "",
-        false => &group.name,
+    if group.members.len() == scenario.nodes.len() {
+        ""
+    } else {
+        &group.name
     }
 }
 
 /// Name of the failing part of a protocol, such as `drbd.disk`, or else of the protocol.
 fn protocol_subject<'a>(part: &'a str, purpose: &'a str) -> &'a str {
-    match purpose.starts_with(part) {
-        true => purpose.strip_suffix(".failure").unwrap_or(purpose),
-        false => part,
+    if purpose.starts_with(part) {
+        purpose.strip_suffix(".failure").unwrap_or(purpose)
+    } else {
+        part
     }
 }
 
@@ -479,9 +481,12 @@ fn peers<const W: usize>(scenario: &Scenario) -> Vec<NodeSet<W>> {
         .iter()
         .map(|group| NodeSet::<W>::of_indices(&group.members))
         .collect();
-    let group_of = |node: usize| match is_single(scenario, node) {
-        true => singles,
-        false => groups[scenario.nodes[node].group],
+    let group_of = |node: usize| {
+        if is_single(scenario, node) {
+            singles
+        } else {
+            groups[scenario.nodes[node].group]
+        }
     };
     nodes
         .map(|node| group_of(node).without(Node(node as u16)))

@@ -67,9 +67,10 @@ impl<'m, const W: usize> WriteHistory<'m, W> {
             let mut writers = NodeSet::EMPTY;
             let reached = self.flows.iter().filter(is_reached);
             for flow in reached.filter(|flow| flow.shard == shard) {
-                match flow.is_stale {
-                    true => stale |= flow.writers.when(flow.from.intersects(self.tracker.routed)),
-                    false => writers |= flow.writers,
+                if flow.is_stale {
+                    stale |= flow.writers.when(flow.from.intersects(self.tracker.routed));
+                } else {
+                    writers |= flow.writers;
                 }
             }
             if !writers.is_empty() {

@@ -392,9 +392,10 @@ impl EventQueue {
             armings += 1;
             let (timer, time) = (next.timer().0, next.time + delay.0);
             let index = leaves + timer as usize;
-            let key = match time < Nanos::NEVER.0 {
-                true => Key::new(time, armings, Timer(timer)),
-                false => Key::idle(index),
+            let key = if time < Nanos::NEVER.0 {
+                Key::new(time, armings, Timer(timer))
+            } else {
+                Key::idle(index)
             };
             next = update_path(matches, index, key).unwrap_or(next);
         }

@@ -309,9 +309,10 @@ impl<'m, const W: usize> Explorer<'m, W> {
                 let (sampled, _) = self.generator.sampled();
                 let after_event = begin(&mut self.generator, Some(start))?;
                 // Each sampled outcome needs its own path to quiescence.
-                let ways = match self.generator.sampled().0 > sampled {
-                    true => SAMPLES,
-                    false => 1,
+                let ways = if self.generator.sampled().0 > sampled {
+                    SAMPLES
+                } else {
+                    1
                 };
                 let limit = ways * self.limits.restless;
                 let graph = Graph::list(&mut self.generator, after_event, limit, self.watchdog)?;

@@ -181,9 +181,10 @@ impl Scheduler for IncidentDriver<'_> {
                 let is_recovery = || {
                     background.slot(timer).is_some() && !background.includes(timer, delay, stream)
                 };
-                match sampling.favours_long && is_recovery() {
-                    true => sampling.long_uniform(stream),
-                    false => sampling.variates.uniform(stream),
+                if sampling.favours_long && is_recovery() {
+                    sampling.long_uniform(stream)
+                } else {
+                    sampling.variates.uniform(stream)
                 }
             }),
         };

@@ -159,9 +159,12 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             ..
         } = &mut self.trajectory;
         let period = current.timers.quiet_period(self.end);
-        let hazard = |slot: usize| match background.random[slot].is_routine() {
-            true => 0.0,
-            false => current.timers.hazard(background, slot, period),
+        let hazard = |slot: usize| {
+            if background.random[slot].is_routine() {
+                0.0
+            } else {
+                current.timers.hazard(background, slot, period)
+            }
         };
         self.hazards.clear();
         (self.hazards).extend((0..background.random.len()).map(hazard));

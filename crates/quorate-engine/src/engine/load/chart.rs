@@ -37,9 +37,10 @@ impl DemandChart {
 
     /// Requests per second that can be served; the same in every hour.
     pub(super) fn capacity_per_s(&self) -> f64 {
-        match self.is_open() {
-            true => self.flows[0].capacity_per_s,
-            false => 0.0,
+        if self.is_open() {
+            self.flows[0].capacity_per_s
+        } else {
+            0.0
         }
     }
 }
@@ -161,9 +162,10 @@ impl Chart {
     /// Row index of an hour of the replication.
     #[inline]
     pub fn hour_of_day(&self, hour: u64) -> usize {
-        match hour < self.hours {
-            true => hour as usize,
-            false => (hour % self.hours) as usize,
+        if hour < self.hours {
+            hour as usize
+        } else {
+            (hour % self.hours) as usize
         }
     }
 

@@ -78,10 +78,11 @@ impl Route {
             let is_bounded = |group: &&Group<'_>| group.waiting.mean_s.is_finite();
             let groups = || tier.groups.iter().filter(is_bounded);
             let all: f64 = tier.groups.iter().map(served).sum();
-            bounded *= match groups().count() < tier.groups.len() {
-                true => 1.0 - in_any_call(1.0 - groups().map(served).sum::<f64>() / all, calls),
+            bounded *= if groups().count() < tier.groups.len() {
+                1.0 - in_any_call(1.0 - groups().map(served).sum::<f64>() / all, calls)
+            } else {
                 // Only the nodes that repeat its work can be overloaded.
-                false => f64::from(!tier.flow.is_endless),
+                f64::from(!tier.flow.is_endless)
             };
             let times = tier
                 .groups
@@ -234,9 +235,10 @@ fn retried(demand: &SteadyDemand<'_>) -> Vec<Retried> {
         ..*retry
     };
     let missing = |again| demand.attempts - unlimited.amplification(again);
-    let again = match missing(demand.attempt_failure) < 0.0 {
-        true => zero_of(missing, 0.0, demand.attempt_failure, 1e-9),
-        false => demand.attempt_failure,
+    let again = if missing(demand.attempt_failure) < 0.0 {
+        zero_of(missing, 0.0, demand.attempt_failure, 1e-9)
+    } else {
+        demand.attempt_failure
     };
     let (late, timeout_s) = (timed_out(demand), demand.stream.timeout_s.unwrap_or(0.0));
     let (mut mean_s, mut squares) = (0.0, 0.0);

@@ -456,9 +456,12 @@ impl<const W: usize> LoadRecorder<W> {
             let grown = backlog.requests + growth * seconds;
             sums[WAITED_S] += (backlog.requests + grown) / 2.0 * seconds;
             let joining = taken * (1.0 - flow.lost) * log.backlogged(index, hour);
-            let waits_s = [backlog.requests, grown].map(|ahead| match joining > growth {
-                true => ahead / (joining - growth),
-                false => f64::INFINITY,
+            let waits_s = [backlog.requests, grown].map(|ahead| {
+                if joining > growth {
+                    ahead / (joining - growth)
+                } else {
+                    f64::INFINITY
+                }
             });
             log.wait(index, hour, joining * seconds, waits_s);
             log.stay(index, from, to);

@@ -83,8 +83,9 @@ fn full_at(network: &Network<'_>, node: usize, attempts: &[f64]) -> f64 {
     let work: f64 = unshed
         .map(|((_, load), attempts)| load[node].cpu * attempts)
         .sum();
-    match work > 0.0 {
-        true => (1.0 - network.base[node].cpu).max(0.0) / work,
-        false => f64::INFINITY,
+    if work > 0.0 {
+        (1.0 - network.base[node].cpu).max(0.0) / work
+    } else {
+        f64::INFINITY
     }
 }

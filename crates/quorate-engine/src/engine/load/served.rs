@@ -49,9 +49,10 @@ impl Profile {
     pub fn new(solved: &[Steady<'_>], hours: &[usize], demand: usize, is_open: bool) -> Profile {
         let level = |steady: &Steady<'_>| {
             let (mut route, flow) = (Route::of(steady, demand), steady.demands[demand].flow);
-            let backlogged = match flow.growth_per_s > 0.0 {
-                true => std::mem::take(&mut route.unbounded),
-                false => 0.0,
+            let backlogged = if flow.growth_per_s > 0.0 {
+                std::mem::take(&mut route.unbounded)
+            } else {
+                0.0
             };
             let served = f64::from(is_open) * (1.0 - route.failed) * (1.0 - backlogged);
             Level {
@@ -174,9 +175,12 @@ impl Visit {
     fn slow_in(&mut self, hour: u64, under_s: f64) -> f64 {
         let index = self.profile.level(hour);
         let level = &self.profile.levels[index];
-        *self.slow_per_s[index].get_or_insert_with(|| match level.served_per_s > 0.0 {
-            true => level.served_per_s * level.route.latency().share_slower_than(under_s),
-            false => 0.0,
+        *self.slow_per_s[index].get_or_insert_with(|| {
+            if level.served_per_s > 0.0 {
+                level.served_per_s * level.route.latency().share_slower_than(under_s)
+            } else {
+                0.0
+            }
         })
     }
 
@@ -326,9 +330,10 @@ impl ServedLog {
         let (from_s, to_s) = (a.min(b), a.max(b).max(1.001 * a.min(b) + 1e-9));
         self.pending.add_between(requests, [from_s, to_s]);
         if let Some(under_s) = self.under_s {
-            let slow = match to_s.is_finite() {
-                true => requests * ((to_s - under_s) / (to_s - from_s)).clamp(0.0, 1.0),
-                false => requests,
+            let slow = if to_s.is_finite() {
+                requests * ((to_s - under_s) / (to_s - from_s)).clamp(0.0, 1.0)
+            } else {
+                requests
             };
             match (self.slow.len() - 1, self.slow_pending.last_mut()) {
                 (now, Some((month, sum))) if *month == now => *sum += slow,

@@ -244,9 +244,10 @@ impl<'a> Network<'a> {
 
 /// The probability that an event hits at least one call of a request with a mean of `calls`.
 pub(crate) fn in_any_call(probability: f64, calls: f64) -> f64 {
-    match calls > 1.0 {
-        true => 1.0 - libm::pow(1.0 - probability.min(1.0), calls),
-        false => probability * calls,
+    if calls > 1.0 {
+        1.0 - libm::pow(1.0 - probability.min(1.0), calls)
+    } else {
+        probability * calls
     }
 }
 
@@ -265,9 +266,10 @@ fn in_series(tiers: &[SteadyTier<'_>]) -> Flow {
     let (mut beyond_capacity, mut survives, mut is_prompt) = (0f64, 1.0, 1.0);
     for SteadyTier { stage, flow, .. } in tiers {
         let calls = stage.serving.calls;
-        let excess = match exceeds(flow.arrivals_per_s, flow.capacity_per_s) {
-            true => (1.0 - flow.capacity_per_s / flow.arrivals_per_s).min(flow.lost),
-            false => 0.0,
+        let excess = if exceeds(flow.arrivals_per_s, flow.capacity_per_s) {
+            (1.0 - flow.capacity_per_s / flow.arrivals_per_s).min(flow.lost)
+        } else {
+            0.0
         };
         beyond_capacity = beyond_capacity.max(excess * calls.min(1.0));
         if excess < 1.0 {

@@ -49,9 +49,10 @@ impl Flow {
     /// Fraction that is never served if this state persists.
     #[doc(hidden)]
     pub fn unserved(&self) -> f64 {
-        match self.growth_per_s > 0.0 {
-            true => self.lost + self.growth_per_s / self.arrivals_per_s,
-            false => self.lost,
+        if self.growth_per_s > 0.0 {
+            self.lost + self.growth_per_s / self.arrivals_per_s
+        } else {
+            self.lost
         }
     }
 }
@@ -218,13 +219,14 @@ impl<'a> Offer<'a, '_> {
             last.share += server.share;
             return last.waiting;
         }
-        let waiting = match server.is_stalled || (will_stall && !self.is_filling) {
-            true => Waiting {
+        let waiting = if server.is_stalled || (will_stall && !self.is_filling) {
+            Waiting {
                 lost: 1.0,
                 late: 0.0,
                 mean_s: 0.0,
-            },
-            false => self.waiting(stage, &queue),
+            }
+        } else {
+            self.waiting(stage, &queue)
         };
         tier.groups.push(Group {
             server: *server,
@@ -285,9 +287,10 @@ impl<'a> Offer<'a, '_> {
     /// in proportion.
     fn capacity_per_s(&self, node: usize, share: f64) -> f64 {
         let work = self.burden.demand[node].cpu;
-        match work > 0.0 {
-            true => self.rate_per_s * share * (1.0 - self.burden.base[node].cpu).max(0.0) / work,
-            false => f64::INFINITY,
+        if work > 0.0 {
+            self.rate_per_s * share * (1.0 - self.burden.base[node].cpu).max(0.0) / work
+        } else {
+            f64::INFINITY
         }
     }
 }

@@ -469,10 +469,7 @@ fn bias(rates: &[Rate], total: f64) -> Vec<Transition> {
         // Only failures are possible: make them equally likely.
         false => 1.0 / rates.len() as f64,
     };
-    let biased_probability = |natural: f64| match repairs > 0.0 {
-        true => natural.max(min),
-        false => min,
-    };
+    let biased_probability = |natural: f64| if repairs > 0.0 { natural.max(min) } else { min };
     let for_failures: f64 = failures().map(biased_probability).sum();
     rates
         .iter()

@@ -88,9 +88,10 @@ impl Levels {
             None | Some(0.0) => probability,
             Some(factor) => factor.max(probability / MAX_CLONES),
         };
-        match is_recovering {
-            true => factor.min(probability / MIN_CLONES_IN_RECOVERY),
-            false => factor,
+        if is_recovering {
+            factor.min(probability / MIN_CLONES_IN_RECOVERY)
+        } else {
+            factor
         }
     }
 

@@ -125,9 +125,12 @@ impl Chain {
 
     /// Returns the chain with each timeout replaced by an Erlang distribution of `stages` phases.
     pub fn with_stages(&self, stages: usize) -> Chain {
-        let phases = |state: usize| match self.clocks[state] && self.sojourn_s[state] > 0.0 {
-            true => stages,
-            false => 1,
+        let phases = |state: usize| {
+            if self.clocks[state] && self.sojourn_s[state] > 0.0 {
+                stages
+            } else {
+                1
+            }
         };
         let mut first = vec![0];
         for state in 0..self.len() {
@@ -148,9 +151,10 @@ impl Chain {
         for (state, begins) in first.iter().enumerate().take(self.len()) {
             let parts = phases(state);
             for part in 1..=parts {
-                let next = match part == parts {
-                    true => moved(self.next(state)),
-                    false => vec![(begins + part as u32, 1.0)],
+                let next = if part == parts {
+                    moved(self.next(state))
+                } else {
+                    vec![(begins + part as u32, 1.0)]
                 };
                 chain.push_row(self.sojourn_s[state] / parts as f64, next);
                 chain.push_rewards_of(self, state);

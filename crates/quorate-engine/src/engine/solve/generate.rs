@@ -102,9 +102,10 @@ impl Default for Limits {
 impl Limits {
     /// Effective memory limit in bytes.
     pub fn most_bytes(&self) -> usize {
-        match self.exact {
-            true => self.bytes,
-            false => self.bytes.max(self.states.saturating_mul(BYTES_PER_STATE)),
+        if self.exact {
+            self.bytes
+        } else {
+            self.bytes.max(self.states.saturating_mul(BYTES_PER_STATE))
         }
     }
 
@@ -168,9 +169,10 @@ pub fn generate_traced<const W: usize>(
     builder.trace = sources.map(Trace::new);
     builder.explore(limits.states)?;
     if limits.exact && builder.rows.iter().any(Option::is_none) {
-        return Err(match builder.bytes > builder.max_bytes {
-            true => ChainError::out_of_memory(builder.max_bytes),
-            false => ChainError::too_many_states(limits.states),
+        return Err(if builder.bytes > builder.max_bytes {
+            ChainError::out_of_memory(builder.max_bytes)
+        } else {
+            ChainError::too_many_states(limits.states)
         });
     }
     let mut trace = builder.trace.take();

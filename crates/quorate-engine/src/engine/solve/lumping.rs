@@ -317,9 +317,10 @@ mod tests {
                 .map(|bit| (state ^ 1 << bit, leaves(bit) / total))
                 .collect();
             chain.push_row(1.0 / total, next);
-            let condition = match up.count_ones() >= needed {
-                true => Condition::Up,
-                false => Condition::Down,
+            let condition = if up.count_ones() >= needed {
+                Condition::Up
+            } else {
+                Condition::Down
             };
             chain.looks.push(ServiceState {
                 condition,

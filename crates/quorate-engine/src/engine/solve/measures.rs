@@ -236,9 +236,10 @@ fn mean_time_to_failure_s(
         time_s += visits * chain.sojourn_s[state] / leaves;
         outages += visits * to_outage[state] / leaves;
     }
-    Ok(match outages == 0.0 {
-        true => f64::INFINITY,
-        false => begins_up * time_s / outages,
+    Ok(if outages == 0.0 {
+        f64::INFINITY
+    } else {
+        begins_up * time_s / outages
     })
 }
 

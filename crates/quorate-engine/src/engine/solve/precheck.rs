@@ -46,9 +46,10 @@ pub fn check_exact<const W: usize>(
     if walker.exceeds_state_limit()? {
         return Err(ChainError::too_many_states(limits.states));
     }
-    match walker.bytes > limits.bytes as f64 {
-        true => Err(ChainError::out_of_memory(limits.bytes)),
-        false => Ok(()),
+    if walker.bytes > limits.bytes as f64 {
+        Err(ChainError::out_of_memory(limits.bytes))
+    } else {
+        Ok(())
     }
 }
 

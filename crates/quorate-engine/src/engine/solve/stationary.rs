@@ -220,9 +220,10 @@ fn reduce(
         rows.collect()
     };
     // An iteration that converges quickly is cheaper than a large dense elimination.
-    let trial = match (TRY_SWEEPS_FROM..=DENSE_STATES).contains(&left.len()) {
-        true => Some(sweep(&sparse(&reduction), TRIAL_SWEEPS, stop)?),
-        false => None,
+    let trial = if (TRY_SWEEPS_FROM..=DENSE_STATES).contains(&left.len()) {
+        Some(sweep(&sparse(&reduction), TRIAL_SWEEPS, stop)?)
+    } else {
+        None
     };
     let (core, error, method) =
         if let Some((core, _)) = trial.filter(|(_, error)| *error < PRECISION) {

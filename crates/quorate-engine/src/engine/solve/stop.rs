@@ -13,8 +13,9 @@ pub struct Stopped;
 /// Fails if the flag is set. Long loops call this at least a few times a second.
 #[inline]
 pub fn check_cancelled(stop: &AtomicBool) -> Result<(), Stopped> {
-    match stop.load(Ordering::Relaxed) {
-        true => Err(Stopped),
-        false => Ok(()),
+    if stop.load(Ordering::Relaxed) {
+        Err(Stopped)
+    } else {
+        Ok(())
     }
 }

@@ -58,9 +58,10 @@ pub fn span_cancellable(
     let mut at = tangible.start.clone();
     // Plain uniformisation is just as fast for a short interval.
     let is_long = tangible.largest_rate() * length_s > LONG_SPAN;
-    let mixing = match is_long {
-        true => Mixing::of(&tangible.rates, &steady, stop)?,
-        false => None,
+    let mixing = if is_long {
+        Mixing::of(&tangible.rates, &steady, stop)?
+    } else {
+        None
     };
     let evolve = |at: &[f64], time_s: f64, wanted| -> Result<Option<Followed>, Stopped> {
         if let Some(mixing) = &mixing
@@ -239,9 +240,10 @@ impl TangibleChain {
             check_cancelled(stop)?;
             return Ok(Some(self.scale_and_square(from, time_s, largest, wanted)));
         }
-        match self.is_affordable(time_s) {
-            true => (self.uniformise(from, time_s, largest, wanted, stop)).map(Some),
-            false => Ok(None),
+        if self.is_affordable(time_s) {
+            (self.uniformise(from, time_s, largest, wanted, stop)).map(Some)
+        } else {
+            Ok(None)
         }
     }
 
@@ -329,9 +331,10 @@ impl TangibleChain {
         let log = factor.ln();
         let end = (pieces * log).exp();
         // Sum of the geometric series.
-        let all = match log == 0.0 {
-            true => pieces,
-            false => factor * (pieces * log).exp_m1() / log.exp_m1(),
+        let all = if log == 0.0 {
+            pieces
+        } else {
+            factor * (pieces * log).exp_m1() / log.exp_m1()
         };
         let time = time.iter().zip(last).map(|(sum, last)| sum + last * all);
         let lost: f64 = (self.rates.iter().zip(&at))
@@ -342,14 +345,13 @@ impl TangibleChain {
             .filter(|(row, _)| row.is_empty())
             .map(|(_, p)| p)
             .sum();
-        let at = self
-            .rates
-            .iter()
-            .zip(&at)
-            .map(|(row, p)| match row.is_empty() {
-                true => p * (1.0 + lost / ended),
-                false => p * end,
-            });
+        let at = self.rates.iter().zip(&at).map(|(row, p)| {
+            if row.is_empty() {
+                p * (1.0 + lost / ended)
+            } else {
+                p * end
+            }
+        });
         (time.collect(), at.collect())
     }
 

@@ -132,14 +132,16 @@ impl Class {
             return self.share;
         }
         // Service times are uniform within the class. Those not `longer` already need a delay to be late.
-        let (longer, service_s) = match seconds < to_s {
-            true => ((to_s - seconds) / (to_s - from_s), 0.5 * (from_s + seconds)),
-            false => (0.0, 0.5 * (from_s + to_s)),
+        let (longer, service_s) = if seconds < to_s {
+            ((to_s - seconds) / (to_s - from_s), 0.5 * (from_s + seconds))
+        } else {
+            (0.0, 0.5 * (from_s + to_s))
         };
         let delay = (seconds / service_s - 1.0) / self.scale;
-        let late = match delay < 100.0 + 3.0 * self.shape {
-            true => self.delayed * gamma_above(self.shape, delay),
-            false => 0.0,
+        let late = if delay < 100.0 + 3.0 * self.shape {
+            self.delayed * gamma_above(self.shape, delay)
+        } else {
+            0.0
         };
         self.share * (longer + (1.0 - longer) * late)
     }

@@ -60,9 +60,10 @@ impl<'a> Queue<'a> {
 
     /// A single server has nothing to balance.
     fn balance(&self) -> Balance {
-        match self.peers > 1.0 {
-            true => self.time.balance,
-            false => Balance::Random,
+        if self.peers > 1.0 {
+            self.time.balance
+        } else {
+            Balance::Random
         }
     }
 
@@ -192,9 +193,10 @@ impl<'a> Queue<'a> {
             return 0.0;
         }
         let x = 2.0 * (1.0 - self.utilisation).max(0.0) * level_s / variance;
-        let barrier = match x < 1e-3 {
-            true => 1.0,
-            false => 2.0 * (libm::expm1(x) - x) / (x * x),
+        let barrier = if x < 1e-3 {
+            1.0
+        } else {
+            2.0 * (libm::expm1(x) - x) / (x * x)
         };
         let (workers, share) = match self.balance() {
             Balance::Random | Balance::RoundRobin => (self.workers, 1.0),

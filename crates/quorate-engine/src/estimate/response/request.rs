@@ -231,9 +231,10 @@ impl Response {
         };
         let more = |class: &Retried| {
             let [from, to] = class.between_s.map(|spent| seconds - spent);
-            let above = match from > to {
-                true => last.integral(to, from) / (from - to),
-                false => last.above(from),
+            let above = if from > to {
+                last.integral(to, from) / (from - to)
+            } else {
+                last.above(from)
             };
             class.share * (above - attempt)
         };

@@ -177,9 +177,10 @@ impl Wait {
     fn above_barrier(&self, time: f64) -> f64 {
         let open = self.barrier.log_above(time);
         let above = self.of_served(|rate, cut| {
-            let later = match cut > 0.0 {
-                true => cut * exp(self.barrier.tilted(rate).log_above(time)),
-                false => 0.0,
+            let later = if cut > 0.0 {
+                cut * exp(self.barrier.tilted(rate).log_above(time))
+            } else {
+                0.0
             };
             exp(open - rate * time - self.shift) - later
         });
@@ -276,9 +277,10 @@ impl Delayed {
         let scv = ((2.0 * self.height - 1.0) * places + others) / (places + others);
         let scv = scv.max(0.01);
         let rate = (self.terms.iter().map(|term| term.rate)).fold(f64::INFINITY, f64::min);
-        let scale = match rate > 0.0 {
-            true => expm1((scv * log1p(rate / self.load)).min(50.0)) / rate,
-            false => scv / (1.0 - rate * scv),
+        let scale = if rate > 0.0 {
+            expm1((scv * log1p(rate / self.load)).min(50.0)) / rate
+        } else {
+            scv / (1.0 - rate * scv)
         };
         Barrier::Places {
             shape: places / scv,
@@ -326,9 +328,12 @@ fn solve(ladder: &Ladder, queue: &Queue<'_>, utilisation: f64) -> (f64, Vec<Phas
     let load = load.max(LIGHT);
     // The rates solve `transform of the ladder height = 1 / arrivals(rate)`. Round robin makes the
     // intervals between arrivals a sum of `stages` exponential times.
-    let arrivals = |rate: f64| match stages > 1.0 && rate > 0.0 {
-        true => rate / expm1((stages * log1p(rate / (stages * load))).min(20.0)),
-        false => load,
+    let arrivals = |rate: f64| {
+        if stages > 1.0 && rate > 0.0 {
+            rate / expm1((stages * log1p(rate / (stages * load))).min(20.0))
+        } else {
+            load
+        }
     };
     match *ladder {
         Ladder::Gamma { mean, shape } if stages > 1.0 => {
@@ -354,9 +359,10 @@ fn of_gamma(mean: f64, shape: f64, load: f64) -> Vec<Phase> {
     let second = Phase {
         weight: 1.0 - weight,
         // Near full load the mean hardly depends on it; the density then starts at zero.
-        rate: match load < 0.99 && by_mean > rate {
-            true => by_mean,
-            false => weight * rate / (weight - 1.0),
+        rate: if load < 0.99 && by_mean > rate {
+            by_mean
+        } else {
+            weight * rate / (weight - 1.0)
         },
     };
     vec![Phase { weight, rate }, second]
@@ -387,9 +393,12 @@ fn of_hyperexponential(
     }
     let term = |(index, &rate): (usize, &f64)| {
         let factors = phases.iter().zip(&rates).enumerate();
-        let factors = factors.map(|(other, (phase, root))| match other == index {
-            true => 1.0 - rate / phase.rate,
-            false => (1.0 - rate / phase.rate) / (1.0 - rate / root),
+        let factors = factors.map(|(other, (phase, root))| {
+            if other == index {
+                1.0 - rate / phase.rate
+            } else {
+                (1.0 - rate / phase.rate) / (1.0 - rate / root)
+            }
         });
         let weight = factors.product();
         Phase { weight, rate }

@@ -93,9 +93,10 @@ impl Calibration {
 
     pub fn apply(&self, mean: f64) -> f64 {
         let above = self.0.partition_point(|point| point.fitted < mean);
-        match (1..self.0.len()).contains(&above) {
-            true => interpolate(self.0[above - 1], self.0[above], mean),
-            false => self.0[above.saturating_sub(1)].observed,
+        if (1..self.0.len()).contains(&above) {
+            interpolate(self.0[above - 1], self.0[above], mean)
+        } else {
+            self.0[above.saturating_sub(1)].observed
         }
     }
 }

@@ -74,12 +74,13 @@ impl<'a> Cleaner<'a> {
             history.outages.append(&mut record.outages);
             history.diagnostics.append(&mut record.diagnostics);
         }
-        let nodes = match history.is_service {
-            true => names::Unified {
+        let nodes = if history.is_service {
+            names::Unified {
                 names: vec!["service".to_owned()],
                 indices: vec![0; history.nodes.len()],
-            },
-            false => names::nodes(&history.nodes, &mut history.diagnostics),
+            }
+        } else {
+            names::nodes(&history.nodes, &mut history.diagnostics)
         };
         let causes = names::causes(&history.causes);
         for outage in &mut history.outages {
@@ -112,9 +113,12 @@ impl<'a> Cleaner<'a> {
 
     fn find_period(&mut self) -> Result<(), Diagnostic> {
         let is_stated = self.periods.len() == self.files;
-        let last_s = |outage: &Outage| match outage.end_s.is_finite() {
-            true => outage.end_s.max(outage.start_s),
-            false => outage.start_s + UNKNOWN_LENGTH_S,
+        let last_s = |outage: &Outage| {
+            if outage.end_s.is_finite() {
+                outage.end_s.max(outage.start_s)
+            } else {
+                outage.start_s + UNKNOWN_LENGTH_S
+            }
         };
         let outages = self.history.outages.iter().filter(|_| !is_stated);
         let events = outages.map(|outage| (outage.start_s, last_s(outage)));

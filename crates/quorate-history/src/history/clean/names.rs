@@ -39,12 +39,13 @@ pub(super) fn nodes(spellings: &[String], diagnostics: &mut Vec<Diagnostic>) -> 
     };
     let distinct = lowercase.iter().filter(|name| !is_part(name));
     let distinct: BTreeMap<&str, &str> = distinct.map(|name| (host(name), name.as_str())).collect();
-    let keys = lowercase
-        .iter()
-        .map(|name| match distinct.contains_key(host(name)) {
-            true => name.as_str(),
-            false => host(name),
-        });
+    let keys = lowercase.iter().map(|name| {
+        if distinct.contains_key(host(name)) {
+            name.as_str()
+        } else {
+            host(name)
+        }
+    });
     let nodes = unified(spellings, keys);
 
     let named = spellings.iter().zip(&nodes.indices);

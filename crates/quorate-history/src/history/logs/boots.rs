@@ -30,9 +30,10 @@ fn without_common_words(mut name: &str) -> &str {
     while let Some((_, rest)) = (name.split_once(SEPARATORS)).filter(|(word, _)| is_common(word)) {
         name = rest;
     }
-    match name.len() > 2 && is_common(name) {
-        true => "",
-        false => name.trim_matches('.'),
+    if name.len() > 2 && is_common(name) {
+        ""
+    } else {
+        name.trim_matches('.')
     }
 }
 

@@ -142,9 +142,10 @@ impl Sample {
             let main_key = siblings()
                 .find(|key| key.last() == "name")
                 .or(siblings().next());
-            let short = match has_role(parent) {
-                true => Some(parent).filter(|_| main_key == Some(key)),
-                false => Some(last).filter(|_| !names_present(parent)),
+            let short = if has_role(parent) {
+                Some(parent).filter(|_| main_key == Some(key))
+            } else {
+                Some(last).filter(|_| !names_present(parent))
             };
             if let Some(short) =
                 short.filter(|short| !names.contains(short) && !has_role(&key.name()))

@@ -167,9 +167,12 @@ fn node_names<'a>(
             shared.insert(host(instance));
         }
     }
-    let name = |series: &'a Series| match shared.contains(host(series.label(label))) {
-        true => series.label(label),
-        false => host(series.label(label)),
+    let name = |series: &'a Series| {
+        if shared.contains(host(series.label(label))) {
+            series.label(label)
+        } else {
+            host(series.label(label))
+        }
     };
     Ok(all.iter().map(name).collect())
 }

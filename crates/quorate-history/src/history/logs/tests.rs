@@ -163,9 +163,12 @@ fn all_layouts_of_the_journal_give_the_same_outages() {
 /// As sacctmgr prints without `-P`.
 fn in_columns(parsable: &str) -> String {
     let widths = [10, 15, 19, 19, 6, 30, 10];
-    let cell = |(text, width): (&str, usize)| match text.len() > width {
-        true => format!("{}+ ", &text[..width - 1]),
-        false => format!("{text:>width$} "),
+    let cell = |(text, width): (&str, usize)| {
+        if text.len() > width {
+            format!("{}+ ", &text[..width - 1])
+        } else {
+            format!("{text:>width$} ")
+        }
     };
     let line = |line: &str| line.split('|').zip(widths).map(cell).collect();
     let mut lines: Vec<String> = parsable.lines().map(line).collect();
@@ -416,9 +419,10 @@ proptest! {
         let rows = r#"{"a": [{"start": 1709287200, "end": 1709290800, "why": {"type": "disk"}}]}"#;
         let others = [WTMPDB, SLURM, &in_columns(SLURM), EVENTS, &up, &up, rows, sample!("boots.txt"), sample!("boots.json")];
         let text = damaged([&LAST[..], &others].concat()[which], edits);
-        let options = match has_period {
-            true => ReadOptions { time_unit_s: Some(86_400.0), ..year() },
-            false => ReadOptions { nodes: Some(9), ..in_seoul() },
+        let options = if has_period {
+            ReadOptions { time_unit_s: Some(86_400.0), ..year() }
+        } else {
+            ReadOptions { nodes: Some(9), ..in_seoul() }
         };
         if let Ok(parsed) = of_files(&[("a", &text)], &options) {
             let outages = parsed.outages.iter().map(|outage| (outage.node, outage.start_s, outage.end_s));

@@ -75,11 +75,14 @@ impl<'a> Layout<'a> {
             has_words(column) && most_cells(column, |cell| is_answer(cell) || cell.contains("plan"))
         };
         let ignores_severity = options.columns.severity.as_deref() == Some(NO_COLUMN);
-        let severity_column = |is_usable: &dyn Fn(&Column) -> bool| match ignores_severity {
-            true => Ok(None),
-            false => finder.first(Role::Severity, |column| {
-                has_words(column) && is_usable(column)
-            }),
+        let severity_column = |is_usable: &dyn Fn(&Column) -> bool| {
+            if ignores_severity {
+                Ok(None)
+            } else {
+                finder.first(Role::Severity, |column| {
+                    has_words(column) && is_usable(column)
+                })
+            }
         };
         let is_log = end.is_none() && duration.is_none();
         let state = finder.state.filter(|state| {

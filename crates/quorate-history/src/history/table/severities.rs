@@ -51,9 +51,10 @@ impl<'a> Severities<'a> {
             .value("left_out", listed(&self.left_out))
             .value("kept", listed(&self.kept));
         // Going on would present the record as one without failures.
-        match self.kept.is_empty() {
-            true => Err(diagnostic),
-            false => Ok(Some(diagnostic)),
+        if self.kept.is_empty() {
+            Err(diagnostic)
+        } else {
+            Ok(Some(diagnostic))
         }
     }
 }
@@ -64,9 +65,10 @@ pub(super) fn listed(counts: &Counts<'_>) -> Vec<Diagnostic> {
     all.order_by_key(|(_, count)| Reverse(**count));
     let others: usize = all.iter().skip(LISTED).map(|(_, count)| **count).sum();
     let named = all.iter().take(LISTED).map(|(name, count)| {
-        let text = match name.is_empty() {
-            true => message("record-severity-empty"),
-            false => message("record-severity-count").value("severity", read::excerpt(name)),
+        let text = if name.is_empty() {
+            message("record-severity-empty")
+        } else {
+            message("record-severity-count").value("severity", read::excerpt(name))
         };
         text.value("count", count)
     });

@@ -201,9 +201,12 @@ impl<'a> Times<'a> {
     fn moment(&mut self, when: TimeColumns, row: usize) -> Result<Moment, Diagnostic> {
         let (table, column) = (self.table, when.main);
         let cell = column.cell(row);
-        let unreadable = || match cell.is_empty() {
-            true => table.at(Diagnostic::error("record-cell-empty"), column, row),
-            false => table.at(Diagnostic::error("record-not-a-date"), column, row),
+        let unreadable = || {
+            if cell.is_empty() {
+                table.at(Diagnostic::error("record-cell-empty"), column, row)
+            } else {
+                table.at(Diagnostic::error("record-not-a-date"), column, row)
+            }
         };
         let header_zone = (column.header.zone.as_ref())
             .or(when.clock.and_then(|clock| clock.header.zone.as_ref()));

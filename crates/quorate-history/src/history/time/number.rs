@@ -40,9 +40,10 @@ impl DecimalMark {
                 return None;
             }
         }
-        let value: f64 = match is_grouped || (mark == ',' && whole.len() < text.len()) {
-            true => format!("{}.{fraction}", whole.replace(is_grouping, "")).parse(),
-            false => text.parse(),
+        let value: f64 = if is_grouped || (mark == ',' && whole.len() < text.len()) {
+            format!("{}.{fraction}", whole.replace(is_grouping, "")).parse()
+        } else {
+            text.parse()
         }
         .ok()?;
         value.is_finite().then_some(value)

@@ -286,9 +286,10 @@ impl<'a> Parts<'a> {
         Some(match (self.month, self.count) {
             (Some(value), 2) => {
                 let month = Field { value, digits: 2 };
-                match is_year_first {
-                    true => [Field::day_s(first, month, second); 3],
-                    false => [Field::day_s(second, month, first); 3],
+                if is_year_first {
+                    [Field::day_s(first, month, second); 3]
+                } else {
+                    [Field::day_s(second, month, first); 3]
                 }
             }
             (None, 3) if is_year_first => [Field::day_s(first, second, third); 3],

@@ -217,9 +217,10 @@ impl<const W: usize> Ceph<W> {
     fn begin_backfill(&self, to: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, holders) = (&self.vars, step.get(self.vars.holders));
         // An OSD that went silent may still serve reads, for all that the others know.
-        let wait = match (holders - to).intersects(step.get(vars.reported)) {
-            true => self.times.read_lease,
-            false => self.times.peering,
+        let wait = if (holders - to).intersects(step.get(vars.reported)) {
+            self.times.read_lease
+        } else {
+            self.times.peering
         };
         if !holders.is_subset(to) {
             step.arm(vars.peering, wait);

@@ -46,9 +46,10 @@ impl<const W: usize> Loss<W> {
     fn worse_hop(&self, (entry, server): (Node, Node), step: &Step<'_, W>) -> Path {
         let [before, behind] = [(None, entry), (Some(entry), server)]
             .map(|(from, to)| self.gray.path(from, Some(to), step));
-        match behind.round_trip().loss > before.round_trip().loss {
-            true => behind,
-            false => before,
+        if behind.round_trip().loss > before.round_trip().loss {
+            behind
+        } else {
+            before
         }
     }
 

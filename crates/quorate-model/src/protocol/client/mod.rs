@@ -237,9 +237,10 @@ impl<const W: usize> Client<W> {
         step.put(self.signals.served, outcome.served);
         step.put(self.signals.hanging, current.when(hangs));
         // The level counts only while the service is up; leaving it whole saves states.
-        let success = match outcome.served.is_empty() {
-            true => FULL_SUCCESS,
-            false => (outcome.success * FULL_SUCCESS as f64 + 0.5) as u64,
+        let success = if outcome.served.is_empty() {
+            FULL_SUCCESS
+        } else {
+            (outcome.success * FULL_SUCCESS as f64 + 0.5) as u64
         };
         step.put_level(self.success, success);
     }

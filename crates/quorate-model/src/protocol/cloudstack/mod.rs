@@ -278,9 +278,10 @@ impl<const W: usize> Settings<W> {
             restart: delay("restart.time")?,
             retry: Delay::Fixed(params.positive_duration("restart.retry")?),
             tries: params.integer("restart.tries", 1, 1_000_000)? as u64,
-            heartbeat: match params.flag("reboot_on_heartbeat_timeout")? {
-                true => Some(delay("heartbeat_timeout")?),
-                false => None,
+            heartbeat: if params.flag("reboot_on_heartbeat_timeout")? {
+                Some(delay("heartbeat_timeout")?)
+            } else {
+                None
             },
             owner: delay("restart.owner")?,
         })

@@ -196,11 +196,13 @@ impl<const W: usize> FailoverManager<W> {
         let back = (ready & db.replicas(primary, step)).with(primary);
         step.remove_all(api.vars.unlisted, back.when(is_updated));
         let lost = db.servers.members - ready - step.get(api.vars.unlisted);
-        let notice =
-            |node, step: &Step<'_, W>| match db.servers.silent(primary, step).contains(node) {
-                true => Delay::after(settings.silent, settings.interval),
-                false => Delay::phase(settings.interval),
-            };
+        let notice = |node, step: &Step<'_, W>| {
+            if db.servers.silent(primary, step).contains(node) {
+                Delay::after(settings.silent, settings.interval)
+            } else {
+                Delay::phase(settings.interval)
+            }
+        };
         api.vars
             .standby_list
             .keep_each(lost.when(is_updated), &notice, step);
@@ -218,15 +220,16 @@ impl<const W: usize> FailoverManager<W> {
         let Quorum { count, of } = self.standby_list(api, primary, step);
         let is_asynchronous = api.number == 0 && self.settings.standbys.quorum(of).count == 0;
         let ready = (ready & of).len();
-        match is_asynchronous || count > 0 && ready + count > of.len() {
-            true => Ok(()),
-            false => Err(
+        if is_asynchronous || count > 0 && ready + count > of.len() {
+            Ok(())
+        } else {
+            Err(
                 Reason::keyed("failover_manager.no_failover_quorum", of).with([
                     ready,
                     of.len(),
                     count,
                 ]),
-            ),
+            )
         }
     }
 

@@ -27,13 +27,14 @@ impl<const W: usize> FailoverManager<W> {
         }
         self.update_standby_list(step);
         let quorum = |primary, step: &Step<'_, W>| {
-            match step.has(self.vars.relay, primary) || self.withheld(primary, step).is_some() {
+            if step.has(self.vars.relay, primary) || self.withheld(primary, step).is_some() {
                 // The primary gets no writes; an unattainable quorum makes it acknowledge none.
-                true => Quorum {
+                Quorum {
                     count: usize::MAX,
                     of: NodeSet::EMPTY,
-                },
-                false => self.quorum(primary, step),
+                }
+            } else {
+                self.quorum(primary, step)
             }
         };
         db.acknowledge(&quorum, step);

@@ -64,9 +64,10 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     fn counted(&self, locks: Locks, monitor: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match locks.of_all {
-            true => self.db.servers.members,
-            false => self.answering(monitor, step),
+        if locks.of_all {
+            self.db.servers.members
+        } else {
+            self.answering(monitor, step)
         }
     }
 

@@ -220,9 +220,10 @@ impl<const W: usize> FailoverManager<W> {
                 .ok_or_else(|| params.error("witness", "no member is left to hold the data"))?,
             all_nodes: registry.all_nodes(),
             db: Streaming::new(ctx, servers, diverged, registry)?,
-            managers: match params.flag("needs_managers")? {
-                true => OptionalSet::required(ctx, "managers", help)?,
-                false => OptionalSet::read(ctx, "managers", NodeSet::EMPTY)?,
+            managers: if params.flag("needs_managers")? {
+                OptionalSet::required(ctx, "managers", help)?
+            } else {
+                OptionalSet::read(ctx, "managers", NodeSet::EMPTY)?
             },
             cordoned: OptionalSet::read(ctx, "cordoned", NodeSet::EMPTY)?,
             signals,

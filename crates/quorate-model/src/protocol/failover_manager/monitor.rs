@@ -94,9 +94,10 @@ impl<const W: usize> FailoverManager<W> {
         let suspecting = step.get(self.signals.suspecting);
         let checks = |manager, step: &Step<'_, W>| {
             let silent = self.db.servers.silent(manager, step);
-            match silent.contains(self.view(manager, step)) {
-                true => Delay::after(settings.silent, settings.interval),
-                false => Delay::after(settings.refused, settings.interval),
+            if silent.contains(self.view(manager, step)) {
+                Delay::after(settings.silent, settings.interval)
+            } else {
+                Delay::after(settings.refused, settings.interval)
             }
         };
         waits
@@ -177,9 +178,10 @@ impl<const W: usize> FailoverManager<W> {
         self.check_block(manager, step)?;
         let primary = self.view(manager, step);
         // Pods replicate from a Service, so one that has missed a failover is a replica like the others.
-        let replicas = match self.api.is_some() && !step.has(self.vars.unaware, manager) {
-            true => (db.servers.members).filter(|node| db.source(node, step).is_some()),
-            false => db.followers(primary, step),
+        let replicas = if self.api.is_some() && !step.has(self.vars.unaware, manager) {
+            (db.servers.members).filter(|node| db.source(node, step).is_some())
+        } else {
+            db.followers(primary, step)
         };
         let seen = replicas & db.servers.reach(manager, step) & step.get(db.signals.readable);
         let ready =
@@ -192,12 +194,13 @@ impl<const W: usize> FailoverManager<W> {
             .or(best.first())
             .ok_or(none)?;
         let lags = |check: LagLimit| step.has(check.lagging, best) || db.lag(best) >= check.limit;
-        match self.lag_limit.is_some_and(lags) {
-            true => Err(Reason::keyed(
+        if self.lag_limit.is_some_and(lags) {
+            Err(Reason::keyed(
                 "failover_manager.replica_lags",
                 NodeSet::single(best),
-            )),
-            false => Ok(best),
+            ))
+        } else {
+            Ok(best)
         }
     }
 
@@ -206,12 +209,13 @@ impl<const W: usize> FailoverManager<W> {
         manager: Node,
         step: &Step<'_, W>,
     ) -> std::result::Result<(), Reason<'_, W>> {
-        match self.is_blocked(step) {
-            true => Err(Reason::keyed(
+        if self.is_blocked(step) {
+            Err(Reason::keyed(
                 "failover_manager.blocked_after_failover",
                 NodeSet::single(manager),
-            )),
-            false => Ok(()),
+            ))
+        } else {
+            Ok(())
         }
     }
 

@@ -16,13 +16,10 @@ impl<const W: usize> FailoverManager<W> {
         let (previous, is_ordered) = (db.newest(step), step.has(self.vars.ordered, node));
         let old = db.source(node, step).unwrap_or(previous);
         let informed = self.informed(node, step);
-        let notified = match is_ordered {
-            true => {
-                db.followers(old, step)
-                    | db.followers(previous, step)
-                    | step.get(self.vars.yielding)
-            }
-            false => self.notified(db.followers(old, step), informed, step),
+        let notified = if is_ordered {
+            db.followers(old, step) | db.followers(previous, step) | step.get(self.vars.yielding)
+        } else {
+            self.notified(db.followers(old, step), informed, step)
         };
         step.put(self.vars.yielding, NodeSet::EMPTY);
         step.remove(self.vars.ordered, node);
@@ -198,9 +195,10 @@ impl<const W: usize> FailoverManager<W> {
         let eligible = among & (step.get(db.signals.readable) | fenced);
         let best = db.most_advanced(eligible, step);
         // Among equals the primary stays where it is, which spares the others a rejoin.
-        let best = match best.contains(primary) {
-            true => NodeSet::single(primary),
-            false => best.at_most(1),
+        let best = if best.contains(primary) {
+            NodeSet::single(primary)
+        } else {
+            best.at_most(1)
         };
         if best.is_empty() {
             return;

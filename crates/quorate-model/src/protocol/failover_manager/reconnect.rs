@@ -90,9 +90,12 @@ impl<const W: usize> FailoverManager<W> {
         // Otherwise a timer runs only for the first retry, and once the source is reachable.
         let waiting = trying
             & (reconnect.connect_retry.nodes(step) | cut | reachable | trying.when(simulates_each));
-        let delay = |node, _: &Step<'_, W>| match simulates_each || cut.contains(node) {
-            true => Delay::Fixed(reconnect.period),
-            false => Delay::phase(reconnect.period),
+        let delay = |node, _: &Step<'_, W>| {
+            if simulates_each || cut.contains(node) {
+                Delay::Fixed(reconnect.period)
+            } else {
+                Delay::phase(reconnect.period)
+            }
         };
         reconnect.connect_retry.keep_each(waiting, &delay, step);
         if let Some(retry_window) = retry_window {

@@ -69,12 +69,11 @@ impl<const W: usize> FailoverManager<W> {
     fn replacement(&self, manager: Node, step: &Step<'_, W>) -> Option<Node> {
         let (db, primary) = (&self.db, self.view(manager, step));
         let answering = self.answering(manager, step);
-        let is_invalid = match answering.contains(primary) {
-            true => !db.primaries(step).contains(primary),
-            false => {
-                step.has(self.signals.suspecting, manager)
-                    && !db.followers(primary, step).intersects(answering)
-            }
+        let is_invalid = if answering.contains(primary) {
+            !db.primaries(step).contains(primary)
+        } else {
+            step.has(self.signals.suspecting, manager)
+                && !db.followers(primary, step).intersects(answering)
         };
         let candidates = (answering & step.get(db.signals.primary)).when(is_invalid);
         let replicas = |node: &Node| Reverse((db.followers(*node, step) & answering).len());

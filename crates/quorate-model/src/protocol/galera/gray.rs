@@ -32,9 +32,10 @@ pub(super) fn channel<const W: usize>(
     let peer_timeout = params.duration("gmcast.peer_timeout")?;
     let detector = Detector {
         transport: Transport::Reconnecting(peer_timeout),
-        interval: match params.flag("traffic")? {
-            true => Detector::BUSY_INTERVAL,
-            false => params.duration("evs.keepalive_period")?,
+        interval: if params.flag("traffic")? {
+            Detector::BUSY_INTERVAL
+        } else {
+            params.duration("evs.keepalive_period")?
         },
         timeout: peer_timeout
             .min(params.duration("evs.suspect_timeout")?)

@@ -157,9 +157,10 @@ mod tests {
             let (mut plain, all) = ([NodeSet::EMPTY; 130], some(63));
             for (forms, bits) in acts {
                 let nodes = some(bits);
-                match forms {
-                    true => groups.form(nodes, &mut step),
-                    false => groups.leave(nodes, &mut step),
+                if forms {
+                    groups.form(nodes, &mut step);
+                } else {
+                    groups.leave(nodes, &mut step);
                 }
                 nodes.iter().for_each(|node| plain[node.index()] = nodes.when(forms));
                 for node in all {

@@ -71,9 +71,10 @@ impl<const W: usize> Galera<W> {
         }
         step.insert(vars.new_cluster, node);
         // Without a primary component mariadbd does not heed SIGTERM. `observe` starts it again.
-        let order = match present.contains(node) {
-            true => ProcessCommand::Kill(KillTarget::All),
-            false => ProcessCommand::Start,
+        let order = if present.contains(node) {
+            ProcessCommand::Kill(KillTarget::All)
+        } else {
+            ProcessCommand::Start
         };
         self.order_process(node, order, step);
     }

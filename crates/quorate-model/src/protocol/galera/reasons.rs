@@ -30,9 +30,10 @@ impl<const W: usize> Galera<W> {
             return reasons;
         }
         // If no member runs, consider those that could.
-        let here = match alive.is_empty() {
-            true => self.data & step.get(self.node_up),
-            false => self.largest(alive, step),
+        let here = if alive.is_empty() {
+            self.data & step.get(self.node_up)
+        } else {
+            self.largest(alive, step)
         };
         let servers = here & self.data;
         if servers.is_empty() {
@@ -70,9 +71,10 @@ impl<const W: usize> Galera<W> {
     /// The members of `nodes` that remember their last primary component.
     pub(super) fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let running = nodes & step.get(self.vars.memory);
-        match self.settings.recovery {
-            true => running | nodes & step.get(self.vars.record),
-            false => running,
+        if self.settings.recovery {
+            running | nodes & step.get(self.vars.record)
+        } else {
+            running
         }
     }
 
@@ -105,9 +107,10 @@ impl<const W: usize> Galera<W> {
 
     fn needs_bootstrap(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
         let safe = servers & step.get(self.vars.safe);
-        let reason = match safe.is_empty() {
-            true => Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()]),
-            false => Reason::keyed("galera.safe_to_bootstrap", safe),
+        let reason = if safe.is_empty() {
+            Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()])
+        } else {
+            Reason::keyed("galera.safe_to_bootstrap", safe)
         };
         reason.needs_operator()
     }

@@ -252,9 +252,10 @@ impl<const W: usize> Gluster<W> {
             name: name.to_owned(),
             bricks: ctx.nodes.clone(),
             all_bricks,
-            arbiter: match ctx.parameters.flag("arbiter")? {
-                true => ctx.nodes.last().copied().into_iter().collect(),
-                false => NodeSet::EMPTY,
+            arbiter: if ctx.parameters.flag("arbiter")? {
+                ctx.nodes.last().copied().into_iter().collect()
+            } else {
+                NodeSet::EMPTY
             },
             position,
             clients: clients

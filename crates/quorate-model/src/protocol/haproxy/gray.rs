@@ -57,9 +57,10 @@ impl<const W: usize> Haproxy<W> {
     /// The probability that the network makes a check time out.
     pub(super) fn check_loss(&self, view: usize, server: Node, step: &Step<'_, W>) -> f64 {
         let path = self.path(view, server, step);
-        match path.is_healthy() {
-            true => 0.0,
-            false => 1.0 - self.checks.in_time(&path, self.behind.connects_only),
+        if path.is_healthy() {
+            0.0
+        } else {
+            1.0 - self.checks.in_time(&path, self.behind.connects_only)
         }
     }
 

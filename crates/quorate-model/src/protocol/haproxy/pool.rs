@@ -25,9 +25,10 @@ impl<const W: usize> Haproxy<W> {
                 used: Signal(view.used),
                 failing: bad(signals.failing),
                 late: Some((vanished, self.connect_timeout)),
-                unusable: match self.behind.states_requests() {
-                    true => bad(view.open),
-                    false => Fixed(NodeSet::EMPTY),
+                unusable: if self.behind.states_requests() {
+                    bad(view.open)
+                } else {
+                    Fixed(NodeSet::EMPTY)
                 },
                 kept: Signal(view.kept),
             }
@@ -46,9 +47,10 @@ impl<const W: usize> Haproxy<W> {
                     backups: self.backups.iter().collect(),
                     bypassed: self.redispatch.then_some(self.bypassed),
                     retry_pause: (self.retries > 0).then(|| retry_pause(self.connect_timeout)),
-                    connect_timeout: Some(match self.redispatch {
-                        true => self.connect_timeout,
-                        false => self.connect_timeout.times(self.retries + 1),
+                    connect_timeout: Some(if self.redispatch {
+                        self.connect_timeout
+                    } else {
+                        self.connect_timeout.times(self.retries + 1)
                     }),
                     server_timeout: Some(self.sessions.server_timeout),
                 },

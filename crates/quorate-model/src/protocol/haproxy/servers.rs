@@ -112,9 +112,12 @@ impl<const W: usize> Servers<W> {
         // A process opens its port when it is ready.
         let starting = |front: ProcessSignals| step.get(front.works) - step.get(front.active);
         let reachable = reachable - self.front.map_or(NodeSet::EMPTY, starting);
-        let given_or = |set: &OptionalSet<W>, other: NodeSet<W>| match set.is_given() {
-            true => set.value(step) & reachable,
-            false => other,
+        let given_or = |set: &OptionalSet<W>, other: NodeSet<W>| {
+            if set.is_given() {
+                set.value(step) & reachable
+            } else {
+                other
+            }
         };
         let front = |of: fn(&ProcessSignals) -> SetId| {
             let set = self.front.as_ref().map(of);
@@ -125,9 +128,10 @@ impl<const W: usize> Servers<W> {
         let silent = given_or(&self.silent, mute.when(!self.good.is_given()));
         let good = given_or(&self.good, answers) - silent;
         let open = given_or(&self.accepts, front(|process| process.works)) | good | silent | mute;
-        let (answers, mute) = match self.connects_only {
-            true => (open, NodeSet::EMPTY),
-            false => (answers, mute),
+        let (answers, mute) = if self.connects_only {
+            (open, NodeSet::EMPTY)
+        } else {
+            (answers, mute)
         };
         ServerStates {
             answers,

@@ -139,9 +139,10 @@ impl<const W: usize> Kafka<W> {
         };
         let displaced = NodeSet::single(self.order[0]) - step.get(self.signals.leader);
         step.retain(self.vars.passed_over, displaced);
-        let (due, delay) = match step.get(self.vars.passed_over).is_empty() {
-            true => (displaced, Delay::Fixed(interval)),
-            false => (self.preferred(step), Delay::phase(interval)),
+        let (due, delay) = if step.get(self.vars.passed_over).is_empty() {
+            (displaced, Delay::Fixed(interval))
+        } else {
+            (self.preferred(step), Delay::phase(interval))
         };
         self.vars
             .rebalance

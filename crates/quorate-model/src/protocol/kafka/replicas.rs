@@ -33,9 +33,10 @@ impl<const W: usize> Kafka<W> {
     /// The brokers that fetch from one that believes that it leads, itself included.
     fn fetching(&self, leader: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let informed = step.get(self.vars.informed);
-        let same_epoch = match informed.contains(leader) {
-            true => informed,
-            false => step.get(self.vars.same_epoch.at(leader)),
+        let same_epoch = if informed.contains(leader) {
+            informed
+        } else {
+            step.get(self.vars.same_epoch.at(leader))
         };
         self.brokers.answering(leader, step) & same_epoch
     }
@@ -69,9 +70,12 @@ impl<const W: usize> Kafka<W> {
             }
         }
         vars.lag_time.keep(lagging, self.lag_time, step);
-        let catch_up = |node, _: &Step<'_, W>| match caught_up.contains(node) {
-            true => Delay::phase(FETCH_WAIT),
-            false => self.catch_up,
+        let catch_up = |node, _: &Step<'_, W>| {
+            if caught_up.contains(node) {
+                Delay::phase(FETCH_WAIT)
+            } else {
+                self.catch_up
+            }
         };
         vars.catch_up.keep_each(joining, &catch_up, step);
         step.put(vars.caught_up, caught_up);

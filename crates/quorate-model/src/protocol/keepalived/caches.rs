@@ -89,11 +89,12 @@ impl<const W: usize> Keepalived<W> {
         let (Some(named), answering) = (self.cached_holder(step), self.answering(step)) else {
             return NodeSet::EMPTY;
         };
-        match answering.contains(named) {
-            true => (answering & self.advertising(step))
+        if answering.contains(named) {
+            (answering & self.advertising(step))
                 .without(named)
-                .when(self.caches.is_refreshed),
-            false => answering,
+                .when(self.caches.is_refreshed)
+        } else {
+            answering
         }
     }
 

@@ -62,9 +62,10 @@ impl<const W: usize> Impaired<W> {
     }
 
     fn loss(&self, from: Node, to: Node, step: &Step<'_, W>) -> f64 {
-        match step.has(self.wired.reach.at(from), to) {
-            true => self.gray.path(Some(from), Some(to), step).forward.loss,
-            false => 1.0,
+        if step.has(self.wired.reach.at(from), to) {
+            self.gray.path(Some(from), Some(to), step).forward.loss
+        } else {
+            1.0
         }
     }
 }

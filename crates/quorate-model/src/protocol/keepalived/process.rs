@@ -26,9 +26,10 @@ impl<const W: usize> TrackedProcess<W> {
         if self.weight == 0 || !self.ok.is_given() {
             return 0;
         }
-        match self.ok.value(step).contains(node) {
-            true => self.weight.max(0),
-            false => self.weight.min(0),
+        if self.ok.value(step).contains(node) {
+            self.weight.max(0)
+        } else {
+            self.weight.min(0)
         }
     }
 

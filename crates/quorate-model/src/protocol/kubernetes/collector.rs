@@ -91,9 +91,12 @@ impl Collector {
     ) {
         let orphaned = (hosts | terminating) & cluster.deleted;
         let garbage = orphaned | ((terminating & cluster.released) - cluster.ready);
-        let delay = |node, _: &Step<'_, W>| match orphaned.contains(node) {
-            true => Delay::after(self.quarantine, self.period),
-            false => Delay::phase(self.period),
+        let delay = |node, _: &Step<'_, W>| {
+            if orphaned.contains(node) {
+                Delay::after(self.quarantine, self.period)
+            } else {
+                Delay::phase(self.period)
+            }
         };
         let garbage = garbage.when(cluster.is_controlled);
         self.vars.pod_gc.keep_each(garbage, &delay, step);

@@ -69,9 +69,12 @@ impl Election {
         step.retain(vars.expired, candidates);
         let expired = step.get(vars.expired);
         // A candidate trusts only its own clock, so a new one waits for a whole lease.
-        let lease = |node, _: &Step<'_, W>| match watched.contains(node) {
-            true => Delay::after(self.lease_duration.since(retry), retry.times(2)),
-            false => Delay::Fixed(self.lease_duration),
+        let lease = |node, _: &Step<'_, W>| {
+            if watched.contains(node) {
+                Delay::after(self.lease_duration.since(retry), retry.times(2))
+            } else {
+                Delay::Fixed(self.lease_duration)
+            }
         };
         vars.lease.keep_each(candidates - expired, &lease, step);
         vars.acquire.keep(expired & able, Delay::phase(retry), step);

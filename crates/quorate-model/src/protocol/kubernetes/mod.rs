@@ -250,9 +250,10 @@ impl<const W: usize> Kubernetes<W> {
     /// Finds the API servers that work.
     fn update_api(&self, step: &mut Step<'_, W>) {
         let store = self.store.value(step);
-        let api = match self.is_stacked {
-            true => self.api_servers.live(step) & store,
-            false => self.api_servers.reaching(store, step),
+        let api = if self.is_stacked {
+            self.api_servers.live(step) & store
+        } else {
+            self.api_servers.reaching(store, step)
         };
         step.put(self.signals.api, api);
         step.put(self.signals.reachable, api & self.address.value(step));
@@ -456,9 +457,12 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
         };
         let (signals, all) = (&self.signals, self.kubelets.members);
         let ready = step.get(signals.ready);
-        let named_or = |otherwise| match nodes.is_empty() {
-            true => otherwise,
-            false => nodes & all,
+        let named_or = |otherwise| {
+            if nodes.is_empty() {
+                otherwise
+            } else {
+                nodes & all
+            }
         };
         match action {
             // These two are repeated until the API answers: only the controllers act on a cordon.

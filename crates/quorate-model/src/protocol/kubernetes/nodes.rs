@@ -98,9 +98,12 @@ impl<const W: usize> Lifecycle<W> {
         let silent = (cluster.ready - cluster.connected).when(cluster.has_leader);
         step.retain(vars.overdue, silent);
         // The controller counts from the pass in which it saw the last renewal.
-        let grace = |node, _: &Step<'_, W>| match heard.contains(node) {
-            true => Delay::after(self.grace.since(self.renewal), self.renewal + self.period),
-            false => Delay::Fixed(self.grace),
+        let grace = |node, _: &Step<'_, W>| {
+            if heard.contains(node) {
+                Delay::after(self.grace.since(self.renewal), self.renewal + self.period)
+            } else {
+                Delay::Fixed(self.grace)
+            }
         };
         vars.grace
             .keep_each(silent - step.get(vars.overdue), &grace, step);

@@ -240,9 +240,10 @@ impl Settings {
             catch_up: delay("catch_up")?,
             loss: params.share("loss")?,
             away: away.filter(|time| time.0 < u64::MAX),
-            semi_sync: match params.flag("semi_sync")? {
-                true => Some(Delay::Fixed(params.positive_duration("semi_sync_timeout")?)),
-                false => None,
+            semi_sync: if params.flag("semi_sync")? {
+                Some(Delay::Fixed(params.positive_duration("semi_sync_timeout")?))
+            } else {
+                None
             },
             read_only: params.flag("clients.fail_over_read_only")?,
             silent: delay(silent)?,

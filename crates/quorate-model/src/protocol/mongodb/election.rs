@@ -24,9 +24,10 @@ impl<const W: usize> Mongodb<W> {
             self.daemons.answering(node, step),
             step.get(self.vars.dropped),
         );
-        match dropped.contains(node) {
-            true => answering & dropped,
-            false => answering - dropped,
+        if dropped.contains(node) {
+            answering & dropped
+        } else {
+            answering - dropped
         }
     }
 
@@ -210,9 +211,10 @@ impl<const W: usize> Mongodb<W> {
         self.db.step_down(self.peers(node, step), step);
         if self.misses_a_member(node, step) {
             // A heartbeat that is under way keeps its deadline.
-            let delay = match pause.nodes(step).contains(node) {
-                true => Delay::Fixed(settings.heartbeat_timeout),
-                false => Delay::phase(settings.heartbeat_timeout),
+            let delay = if pause.nodes(step).contains(node) {
+                Delay::Fixed(settings.heartbeat_timeout)
+            } else {
+                Delay::phase(settings.heartbeat_timeout)
             };
             pause.keep(pause.nodes(step).without(node), delay, step);
             self.send_heartbeat(node, delay, step);

@@ -177,9 +177,10 @@ impl<const W: usize> Mongodb<W> {
     /// The configuration that a member acts on. One that was dropped has the former one.
     fn config(&self, node: Node, step: &Step<'_, W>) -> Config<W> {
         let dropped = step.get(self.vars.dropped);
-        match dropped.is_empty() || dropped.contains(node) {
-            true => self.settings.config,
-            false => self.settings.config.without(dropped),
+        if dropped.is_empty() || dropped.contains(node) {
+            self.settings.config
+        } else {
+            self.settings.config.without(dropped)
         }
     }
 
@@ -275,9 +276,10 @@ impl<const W: usize> Mongodb<W> {
                 advanced.contains(*node),
             )
         };
-        let kept = match nodes.is_empty() {
-            true => usable.iter().max_by_key(rank).map_or(NodeSet::EMPTY, group),
-            false => nodes & members,
+        let kept = if nodes.is_empty() {
+            usable.iter().max_by_key(rank).map_or(NodeSet::EMPTY, group)
+        } else {
+            nodes & members
         };
         // The command has to run on a member with data that stays.
         if kept.intersects(usable) {
@@ -316,15 +318,12 @@ impl<const W: usize> Mongodb<W> {
         let quorum = self.quorum(newest, step);
         let reason = self.db.why_commits_wait(quorum, step)?;
         let arbiters = (config.voters - config.data) & live;
-        Some(
-            match self.settings.copies.is_none() && !arbiters.is_empty() {
-                true => {
-                    let have = (self.db.replicas(newest, step) & quorum.of).len();
-                    Reason::keyed("mongodb.arbiter", arbiters).with([have + 1, quorum.count + 1])
-                }
-                false => reason,
-            },
-        )
+        Some(if self.settings.copies.is_none() && !arbiters.is_empty() {
+            let have = (self.db.replicas(newest, step) & quorum.of).len();
+            Reason::keyed("mongodb.arbiter", arbiters).with([have + 1, quorum.count + 1])
+        } else {
+            reason
+        })
     }
 }
 

@@ -29,9 +29,10 @@ impl<const W: usize> Mongodb<W> {
         }
         update(held, step);
         let far = serving - self.daemons.reach(newest, step);
-        let indirect = match step.has(db.signals.primary, newest) && !far.is_empty() {
-            true => self.fed(newest, serving - held, step) & far,
-            false => NodeSet::EMPTY,
+        let indirect = if step.has(db.signals.primary, newest) && !far.is_empty() {
+            self.fed(newest, serving - held, step) & far
+        } else {
+            NodeSet::EMPTY
         };
         step.put_private(self.vars.indirect, indirect);
         let chained = (step.get(self.vars.chained) & serving) - step.get(db.signals.streaming);

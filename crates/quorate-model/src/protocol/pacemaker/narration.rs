@@ -8,9 +8,10 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
     fn fencing(&self, timer: Timer, before: &State<W>, _: &State<W>) -> Option<Remark<'_, W>> {
         if let Some(node) = self.watchdog.node(timer) {
             let target = NodeSet::single(node);
-            let code = match before.has(self.world.running, node) {
-                true => "watchdog-fences-without-quorum",
-                false => "watchdog-fences-hung-node",
+            let code = if before.has(self.world.running, node) {
+                "watchdog-fences-without-quorum"
+            } else {
+                "watchdog-fences-hung-node"
             };
             return Some(Remark::new(code, target).by(target));
         }
@@ -36,10 +37,11 @@ impl<const W: usize> Narrator<W> for Pacemaker<W> {
         let remarks = self.resources.iter().filter_map(|resource| {
             let active = state.set(resource.vars.running);
             let promoted = active & state.set(resource.signals.promoted);
-            let remark = match resource.is_clone {
-                false => Remark::if_several("resource-active-twice", active),
-                true => (promoted.len() > resource.promoted_max)
-                    .then(|| Remark::new("resource-promoted-twice", promoted)),
+            let remark = if resource.is_clone {
+                (promoted.len() > resource.promoted_max)
+                    .then(|| Remark::new("resource-promoted-twice", promoted))
+            } else {
+                Remark::if_several("resource-active-twice", active)
             };
             Some(remark?.about(&resource.name))
         });

@@ -652,8 +652,9 @@ impl<const W: usize> Pacemaker<W> {
 
 /// The scope of an ordering for an instance on this node.
 fn among<const W: usize>(ordering: &OrderingRule, node: Node, partition: NodeSet<W>) -> NodeSet<W> {
-    match ordering.per_node {
-        true => NodeSet::single(node),
-        false => partition,
+    if ordering.per_node {
+        NodeSet::single(node)
+    } else {
+        partition
     }
 }

@@ -420,9 +420,12 @@ impl<const W: usize> Automaton<W> for Patroni<W> {
         step.put(self.signals.standby, all - self.peers(self.first));
         for cluster in &self.clusters {
             let others = (cluster.members - self.settings.nofailover).first();
-            let leader = others.map(|node| match cluster.members.contains(self.first) {
-                true => self.first,
-                false => node,
+            let leader = others.map(|node| {
+                if cluster.members.contains(self.first) {
+                    self.first
+                } else {
+                    node
+                }
             });
             step.insert_all(self.signals.key, leader.into_iter().collect());
         }

@@ -59,9 +59,12 @@ impl<const W: usize> Patroni<W> {
         step.remove_all(self.vars.starting, self.running(step));
         waits.start.keep_each(
             acting - (started & step.get(self.vars.present)),
-            &|node, _| match was_connected.contains(node) {
-                true => settings.next_loop(),
-                false => settings.cycle,
+            &|node, _| {
+                if was_connected.contains(node) {
+                    settings.next_loop()
+                } else {
+                    settings.cycle
+                }
             },
             step,
         );

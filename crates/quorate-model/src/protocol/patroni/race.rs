@@ -34,9 +34,10 @@ impl<const W: usize> Patroni<W> {
     /// Members that enter the race when the key is free.
     pub(super) fn racers(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let racers = self.current(step) & self.admitted(step) & self.acting(step);
-        match self.settings.failsafe {
-            true => racers & step.get(self.vars.topology),
-            false => racers,
+        if self.settings.failsafe {
+            racers & step.get(self.vars.topology)
+        } else {
+            racers
         }
     }
 
@@ -173,9 +174,10 @@ impl<const W: usize> Patroni<W> {
 
     pub(super) fn promote(&self, node: Node, step: &mut Step<'_, W>) {
         let (vars, peers) = (&self.vars, self.peers(node));
-        match step.has(self.signals.replaced, node) {
-            true => self.db.promote_aside(node, step),
-            false => self.db.promote(node, step),
+        if step.has(self.signals.replaced, node) {
+            self.db.promote_aside(node, step);
+        } else {
+            self.db.promote(node, step);
         }
         self.inherit_standbys(node, step);
         for id in [vars.promoted, vars.candidate, vars.outdated] {

@@ -43,9 +43,10 @@ impl<const W: usize> Patroni<W> {
             let is_renewed = self.settings.store == Store::Zookeeper
                 && key.is_subset(self.agents.live(step))
                 && !key.intersects(self.waits.ttl.nodes(step) | step.get(self.vars.extended));
-            return Some(match is_renewed {
-                true => Reason::keyed("patroni.session_of_hung_leader", key),
-                false => Reason::keyed("patroni.stale_leader_key", key).follows(),
+            return Some(if is_renewed {
+                Reason::keyed("patroni.session_of_hung_leader", key)
+            } else {
+                Reason::keyed("patroni.stale_leader_key", key).follows()
             });
         }
         if key.intersects(self.waits.shutdown.nodes(step)) {

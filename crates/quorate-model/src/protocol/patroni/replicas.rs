@@ -21,9 +21,10 @@ impl<const W: usize> Patroni<W> {
     /// The replicas that connect to the primary itself. Only they can acknowledge a commit.
     pub(super) fn direct(&self, primary: Node, step: &Step<'_, W>) -> NodeSet<W> {
         let all = self.agents.members;
-        match self.has_relays {
-            true => all.filter(|node| self.relay(node, step).is_none_or(|from| from == primary)),
-            false => all,
+        if self.has_relays {
+            all.filter(|node| self.relay(node, step).is_none_or(|from| from == primary))
+        } else {
+            all
         }
     }
 
@@ -43,9 +44,10 @@ impl<const W: usize> Patroni<W> {
 
     /// The primary whose log a member is meant to get.
     fn upstream(&self, node: Node, step: &Step<'_, W>) -> Option<Node> {
-        match step.has(self.signals.standby, node) {
-            true => Some(self.db.newest(step)).filter(|source| self.main(step).contains(*source)),
-            false => self.last_promoted(node, step),
+        if step.has(self.signals.standby, node) {
+            Some(self.db.newest(step)).filter(|source| self.main(step).contains(*source))
+        } else {
+            self.last_promoted(node, step)
         }
     }
 
@@ -103,13 +105,13 @@ impl<const W: usize> Patroni<W> {
         let mut falling = NodeSet::EMPTY;
         for leader in key & (step.get(db.primary) | relaying) {
             let is_caught_up = |node| synchronous.contains(node) || self.db.lag(node) <= longest;
-            let caught_up = match relaying.contains(leader) {
-                true => streaming,
-                false => self
-                    .db
+            let caught_up = if relaying.contains(leader) {
+                streaming
+            } else {
+                self.db
                     .replicas(leader, step)
                     .filter(is_caught_up)
-                    .with(leader),
+                    .with(leader)
             };
             let peers = self.peers(leader);
             step.remove_all(self.signals.lagging, caught_up & peers);
@@ -142,9 +144,12 @@ impl<const W: usize> Patroni<W> {
         let losing_log = away.when(is_written) | (away & self.waits.slot.nodes(step));
         self.waits.slot.keep_each(
             losing_log,
-            &|node, _| match slotted.contains(node) {
-                true => retention.after_key,
-                false => retention.without_slot,
+            &|node, _| {
+                if slotted.contains(node) {
+                    retention.after_key
+                } else {
+                    retention.without_slot
+                }
             },
             step,
         );

@@ -100,13 +100,15 @@ impl<const W: usize> Settings<W> {
         let rate = params.bytes("wal_per_second")?;
         let written_in = |bytes: f64| (rate > 0.0).then(|| Nanos::from_seconds(bytes / rate));
         let store = store(ctx)?;
-        let sync_lag = match is_minus_one(params, "maximum_lag_on_syncnode") {
-            true => 0.0,
-            false => params.bytes("maximum_lag_on_syncnode")?,
+        let sync_lag = if is_minus_one(params, "maximum_lag_on_syncnode") {
+            0.0
+        } else {
+            params.bytes("maximum_lag_on_syncnode")?
         };
-        let watchdog = match is_minus_one(params, "watchdog.safety_margin") {
-            true => Nanos::SECOND.times(ttl.0 / Nanos::SECOND.0 / 2),
-            false => ttl.since(params.duration("watchdog.safety_margin")?),
+        let watchdog = if is_minus_one(params, "watchdog.safety_margin") {
+            Nanos::SECOND.times(ttl.0 / Nanos::SECOND.0 / 2)
+        } else {
+            ttl.since(params.duration("watchdog.safety_margin")?)
         };
         let modes = [
             ("off", None),

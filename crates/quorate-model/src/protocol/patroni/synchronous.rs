@@ -177,9 +177,12 @@ impl<const W: usize> Patroni<W> {
             settling.contains(node)
                 || self.wanted_standbys(node, step) != step.get(self.vars.standbys.at(node))
         });
-        let delay = |node, _: &Step<'_, W>| match settling.contains(node) {
-            true => Delay::Fixed(settings.loop_wait),
-            false => settings.next_loop(),
+        let delay = |node, _: &Step<'_, W>| {
+            if settling.contains(node) {
+                Delay::Fixed(settings.loop_wait)
+            } else {
+                settings.next_loop()
+            }
         };
         self.waits.synchronous.keep_each(changing, &delay, step);
     }

@@ -286,9 +286,10 @@ impl<const W: usize> Proxmox<W> {
             let refused = step.has(vars.refused, node) && !fence.contains(node);
             // It returns to the node that it left for a shutdown, or fails back by priority.
             let back = step.get(vars.fallback) & online & lrm;
-            let better = match (back & best).is_empty() {
-                true => best.when(guest.failback && !best.contains(node)),
-                false => back - here,
+            let better = if (back & best).is_empty() {
+                best.when(guest.failback && !best.contains(node))
+            } else {
+                back - here
             };
             let movable = guest.managed(step) & step.get(hosted.vars.alive) & self.unfenced(step);
             let better = (better & hosted.needs.value(step)).when(movable.contains(node));

@@ -100,9 +100,10 @@ impl<const W: usize> Proxmox<W> {
         }
         let expired = step.get(vars.expired);
         let unfed = ((master - crm) | (active - lrm)) - expired;
-        let resets = match self.hardware_watchdog {
-            true => expired | (step.get(self.world.up) - running),
-            false => expired & running,
+        let resets = if self.hardware_watchdog {
+            expired | (step.get(self.world.up) - running)
+        } else {
+            expired & running
         };
         for node in self.members {
             step.arm_while(

@@ -11,9 +11,10 @@ impl<const W: usize> Voting<W> for Rabbitmq<W> {
 
     fn ballot(&self, node: Node, step: &Step<'_, W>) -> Ballot {
         let ballot = Ballot::majority(self.nodes.members, self.nodes.answering(node, step));
-        match self.pause == Pause::InMinority {
-            true => ballot,
-            false => ballot.decided(self.reaches_quorum(node, step), "indirect"),
+        if self.pause == Pause::InMinority {
+            ballot
+        } else {
+            ballot.decided(self.reaches_quorum(node, step), "indirect")
         }
     }
 }

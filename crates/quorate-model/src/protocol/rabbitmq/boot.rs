@@ -47,13 +47,12 @@ impl<const W: usize> Rabbitmq<W> {
             let waiting = step.get(vars.booting) & live;
             let able = waiting.filter(|node| {
                 let seen = self.nodes.answering(node, step);
-                match self.has_khepri {
-                    true => self.reaches_quorum(node, step),
-                    false => {
-                        alone.contains(node)
-                            || seen.intersects(step.get(vars.started))
-                            || (seen & waiting) == self.nodes.members
-                    }
+                if self.has_khepri {
+                    self.reaches_quorum(node, step)
+                } else {
+                    alone.contains(node)
+                        || seen.intersects(step.get(vars.started))
+                        || (seen & waiting) == self.nodes.members
                 }
             });
             for node in (waiting - able).when(!self.has_khepri) {
@@ -125,17 +124,16 @@ impl<const W: usize> Rabbitmq<W> {
 
     pub(super) fn force_boot(&self, named: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, waiting) = (&self.vars, step.get(self.signals.waiting));
-        let (forced, others) = match named.is_empty() {
-            true => {
-                let awaited = |node: &Node| step.get(vars.peers.at(*node)).len();
-                let last = waiting.iter().min_by_key(awaited);
-                (last.into_iter().collect(), waiting - step.get(vars.booting))
-            }
+        let (forced, others) = if named.is_empty() {
+            let awaited = |node: &Node| step.get(vars.peers.at(*node)).len();
+            let last = waiting.iter().min_by_key(awaited);
+            (last.into_iter().collect(), waiting - step.get(vars.booting))
+        } else {
             // The command refuses a node that runs.
-            false => (
+            (
                 (named & self.nodes.members) - step.get(vars.started),
                 NodeSet::EMPTY,
-            ),
+            )
         };
         step.insert_all(vars.forced, forced);
         self.restart_app(forced | others, step);

@@ -232,9 +232,12 @@ impl<const W: usize> Rabbitmq<W> {
         step.put(signals.waiting, blocked);
         step.put(signals.partitioned, self.partitioned(step));
         // A Mnesia transaction waits for every node that has not been given up.
-        let writable = running.filter(|node| match self.has_khepri {
-            true => self.reaches_quorum(node, step),
-            false => (step.get(vars.peers.at(node))).is_subset(self.nodes.answering(node, step)),
+        let writable = running.filter(|node| {
+            if self.has_khepri {
+                self.reaches_quorum(node, step)
+            } else {
+                (step.get(vars.peers.at(node))).is_subset(self.nodes.answering(node, step))
+            }
         });
         step.put(signals.metadata_writable, writable);
     }
@@ -294,9 +297,10 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
         let (vars, signals) = (&self.vars, &self.signals);
         let (halted, partitioned) = (step.get(signals.halted), step.get(signals.partitioned));
         let waiting = step.get(signals.waiting) - halted;
-        let unable = match self.has_khepri {
-            true => Reason::keyed("rabbitmq.boot_needs_majority", waiting),
-            false => Reason::keyed("rabbitmq.boot_needs_peers", waiting),
+        let unable = if self.has_khepri {
+            Reason::keyed("rabbitmq.boot_needs_majority", waiting)
+        } else {
+            Reason::keyed("rabbitmq.boot_needs_peers", waiting)
         };
         let paused = step.get(signals.paused) - step.get(vars.restarting);
         let partial = paused & step.get(vars.wants_all);
@@ -305,9 +309,10 @@ impl<const W: usize> Automaton<W> for Rabbitmq<W> {
             Pause::IfAllDown => Reason::keyed("rabbitmq.paused_all_down", isolated),
             _ => Reason::keyed("rabbitmq.paused_minority", isolated),
         };
-        let split = match self.autoheals {
-            true => Reason::keyed("rabbitmq.autoheal_needs_all", partitioned),
-            false => Reason::keyed("rabbitmq.split_brain", partitioned).needs_operator(),
+        let split = if self.autoheals {
+            Reason::keyed("rabbitmq.autoheal_needs_all", partitioned)
+        } else {
+            Reason::keyed("rabbitmq.split_brain", partitioned).needs_operator()
         };
         let minority =
             (step.get(signals.running) - step.get(signals.metadata_writable)).when(self.has_khepri);

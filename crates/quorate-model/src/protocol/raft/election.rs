@@ -173,9 +173,10 @@ impl<const W: usize> Raft<W> {
         let led = self.led(step);
         let parked = step.get(self.vars.parked);
         if !parked.is_empty() {
-            let startup = match has_started {
-                true => self.timing.startup,
-                false => Nanos::ZERO,
+            let startup = if has_started {
+                self.timing.startup
+            } else {
+                Nanos::ZERO
             };
             for node in self.effective_candidates(parked, led, step) {
                 step.remove_private(self.vars.parked, node);
@@ -214,9 +215,10 @@ impl<const W: usize> Raft<W> {
         let awaiting = step.get(self.vars.awaiting).iter();
         let taken = awaiting.filter_map(|node| step.node(self.vars.slot.at(node)));
         let free = self.servers - taken.collect();
-        let slot = match free.contains(leader) {
-            true => leader,
-            false => free.first().unwrap_or(leader),
+        let slot = if free.contains(leader) {
+            leader
+        } else {
+            free.first().unwrap_or(leader)
         };
         step.arm(self.timers.heartbeat.at(slot), self.timing.silence);
         slot
@@ -270,9 +272,10 @@ impl<const W: usize> Raft<W> {
     ) -> NodeSet<W> {
         let nodes = nodes - self.abstaining(nodes, step);
         // The members that would ignore a request for their vote.
-        let deaf = match self.settings.is_sticky {
-            true => led,
-            false => step.get(self.signals.leader).when(self.settings.pre_vote),
+        let deaf = if self.settings.is_sticky {
+            led
+        } else {
+            step.get(self.signals.leader).when(self.settings.pre_vote)
         };
         let winners = nodes.filter(|node| self.can_win(node, deaf, step));
         if self.settings.pre_vote || winners == nodes {

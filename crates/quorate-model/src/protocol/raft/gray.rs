@@ -191,9 +191,10 @@ impl<const W: usize> Raft<W> {
             let saving = self.in_reach(node, step) - late;
             self.quorum.is_met(saving, self.voters_of(node, step))
         };
-        match working.iter().any(has_disks) {
-            false => Some(Reason::keyed("raft.slow_disks", late)),
-            true => (!leaders.is_empty()).then(|| Reason::keyed("raft.slow_paths", leaders)),
+        if working.iter().any(has_disks) {
+            (!leaders.is_empty()).then(|| Reason::keyed("raft.slow_paths", leaders))
+        } else {
+            Some(Reason::keyed("raft.slow_disks", late))
         }
     }
 }

@@ -108,9 +108,10 @@ impl<const W: usize> Raft<W> {
 
         step.retain(vars.expired, voters);
         let expired = step.get(vars.expired);
-        let expiry = match before == lessor {
-            true => remaining,
-            false => Delay::Fixed(ttl + self.timing.timeout),
+        let expiry = if before == lessor {
+            remaining
+        } else {
+            Delay::Fixed(ttl + self.timing.timeout)
         };
         let unrenewed = (voters - writable - expired).when(!lessor.is_empty());
         vars.lease_expiry.keep(unrenewed, expiry, step);

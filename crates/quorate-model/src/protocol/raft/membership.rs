@@ -68,9 +68,10 @@ impl<const W: usize> Raft<W> {
         // Without its leader the cluster could make no further change.
         let leaders = step.get(self.signals.leader);
         for node in (nodes - leaders).iter().chain((nodes & leaders).iter()) {
-            match change(node, step) {
-                true => self.settle(step),
-                false => step.insert(self.signals.refused, node),
+            if change(node, step) {
+                self.settle(step);
+            } else {
+                step.insert(self.signals.refused, node);
             }
         }
     }

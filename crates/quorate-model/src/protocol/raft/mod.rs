@@ -308,17 +308,19 @@ impl<const W: usize> Raft<W> {
     }
 
     fn cluster_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match step.has(self.vars.abandoned, node) {
-            true => step.get(self.vars.abandoned),
-            false => self.members(step),
+        if step.has(self.vars.abandoned, node) {
+            step.get(self.vars.abandoned)
+        } else {
+            self.members(step)
         }
     }
 
     /// The voters in the configuration of a node.
     fn voters_of(&self, node: Node, step: &Step<'_, W>) -> NodeSet<W> {
-        match step.has(self.vars.abandoned, node) {
-            true => step.get(self.vars.former),
-            false => step.get(self.signals.voter),
+        if step.has(self.vars.abandoned, node) {
+            step.get(self.vars.former)
+        } else {
+            step.get(self.signals.voter)
         }
     }
 

@@ -53,12 +53,11 @@ impl<const W: usize> Quorum<W> {
     }
 
     pub fn is_met(&self, nodes: NodeSet<W>, voters: NodeSet<W>) -> bool {
-        match self.is_hierarchical() {
-            false => 2 * (nodes & voters).len() > voters.len(),
-            true => {
-                let (won, all) = self.groups_won(nodes, voters);
-                2 * won > all
-            }
+        if self.is_hierarchical() {
+            let (won, all) = self.groups_won(nodes, voters);
+            2 * won > all
+        } else {
+            2 * (nodes & voters).len() > voters.len()
         }
     }
 

@@ -295,12 +295,13 @@ impl<const W: usize> RedisCluster<W> {
             peers.flip(0, news[i.index()]);
             for x in peers ^ step.get(opinions.gossiping.at(i)) {
                 let timer = self.timers.gossip.nth(self.pair(i, x));
-                match peers.contains(x) {
-                    true => step.arm(
+                if peers.contains(x) {
+                    step.arm(
                         timer,
                         self.settings.gossip(step.get(opinions.contact.at(i)).len()),
-                    ),
-                    false => step.cancel(timer),
+                    );
+                } else {
+                    step.cancel(timer);
                 }
             }
             step.put_private(opinions.gossiping.at(i), peers);

@@ -452,9 +452,10 @@ impl<const W: usize> RedisCluster<W> {
         self.update_migration(i, step);
         self.fail_back(step);
         self.update_gossip(step);
-        match step.has(vars.ok, i) == was_ok {
-            true => self.publish_accused(step),
-            false => self.publish(step),
+        if step.has(vars.ok, i) == was_ok {
+            self.publish_accused(step);
+        } else {
+            self.publish(step);
         }
         if cfg!(debug_assertions) {
             let followed = step.state().clone();

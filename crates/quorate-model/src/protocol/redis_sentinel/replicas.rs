@@ -81,9 +81,10 @@ impl<const W: usize> RedisSentinel<W> {
         let vars = &self.vars;
         let master = self.newest(step).owner();
         let running = step.get(vars.redis);
-        let reached = match running.contains(master) {
-            true => running & step.get(self.reach.at(master)),
-            false => NodeSet::EMPTY,
+        let reached = if running.contains(master) {
+            running & step.get(self.reach.at(master))
+        } else {
+            NodeSet::EMPTY
         };
         for node in self.data {
             let timer = self.timers.link.at(node);
@@ -120,9 +121,10 @@ impl<const W: usize> RedisSentinel<W> {
         let replicas = self.data - step.get(vars.masters);
         // Replicas that have not heard of the failover still acknowledge their old master.
         let is_newest = self.newest(step).owner() == master;
-        let attached = match is_newest {
-            true => step.get(vars.synced),
-            false => (replicas & step.get(vars.redis)) - step.get(vars.following),
+        let attached = if is_newest {
+            step.get(vars.synced)
+        } else {
+            (replicas & step.get(vars.redis)) - step.get(vars.following)
         };
         let linked = (attached & reached).when(step.has(vars.redis, master));
         // A replica closes its connection when it ends, is promoted or follows another master.

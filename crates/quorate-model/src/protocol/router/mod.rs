@@ -212,9 +212,10 @@ impl<const W: usize> Router<W> {
     }
 
     fn connect(&self, router: Node, step: &mut Step<'_, W>) {
-        let limit = match self.settings.every_primary {
-            true => usize::MAX,
-            false => 1,
+        let limit = if self.settings.every_primary {
+            usize::MAX
+        } else {
+            1
         };
         step.put(
             self.vars.servers.at(router),
@@ -265,9 +266,10 @@ impl<const W: usize> Router<W> {
             let searches =
                 kept.is_empty() || settings.every_primary || settings.monitors && usable.is_empty();
             if searches && !primaries.is_subset(kept) {
-                match self.is_blocked(router, step) {
-                    true => hanging |= this,
-                    false => searching |= this,
+                if self.is_blocked(router, step) {
+                    hanging |= this
+                } else {
+                    searching |= this
                 }
             }
         }

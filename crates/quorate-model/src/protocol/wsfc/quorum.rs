@@ -154,9 +154,10 @@ impl<const W: usize> Wsfc<W> {
         let mut delay = None;
         for node in nodes & beating {
             let missed = nodes - (step.get(self.world.reach.at(node)) & beating);
-            let near = match self.other_subnet.contains(node) {
-                true => self.other_subnet,
-                false => self.members - self.other_subnet,
+            let near = if self.other_subnet.contains(node) {
+                self.other_subnet
+            } else {
+                self.members - self.other_subnet
             };
             if missed.intersects(near) {
                 return Some(self.times.same_subnet);
@@ -237,9 +238,10 @@ impl<const W: usize> Wsfc<W> {
     fn can_grow(&self, step: &Step<'_, W>) -> bool {
         let cluster = step.get(self.vars.cluster);
         let outside = self.ready(step) - step.get(self.signals.member);
-        match cluster.is_empty() {
-            true => !self.largest(outside, true, step).is_empty(),
-            false => self.extend(cluster, outside, step) != cluster,
+        if cluster.is_empty() {
+            !self.largest(outside, true, step).is_empty()
+        } else {
+            self.extend(cluster, outside, step) != cluster
         }
     }
 
@@ -350,9 +352,10 @@ impl<const W: usize> Wsfc<W> {
         } else if timer == vars.join {
             let before = step.get(vars.cluster);
             let outside = self.ready(step) - step.get(self.signals.member);
-            let cluster = match before.is_empty() {
-                true => self.winner(outside, step),
-                false => self.extend(before, outside, step),
+            let cluster = if before.is_empty() {
+                self.winner(outside, step)
+            } else {
+                self.extend(before, outside, step)
             };
             if !self.dynamic && !(cluster & self.weighted).is_subset(step.get(self.signals.voter)) {
                 self.rejoin_static(cluster, step);

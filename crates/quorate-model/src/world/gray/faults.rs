@@ -63,9 +63,12 @@ impl<const W: usize> Fault<W> {
             .arrival
             .as_ref()
             .is_some_and(|arrival| !arrival.together);
-        let mut row = |what: &str, class| match is_per_node {
-            true => registry.timers_per_node(&format!("{name}.{what}"), class),
-            false => Timers::single(registry.timer(name, what, class)),
+        let mut row = |what: &str, class| {
+            if is_per_node {
+                registry.timers_per_node(&format!("{name}.{what}"), class)
+            } else {
+                Timers::single(registry.timer(name, what, class))
+            }
         };
         let has_phases = spec.effect.cycle().is_some() || stagger_s(&spec.effect).is_some();
         let episode = row("episode", class);
@@ -101,16 +104,18 @@ impl<const W: usize> Fault<W> {
 
     /// The nodes that share the timers at this position of the rows.
     fn unit(&self, slot: usize) -> NodeSet<W> {
-        match self.is_per_node {
-            true => NodeSet::single(Node(slot as u16)) & self.nodes,
-            false => self.nodes,
+        if self.is_per_node {
+            NodeSet::single(Node(slot as u16)) & self.nodes
+        } else {
+            self.nodes
         }
     }
 
     fn slots(&self, nodes: NodeSet<W>) -> Vec<usize> {
-        match self.is_per_node {
-            true => nodes.iter().map(Node::index).collect(),
-            false => vec![0],
+        if self.is_per_node {
+            nodes.iter().map(Node::index).collect()
+        } else {
+            vec![0]
         }
     }
 
@@ -166,9 +171,10 @@ impl<const W: usize> Fault<W> {
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         if let Some(slot) = self.episode.position(timer) {
-            match step.get(self.begun).intersects(self.unit(slot)) {
-                true => self.end(self.unit(slot), step),
-                false => self.begin(slot, step),
+            if step.get(self.begun).intersects(self.unit(slot)) {
+                self.end(self.unit(slot), step)
+            } else {
+                self.begin(slot, step)
             }
         } else if let Some(slot) = self.phase.and_then(|phase| phase.position(timer)) {
             match self.spec.effect.cycle() {

@@ -523,9 +523,10 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        match self.is_outdated(step) {
-            true => self.update(step),
-            false => self.stall(step),
+        if self.is_outdated(step) {
+            self.update(step);
+        } else {
+            self.stall(step);
         }
     }
 

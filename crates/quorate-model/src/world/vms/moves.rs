@@ -39,11 +39,10 @@ impl<const W: usize> VirtualMachines<W> {
         allocation: &mut Allocation<'_>,
     ) -> Option<Node> {
         let home = self.home(vm);
-        let host = match targets.contains(home) && allocation.admits(group, home.index()) {
-            true => home.index(),
-            false => {
-                allocation.choose(group, targets.iter().map(Node::index), Strategy::Balance)?
-            }
+        let host = if targets.contains(home) && allocation.admits(group, home.index()) {
+            home.index()
+        } else {
+            allocation.choose(group, targets.iter().map(Node::index), Strategy::Balance)?
         };
         allocation.add(group, host);
         Some(Node(host as u16))

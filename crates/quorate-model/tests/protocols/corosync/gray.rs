@@ -87,10 +87,11 @@ fn the_majority_keeps_its_quorum_and_stands_still_as_measured() {
                 median(&real),
                 median(&model)
             );
-            match path.starts_with('1') {
-                true => agree(&what, &real, &model),
+            if path.starts_with('1') {
+                agree(&what, &real, &model);
+            } else {
                 // The model's cycle is fixed here, and the real one jitters.
-                false => within(&model, 0.9 * median(&real), 1.1 * median(&real)),
+                within(&model, 0.9 * median(&real), 1.1 * median(&real));
             }
         }
         for run in runs {

@@ -239,15 +239,17 @@ fn is_steady(shifts_s: &[f64]) -> bool {
 fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
     order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
-    let screened = match base.iter().any(|time| *time > 0.0) {
-        true => (order.len() / WORST).max(MIN_WORST).min(order.len()),
-        false => order.len(),
+    let screened = if base.iter().any(|time| *time > 0.0) {
+        (order.len() / WORST).max(MIN_WORST).min(order.len())
+    } else {
+        order.len()
     };
     let mut others = order.split_off(screened);
     others.order();
-    let worse = match is_large && !others.is_empty() {
-        true => order.split_off((screened / 4).max(MIN_WORST)),
-        false => Vec::new(),
+    let worse = if is_large && !others.is_empty() {
+        order.split_off((screened / 4).max(MIN_WORST))
+    } else {
+        Vec::new()
     };
     ([order, worse], others)
 }

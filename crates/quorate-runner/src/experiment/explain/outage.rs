@@ -132,9 +132,10 @@ fn reconstruct<const W: usize>(
         recording,
         (from_s, until_s),
     );
-    let signals = match query.all_signals {
-        true => timeline.signals(),
-        false => relevant_signals(model, name, &timeline),
+    let signals = if query.all_signals {
+        timeline.signals()
+    } else {
+        relevant_signals(model, name, &timeline)
     };
 
     let details = OutageDetails {

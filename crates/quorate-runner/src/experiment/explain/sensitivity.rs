@@ -277,9 +277,10 @@ struct Candidate<'s> {
 
 impl Candidate<'_> {
     fn runs(&self) -> usize {
-        match self.setting.is_continuous() {
-            true => 2,
-            false => self.others.len(),
+        if self.setting.is_continuous() {
+            2
+        } else {
+            self.others.len()
         }
     }
 }
@@ -399,9 +400,10 @@ impl VariantRunner<'_> {
         if setting.is_continuous() {
             let near = by(setting.step(FACTORS[0]));
             let is_invalid = |variant: &Variant<W>| matches!(variant, Variant::Invalid);
-            trials.push(match near.variants.iter().all(is_invalid) {
-                true => by(FACTORS[1]),
-                false => near,
+            trials.push(if near.variants.iter().all(is_invalid) {
+                by(FACTORS[1])
+            } else {
+                near
             });
         }
         for to in &candidate.others {

@@ -231,16 +231,17 @@ impl<'a, const W: usize> Search<'a, W> {
             let mut explorer = Explorer::new(&group.model, &group.services, self.query.limits);
             explorer.set_cancellation(self.progress.stop());
             explorer.allow(self.budget);
-            let states = explorer
-                .start()
-                .map_err(|error| match explorer.is_exhausted() {
-                    true => AnalysisError::Refused(
+            let states = explorer.start().map_err(|error| {
+                if explorer.is_exhausted() {
+                    AnalysisError::Refused(
                         Diagnostic::error("start-over-budget")
                             .value("nodes", self.scenario.nodes.len())
                             .value("override", "nodes=N"),
-                    ),
-                    false => refused(error).into(),
-                })?;
+                    )
+                } else {
+                    refused(error).into()
+                }
+            })?;
             explorer.allow(u64::MAX);
             Ok::<_, AnalysisError>((explorer, states))
         })

@@ -81,9 +81,12 @@ impl Timeline {
         let ends = changes.iter().skip(1).map(|next| next.t_s);
         let mut course = Course::default();
         for (change, end) in changes.iter().zip(ends.chain([self.until_s()])) {
-            let time_in = |state: Condition| match change.state == state.word() {
-                true => end - change.t_s,
-                false => 0.0,
+            let time_in = |state: Condition| {
+                if change.state == state.word() {
+                    end - change.t_s
+                } else {
+                    0.0
+                }
             };
             course.down_s += time_in(Condition::Down);
             course.read_only_s += time_in(Condition::ReadOnly);

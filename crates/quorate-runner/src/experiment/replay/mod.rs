@@ -76,9 +76,10 @@ fn timelines<const W: usize>(
         }
         let timeline = timeline_of(model, scenario, &plan, (seed, number), max_events)
             .map_err(|error| RunError::of_replication(number, error))?;
-        Ok::<_, RunError>(Some(match query.data_loss {
-            true => timeline,
-            false => timeline.with_losses(Vec::new()),
+        Ok::<_, RunError>(Some(if query.data_loss {
+            timeline
+        } else {
+            timeline.with_losses(Vec::new())
         }))
     };
     let numbers: Vec<u64> = query.replications.clone().collect();

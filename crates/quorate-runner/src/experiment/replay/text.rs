@@ -102,9 +102,10 @@ impl Lines {
         for (t_s, words, is_sentence) in self.lines {
             let lead = format!("{}  ", time(t_s));
             let begun = display_width(&lead);
-            let _ = match is_sentence {
-                true => writeln!(text, "{lead}{}", wrapped(&words, begun, begun + 3)),
-                false => writeln!(text, "{lead}{words}"),
+            let _ = if is_sentence {
+                writeln!(text, "{lead}{}", wrapped(&words, begun, begun + 3))
+            } else {
+                writeln!(text, "{lead}{words}")
             };
         }
         text
@@ -164,9 +165,10 @@ pub fn incident(incident: &Incident, language: Language) -> String {
 /// A reason after the name of its protocol, if it has one, and with the nodes that it does not name.
 pub fn reason(rule: &RuleLine, language: Language) -> String {
     let has_protocol = !["node", "proc"].contains(&rule.part.as_str()) && !rule.is_condition;
-    match has_protocol {
-        true => format!("{}: {}", rule.part, rule.with_nodes(language)),
-        false => rule.with_nodes(language),
+    if has_protocol {
+        format!("{}: {}", rule.part, rule.with_nodes(language))
+    } else {
+        rule.with_nodes(language)
     }
 }
 

@@ -76,14 +76,15 @@ impl RuleLine {
             _ => &self.says,
         };
         let is_named = |node: &String| says.split([' ', ',', ':']).any(|word| word == node);
-        match self.nodes.len() > 1 && self.nodes.iter().all(is_named) || self.nodes.is_empty() {
-            true => says.clone(),
-            false => match &self.nodes[..] {
+        if self.nodes.len() > 1 && self.nodes.iter().all(is_named) || self.nodes.is_empty() {
+            says.clone()
+        } else {
+            match &self.nodes[..] {
                 [first, second, .., last] if self.nodes.len() > MAX_LISTED => {
                     format!("{says} [{first}, {second}, ..., {last}]")
                 }
                 all => format!("{says} [{}]", all.join(", ")),
-            },
+            }
         }
     }
 }

@@ -16,9 +16,10 @@ const NAMED_PARTS: [&str; 5] = ["proc", "component", "dependency", "load", "main
 pub(in crate::runner) fn system_of(protocol: &ProtocolSpec) -> &str {
     let preset = protocol.parameters.preset();
     let is_product = words::of(&protocol.kind).names.contains_key(&protocol.name);
-    match preset == protocol.kind && is_product {
-        true => &protocol.name,
-        false => preset,
+    if preset == protocol.kind && is_product {
+        &protocol.name
+    } else {
+        preset
     }
 }
 
@@ -116,15 +117,19 @@ impl<'a> Signal<'a> {
         if scenario.coverages.iter().any(|spec| spec.name == first) {
             return Signal::of_family(words::common(), "coverage", name);
         }
-        let is_owner = |spec: &&ProtocolSpec| match rest.is_empty() {
-            true => spec.parameters.text_if_any(ADDRESS) == Some(name),
-            false => spec.name == first,
+        let is_owner = |spec: &&ProtocolSpec| {
+            if rest.is_empty() {
+                spec.parameters.text_if_any(ADDRESS) == Some(name)
+            } else {
+                spec.name == first
+            }
         };
         let protocol = scenario.protocols.iter().find(is_owner)?;
         let (words, system) = (words::of(&protocol.kind), system_of(protocol));
-        let signal = match rest.is_empty() {
-            true => Signal::lookup(words, ADDRESS, "")?,
-            false => Signal::of_system(words, system, rest)?,
+        let signal = if rest.is_empty() {
+            Signal::lookup(words, ADDRESS, "")?
+        } else {
+            Signal::of_system(words, system, rest)?
         };
         let is_sibling = |spec: &&ProtocolSpec| system_of(spec) == system;
         let has_siblings = scenario.protocols.iter().filter(is_sibling).count() > 1;

@@ -135,13 +135,16 @@ impl<'a> Sampler<'a> {
         dimensions: &'a [usize],
         takes_incidents: bool,
     ) -> Result<Sampler<'a>, RunError> {
-        let method = |count, rounds| match takes_incidents {
-            true => Method::Incidents {
-                allocation: Allocation::even(count),
-                rounds,
-                has_trial: false,
-            },
-            false => Method::Simulate,
+        let method = |count, rounds| {
+            if takes_incidents {
+                Method::Incidents {
+                    allocation: Allocation::even(count),
+                    rounds,
+                    has_trial: false,
+                }
+            } else {
+                Method::Simulate
+            }
         };
         let minimal = Work {
             method: method(1, 1),

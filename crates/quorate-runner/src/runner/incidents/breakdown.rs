@@ -42,9 +42,10 @@ impl Breakdown {
         let sum = runs.sum(service);
         let systems = data_loss::systems_of(model, service);
         Breakdown {
-            causes: match sum.root_causes.0.is_empty() && sum.down_s > 0.0 {
-                true => Causes::unknown(),
-                false => names.causes(&sum.root_causes),
+            causes: if sum.root_causes.0.is_empty() && sum.down_s > 0.0 {
+                Causes::unknown()
+            } else {
+                names.causes(&sum.root_causes)
             },
             attribution: attribution(model.services()[service].blame.causes(), &sum.cause_s),
             outages_per_year: Some(runs.per_year(

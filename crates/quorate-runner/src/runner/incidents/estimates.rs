@@ -268,9 +268,10 @@ impl Means {
 
 /// Incidents without any loss bound nothing, so the plain run's figures then remain.
 fn with_observed(sampled: LostWrites, plain: LostWrites) -> LostWrites {
-    match sampled.data_loss_events.estimate > 0.0 && sampled.lost_seconds.estimate > 0.0 {
-        true => sampled,
-        false => plain,
+    if sampled.data_loss_events.estimate > 0.0 && sampled.lost_seconds.estimate > 0.0 {
+        sampled
+    } else {
+        plain
     }
 }
 

@@ -59,9 +59,10 @@ impl Risk {
 pub(crate) fn text(kind: &str, subject: &str, with_second_fault: bool) -> Text {
     let phrase = || Some(with_subject(words::common().phrases.get(kind)?, subject));
     let text = (root_text(kind, subject).or_else(phrase)).unwrap_or_else(|| Text::same(kind));
-    match with_second_fault {
-        true => words::phrase("then_second_fault", &[("cause", &text)]),
-        false => text,
+    if with_second_fault {
+        words::phrase("then_second_fault", &[("cause", &text)])
+    } else {
+        text
     }
 }
 
@@ -78,9 +79,10 @@ fn sums_by_stratum<'a>(runs: &'a Replications<'_>, service: usize) -> BTreeMap<&
     let mut strata: BTreeMap<&Stratum, Sums> = BTreeMap::new();
     for totals in runs.strata() {
         let sums = strata.entry(&totals.stratum).or_default();
-        sums.incidents += match totals.stratum == Stratum::UNDIVIDED {
-            true => totals.services[service].outages,
-            false => totals.incidents,
+        sums.incidents += if totals.stratum == Stratum::UNDIVIDED {
+            totals.services[service].outages
+        } else {
+            totals.incidents
         };
         sums.down_s += totals.services[service].down_s;
     }

@@ -160,19 +160,21 @@ impl<const W: usize> Solver<'_, W> {
     /// The refusal of a result whose truncation error is too large.
     pub(super) fn too_large(&self, needed: u128, cut: &Truncation, by_states: bool) -> SolveError {
         let parts: Vec<&str> = self.whole.names_in(needed).collect();
-        let truncation = match by_states {
-            true => Diagnostic::note("state-space-truncated").value("states", self.limits.states),
-            false => Diagnostic::note("state-space-out-of-memory")
-                .value("gigabytes", self.limits.most_bytes() as f64 / 1e9),
+        let truncation = if by_states {
+            Diagnostic::note("state-space-truncated").value("states", self.limits.states)
+        } else {
+            Diagnostic::note("state-space-out-of-memory")
+                .value("gigabytes", self.limits.most_bytes() as f64 / 1e9)
         };
         let truncation = truncation
             .value("measure", self.name(cut.measure))
             .value("beyond", cut.beyond);
-        let reason = match cut.measure < self.whole.services().len() {
-            true => Diagnostic::note("truncated-beside-downtime")
+        let reason = if cut.measure < self.whole.services().len() {
+            Diagnostic::note("truncated-beside-downtime")
                 .value("truncation", truncation)
-                .value("unavailability", cut.value),
-            false => truncation,
+                .value("unavailability", cut.value)
+        } else {
+            truncation
         };
         let nodes = self.scenario.nodes.len();
         let depends = format!(

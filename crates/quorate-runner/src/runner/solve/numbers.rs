@@ -60,14 +60,17 @@ impl<const W: usize> Solver<'_, W> {
         let truncated = shares.outages_per_s * answer.beyond / shares.down.max(f64::MIN_POSITIVE);
         let outages_per_s = self.estimate(shares.outages_per_s, error, truncated);
         let underflows = shares.down < SMALLEST && solution.can_fail.contains(&index);
-        let bounded = |value: Estimate, bound: f64| match underflows {
-            true => Estimate {
-                estimate: 0.0,
-                low: 0.0,
-                high: value.high.max(bound),
-                ..value
-            },
-            false => value,
+        let bounded = |value: Estimate, bound: f64| {
+            if underflows {
+                Estimate {
+                    estimate: 0.0,
+                    low: 0.0,
+                    high: value.high.max(bound),
+                    ..value
+                }
+            } else {
+                value
+            }
         };
         let unavailability = bounded(share(shares.down), SMALLEST);
         if underflows {

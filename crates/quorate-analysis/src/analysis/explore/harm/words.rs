@@ -57,13 +57,14 @@ pub(super) fn faults(trial: &Trial) -> Text {
     let mut parts = Vec::from_iter(trial.steps.first().map(fault));
     for pair in trial.steps.windows(2) {
         let (gap_s, text) = (pair[1].at.since(pair[0].at).seconds(), fault(&pair[1]));
-        parts.push(match gap_s > 0.0 {
-            true => localised(
+        parts.push(if gap_s > 0.0 {
+            localised(
                 &message("harm-later")
                     .value("gap", gap_s)
                     .value("fault", text),
-            ),
-            false => text,
+            )
+        } else {
+            text
         });
     }
     if trial.is_repaired {

@@ -52,18 +52,20 @@ pub fn add(
         |code: &str, text: String| (!text.is_empty()).then(|| (words.text(message(code)), text));
     let recorded = recorded(page, subjects);
     let has_forecast = designs.has_forecasts() || page.results.bodies().any(has_forecast);
-    let uncertainty = match has_forecast {
-        true => message("report-uncertainty-of-forecasts"),
-        false => message("report-uncertainty"),
+    let uncertainty = if has_forecast {
+        message("report-uncertainty-of-forecasts")
+    } else {
+        message("report-uncertainty")
     };
     // Earlier releases recorded only which causes a design has.
     let is_recorded = subjects.iter().all(|(_, header)| header.assumed.is_some());
-    let excluded = match is_recorded {
-        true => assumed::omitted(&recorded, words),
-        false => row(
+    let excluded = if is_recorded {
+        assumed::omitted(&recorded, words)
+    } else {
+        row(
             "report-term-excluded",
             by_design(&|design| listed(sources(design, false))),
-        ),
+        )
     };
     let rows = [
         row(
@@ -161,9 +163,10 @@ fn date_of_demand(recorded: &Assumed, words: Words) -> String {
 
 /// The lists of the designs on the page, or else those of the claims.
 fn recorded(page: &Composer<'_>, subjects: &[(String, &Header)]) -> Assumed {
-    let results = match subjects.is_empty() {
-        true => page.results.all().collect(),
-        false => subjects.to_vec(),
+    let results = if subjects.is_empty() {
+        page.results.all().collect()
+    } else {
+        subjects.to_vec()
     };
     let lists = |(name, result): (String, &Header)| Some((name, result.assumed.clone()?));
     Assumed::merged(&Vec::from_iter(results.into_iter().filter_map(lists)))
@@ -217,9 +220,12 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
         push_new(group_entry(&mut groups, text), quoted(&nodes.group));
     }
     let is_uniform = groups.len() == 1;
-    let parts = groups.into_iter().map(|(text, names)| match is_uniform {
-        true => text,
-        false => (message("report-of-part").value("part", names)).value("text", text),
+    let parts = groups.into_iter().map(|(text, names)| {
+        if is_uniform {
+            text
+        } else {
+            (message("report-of-part").value("part", names)).value("text", text)
+        }
     });
     let text = limited(parts.collect())?;
     Some(match (&design.profile, &design.own_rates) {
@@ -277,9 +283,10 @@ fn dependencies(design: &Description, words: Words) -> Option<Diagnostic> {
 fn operators(design: &Description, words: Words) -> Option<Diagnostic> {
     let times = || design.operator_response_s.iter().copied();
     let (min, max) = (times().reduce(f64::min)?, times().reduce(f64::max)?);
-    let text = match min == max {
-        true => message("report-response"),
-        false => message("report-response-range").value("most", words.time(max)),
+    let text = if min == max {
+        message("report-response")
+    } else {
+        message("report-response-range").value("most", words.time(max))
     };
     Some(text.value("time", words.time(min)))
 }

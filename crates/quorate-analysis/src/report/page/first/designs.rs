@@ -244,9 +244,10 @@ impl<'a> Designs<'a> {
             let mut results = [a, b]
                 .into_iter()
                 .filter_map(|index| self.all[index].service(service));
-            match results.any(|service| service.forecast.is_some()) {
-                true => Some(self.odds([a, b], service)?.forecast.as_interval()),
-                false => self.difference([a, b], service, self.by_requests.contains(&service)),
+            if results.any(|service| service.forecast.is_some()) {
+                Some(self.odds([a, b], service)?.forecast.as_interval())
+            } else {
+                self.difference([a, b], service, self.by_requests.contains(&service))
             }
         })
     }

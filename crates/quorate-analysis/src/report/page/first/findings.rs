@@ -29,11 +29,12 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
             .all
             .iter()
             .flat_map(|design| &design.run.outcome.services);
-        let title = match services
+        let title = if services
             .any(|(_, outcome)| outcome.forecast.is_some() && outcome.expected.is_none())
         {
-            true => message("report-causes-at-central-values"),
-            false => message("report-causes"),
+            message("report-causes-at-central-values")
+        } else {
+            message("report-causes")
         };
         sheet.lists.push(List {
             title: words.text(title),

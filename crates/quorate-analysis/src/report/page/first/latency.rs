@@ -51,9 +51,10 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
         header.push(words.cell(message("report-latency-reached")));
     }
     let legend = message("report-latency-legend");
-    let legend = match all.iter().any(|(.., has_ranges)| *has_ranges) {
-        true => message("report-at-central-values").value("text", legend),
-        false => legend,
+    let legend = if all.iter().any(|(.., has_ranges)| *has_ranges) {
+        message("report-at-central-values").value("text", legend)
+    } else {
+        legend
     };
     let table = Table {
         title: words.text(message("report-latency")),
@@ -64,9 +65,10 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>) {
         ..Table::default()
     };
     // A latency objective earns one more table on the first page.
-    match all.len() <= MAX_ROWS && sheet.tables.len() < 2 + usize::from(has_objective) {
-        true => sheet.tables.push(table),
-        false => sheet.appendix.push(table),
+    if all.len() <= MAX_ROWS && sheet.tables.len() < 2 + usize::from(has_objective) {
+        sheet.tables.push(table);
+    } else {
+        sheet.appendix.push(table);
     }
 }
 
@@ -74,9 +76,12 @@ fn percentiles(load: &DemandOutcome, words: Words) -> [Cell; 3] {
     let times = load.latency_s().map_or([f64::INFINITY; 3], |times| {
         [times.p50, times.p95, times.p99]
     });
-    times.map(|seconds| match seconds.is_finite() {
-        true => Cell::new(words.duration(&forecast::rough(seconds))),
-        false => words.cell(message("report-latency-unbounded")),
+    times.map(|seconds| {
+        if seconds.is_finite() {
+            Cell::new(words.duration(&forecast::rough(seconds)))
+        } else {
+            words.cell(message("report-latency-unbounded"))
+        }
     })
 }
 

@@ -141,9 +141,10 @@ impl<'a> Designs<'a> {
             let ranked = ranking.service(name).filter(|service| service.is_decided());
             let cell = |index: &usize| {
                 let cell = self.cell(page, &self.all[*index], name);
-                match ranked.is_some_and(|service| service.best.contains(index)) {
-                    true => cell.tone(Tone::Best),
-                    false => cell,
+                if ranked.is_some_and(|service| service.best.contains(index)) {
+                    cell.tone(Tone::Best)
+                } else {
+                    cell
                 }
             };
             let label = [Cell::new(page.label(name))].into_iter();
@@ -157,15 +158,16 @@ impl<'a> Designs<'a> {
         };
         let first = [words.cell(message("report-service"))].into_iter();
         let is_marked = ranking.services.iter().any(|service| service.is_decided());
-        let (title, legend) = match self.has_forecasts() {
-            true => (
+        let (title, legend) = if self.has_forecasts() {
+            (
                 message("report-table-of-forecasts"),
                 message("report-legend-likely-best"),
-            ),
-            false => (
+            )
+        } else {
+            (
                 message("report-table-of-several"),
                 message("report-legend-best"),
-            ),
+            )
         };
         let legend = is_marked.then(|| words.sentence(legend));
         Table {
@@ -189,9 +191,10 @@ impl<'a> Designs<'a> {
             return cell.note(failed.unwrap_or(numbers::availability(&down)));
         };
         let interval = words.duration_interval(&down.scaled(Nanos::SECONDS_PER_YEAR));
-        let central = match interval.is_empty() || self.shown.len() > MAX_WITH_INTERVALS {
-            true => message("report-central"),
-            false => message("report-central-with-interval").value("interval", interval),
+        let central = if interval.is_empty() || self.shown.len() > MAX_WITH_INTERVALS {
+            message("report-central")
+        } else {
+            message("report-central-with-interval").value("interval", interval)
         };
         let central = words.text(central.value("downtime", words.downtime(&down)));
         Cell::new(uncertain::downtime(forecast, words)).note(failed.unwrap_or(central))
@@ -240,9 +243,10 @@ impl<'a> Designs<'a> {
                 .services
                 .iter()
                 .filter_map(|(_, service)| service.claimed);
-            let cell = match claimed.all(|value| value == claim.availability) {
-                true => Cell::new(target(claim.availability)).note(words.text(verdict)),
-                false => words.cell(verdict),
+            let cell = if claimed.all(|value| value == claim.availability) {
+                Cell::new(target(claim.availability)).note(words.text(verdict))
+            } else {
+                words.cell(verdict)
             };
             cell.tone(claim.status.into())
         };

@@ -182,11 +182,12 @@ fn plan(result: Value) -> Result<Box<PlanReport>, Error> {
     let mut report = Box::<PlanReport>::deserialize(result)?;
     report.has_ranges = report.assumed.has_ranges();
     let mut indices = report.best_with_spares.iter().flatten().chain(&report.best);
-    match indices.all(|index| *index < report.designs.len()) {
-        true => Ok(report),
-        false => Err(serde::de::Error::custom(
+    if indices.all(|index| *index < report.designs.len()) {
+        Ok(report)
+    } else {
+        Err(serde::de::Error::custom(
             "it recommends a design that it does not list",
-        )),
+        ))
     }
 }
 

@@ -70,11 +70,12 @@ pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet
 
 /// At most `count` points, evenly spread, with both ends.
 fn thinned(points: &[Point], count: usize) -> Vec<Point> {
-    match points.len() <= count {
-        true => points.to_vec(),
-        false => (0..count)
+    if points.len() <= count {
+        points.to_vec()
+    } else {
+        (0..count)
             .map(|step| points[step * (points.len() - 1) / (count - 1)])
-            .collect(),
+            .collect()
     }
 }
 
@@ -130,9 +131,10 @@ fn trade_offs(
     service: &Service,
 ) -> Vec<(Tone, Diagnostic)> {
     let (findings, words, front) = (writer.findings, writer.words, service.front());
-    let mut cheapest = match findings.is_availability() {
-        true => service.cheapest_by_nines(),
-        false => Vec::new(),
+    let mut cheapest = if findings.is_availability() {
+        service.cheapest_by_nines()
+    } else {
+        Vec::new()
     };
     cheapest.drain(..cheapest.len().saturating_sub(TARGETS));
     let mut answers = Vec::new();
@@ -147,9 +149,10 @@ fn trade_offs(
         for (row, (nines, _)) in table.rows.iter_mut().zip(&cheapest) {
             row.insert(0, Cell::new(nines_target(*nines)));
         }
-        table.legend = vec![words.sentence(match point.lacks_mean {
-            true => message("study-page-whole-forecast"),
-            false => message("study-page-whole-interval"),
+        table.legend = vec![words.sentence(if point.lacks_mean {
+            message("study-page-whole-forecast")
+        } else {
+            message("study-page-whole-interval")
         })];
         sheet.tables.push(table);
     } else {
@@ -237,12 +240,11 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
         answers.push((Tone::Plain, about(message("study-page-leader"), winner)));
     }
     let result = about(message("study-page-result"), winner);
-    answers.push(match worst.is_worse_than(winner) {
-        true => {
-            let text = message("study-page-against-worst").value("text", result);
-            (Tone::Plain, text.value("worst", writer.value(worst)))
-        }
-        false => (Tone::Plain, result),
+    answers.push(if worst.is_worse_than(winner) {
+        let text = message("study-page-against-worst").value("text", result);
+        (Tone::Plain, text.value("worst", writer.value(worst)))
+    } else {
+        (Tone::Plain, result)
     });
     answers
 }
@@ -253,18 +255,15 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
         let shown = |value: &String| writer.setting(path, value);
         let is_range =
             values.len() > LISTED_VALUES && values.iter().all(|value| amount(value).is_some());
-        let text = match is_range {
-            true => {
-                let size = |value: &String| amount(value).unwrap_or_default();
-                values.order_by(|a, b| size(a).total_cmp(&size(b)));
-                let range = message("study-page-range").value("low", shown(&values[0]));
-                range.value("high", shown(&values[values.len() - 1]))
-            }
-            false => {
-                let mut all: Vec<String> = values.iter().take(BEST).map(shown).collect();
-                all.extend((values.len() > BEST).then(|| "\u{2026}".to_owned()));
-                message("report-list").value("parts", all)
-            }
+        let text = if is_range {
+            let size = |value: &String| amount(value).unwrap_or_default();
+            values.order_by(|a, b| size(a).total_cmp(&size(b)));
+            let range = message("study-page-range").value("low", shown(&values[0]));
+            range.value("high", shown(&values[values.len() - 1]))
+        } else {
+            let mut all: Vec<String> = values.iter().take(BEST).map(shown).collect();
+            all.extend((values.len() > BEST).then(|| "\u{2026}".to_owned()));
+            message("report-list").value("parts", all)
         };
         let name = settings::name(path, words.language());
         (message("report-of-part").value("part", name)).value("text", text)
@@ -291,9 +290,10 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
     }
     all.push((
         message("report-term-uncertainty"),
-        match findings.has_forecasts() {
-            true => message("report-uncertainty-of-forecasts"),
-            false => message("report-uncertainty"),
+        if findings.has_forecasts() {
+            message("report-uncertainty-of-forecasts")
+        } else {
+            message("report-uncertainty")
         },
     ));
     let in_words = |(term, text)| assumed::row(term, text, words);

@@ -28,9 +28,10 @@ pub struct Point {
 impl Point {
     /// The estimate, or the upper bound where nothing was observed.
     fn expected_loss(&self) -> f64 {
-        match self.loss.estimate == 0.0 {
-            true => self.loss.high,
-            false => self.loss.estimate,
+        if self.loss.estimate == 0.0 {
+            self.loss.high
+        } else {
+            self.loss.estimate
         }
     }
 

@@ -79,9 +79,10 @@ impl Writer<'_> {
             _ => [value.low, value.high].map(numbers::exact_number),
         };
         let range = message("study-page-range").value("low", &low);
-        match low == high {
-            true => low,
-            false => self.words.text(range.value("high", high)),
+        if low == high {
+            low
+        } else {
+            self.words.text(range.value("high", high))
         }
     }
 
@@ -128,9 +129,10 @@ impl Writer<'_> {
             ),
         };
         let choices: Vec<String> = self.choices(point).map(choice).collect();
-        match choices.is_empty() {
-            true => self.findings.study.scenarios.join(", "),
-            false => choices.join(", "),
+        if choices.is_empty() {
+            self.findings.study.scenarios.join(", ")
+        } else {
+            choices.join(", ")
         }
     }
 
@@ -143,18 +145,20 @@ impl Writer<'_> {
             .collect();
         let has_columns = (1..=MAX_COLUMNS).contains(&paths.len());
         let mut header = vec![words.cell(message("study-page-point"))];
-        match has_columns {
-            true => header.extend((paths.iter()).map(|path| Cell::new(heading(path, words)))),
-            false => header.push(words.cell(message("report-design"))),
+        if has_columns {
+            header.extend((paths.iter()).map(|path| Cell::new(heading(path, words))));
+        } else {
+            header.push(words.cell(message("report-design")));
         }
         let text_columns = header.len();
         let cost = findings.cost_unit.map(|_| message("study-page-cost"));
         let nines = findings
             .is_availability()
             .then(|| message("study-page-nines"));
-        let interval = match findings.is_availability() {
-            true => message("study-page-nines-interval"),
-            false => message("report-interval"),
+        let interval = if findings.is_availability() {
+            message("study-page-nines-interval")
+        } else {
+            message("report-interval")
         };
         let interval = interval.value("level", target(findings.confidence));
         let forecast = findings
@@ -164,11 +168,12 @@ impl Writer<'_> {
         header.extend(labels.into_iter().flatten().map(|label| words.cell(label)));
         let row = |point: &Point| {
             let mut cells = vec![Cell::new((point.index + 1).to_string())];
-            match has_columns {
-                true => cells.extend(
+            if has_columns {
+                cells.extend(
                     (self.choices(point)).map(|(path, value)| Cell::new(self.setting(path, value))),
-                ),
-                false => cells.push(Cell::new(self.design(point))),
+                );
+            } else {
+                cells.push(Cell::new(self.design(point)));
             }
             let nines = findings
                 .is_availability()
@@ -207,9 +212,10 @@ impl Writer<'_> {
             let is_under = |point: &&Point| study.places(point.index)[column] as usize == index;
             let best = service.points.iter().find(is_under)?;
             let worst = service.points.iter().rfind(is_under)?;
-            let design = match worst.is_worse_than(best) {
-                true => Cell::new(self.design(best)),
-                false => words.cell(message("study-page-all-alike")),
+            let design = if worst.is_worse_than(best) {
+                Cell::new(self.design(best))
+            } else {
+                words.cell(message("study-page-all-alike"))
             };
             let [best, worst] = [best, worst].map(|point| Cell::new(self.value(point)));
             Some(vec![

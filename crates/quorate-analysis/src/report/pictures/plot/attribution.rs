@@ -48,9 +48,10 @@ pub struct Attribution {
 
 impl Cause {
     fn seconds(&self) -> f64 {
-        match self.downtime.is_finite() {
-            true => self.downtime.max(0.0),
-            false => 0.0,
+        if self.downtime.is_finite() {
+            self.downtime.max(0.0)
+        } else {
+            0.0
         }
     }
 }
@@ -65,9 +66,10 @@ impl AttributionRow {
     fn share(&self, cause: &str) -> f64 {
         let same = self.causes.iter().filter(|item| item.name == cause);
         let total = self.total();
-        match total > 0.0 {
-            true => same.map(Cause::seconds).sum::<f64>() / total,
-            false => 0.0,
+        if total > 0.0 {
+            same.map(Cause::seconds).sum::<f64>() / total
+        } else {
+            0.0
         }
     }
 }

@@ -77,9 +77,10 @@ impl AvailabilityRow {
     /// The unavailability that the marker stands for: the estimate, or the upper
     /// bound where no downtime was seen; 0 if there is not even a bound.
     fn marked(&self) -> f64 {
-        match self.unavailability > 0.0 {
-            true => self.unavailability,
-            false => self.high.clamp(0.0, 1.0),
+        if self.unavailability > 0.0 {
+            self.unavailability
+        } else {
+            self.high.clamp(0.0, 1.0)
         }
     }
 
@@ -91,9 +92,10 @@ impl AvailabilityRow {
     fn cells(&self, meaning: RowMeaning, language: Language) -> [String; 2] {
         let fails = |share: String| text!("figure-share-fails", language, share);
         if let Some(range) = meaning.forecast {
-            let lost = match meaning.is_by_requests {
-                true => fails(range.percent(language)),
-                false => language.times(&range.downtime(language)),
+            let lost = if meaning.is_by_requests {
+                fails(range.percent(language))
+            } else {
+                language.times(&range.downtime(language))
             };
             return [range.availability(language), lost];
         }
@@ -107,9 +109,10 @@ impl AvailabilityRow {
             ];
         }
         let estimate = duration::estimate(self.unavailability, self.low, self.high);
-        let lost = match meaning.is_by_requests {
-            true => fails(numbers::percentage(&estimate)),
-            false => language.times(&duration::yearly(estimate)),
+        let lost = if meaning.is_by_requests {
+            fails(numbers::percentage(&estimate))
+        } else {
+            language.times(&duration::yearly(estimate))
         };
         [numbers::availability(&estimate), lost]
     }
@@ -259,14 +262,20 @@ impl Availability {
         // of stretching the axis: at most one nine beyond the estimates is shown.
         let min = self.estimates().map(AvailabilityRow::marked);
         let min = min.filter(|u| *u > 0.0).fold(1.0, f64::min);
-        let shown_low = |row: &AvailabilityRow| match row.low > 0.0 {
-            true => row.low.max(min / 10.0).min(row.unavailability),
-            false => row.unavailability / 2.0,
+        let shown_low = |row: &AvailabilityRow| {
+            if row.low > 0.0 {
+                row.low.max(min / 10.0).min(row.unavailability)
+            } else {
+                row.unavailability / 2.0
+            }
         };
-        let shown = |row: &AvailabilityRow| match row.is_bound() {
-            // Room for the arrow.
-            true => [row.marked(), row.marked() / 4.0],
-            false => [row.high.min(1.0), shown_low(row)],
+        let shown = |row: &AvailabilityRow| {
+            if row.is_bound() {
+                // Room for the arrow.
+                [row.marked(), row.marked() / 4.0]
+            } else {
+                [row.high.min(1.0), shown_low(row)]
+            }
         };
         let ends = self.estimates().flat_map(shown);
         let marked = self.estimates().map(AvailabilityRow::marked);
@@ -360,9 +369,10 @@ impl Layout<'_> {
         let middle = (left + right) / 2.0;
         let above = Label::centred(text!("measure-downtime", language), middle, self.top - 32.0);
         scene.text_if_free(above.colour(FAINT_INK));
-        let name = match page.is_narrow() {
-            true => text!("figure-availability-nines", language),
-            false => text!("figure-availability-axis", language),
+        let name = if page.is_narrow() {
+            text!("figure-availability-nines", language)
+        } else {
+            text!("figure-availability-axis", language)
         };
         let y = self.bottom + if has_words { 66.0 } else { 44.0 };
         scene.text(Label::centred(name, middle, y));
@@ -376,9 +386,10 @@ impl Layout<'_> {
         let toward_left = x > scene.width / 2.0;
         let room = x.max(scene.width - x) - MARGIN - 8.0;
         let text = BOLD.clip(&claim.label, room);
-        let label = match toward_left {
-            true => Label::right_aligned(text, x - 8.0, self.top + 19.0),
-            false => Label::new(text, x + 8.0, self.top + 19.0),
+        let label = if toward_left {
+            Label::right_aligned(text, x - 8.0, self.top + 19.0)
+        } else {
+            Label::new(text, x + 8.0, self.top + 19.0)
         };
         scene.text(label.bold());
     }
@@ -396,9 +407,10 @@ impl Layout<'_> {
         let style = slot.style;
         let y = self.rows_top + slot.middle;
         if row.is_bound() {
-            let x = match row.marked() > 0.0 {
-                true => self.axis.x(row.marked()),
-                false => self.axis.right,
+            let x = if row.marked() > 0.0 {
+                self.axis.x(row.marked())
+            } else {
+                self.axis.right
             };
             let x = x.min(self.axis.right - ARROW);
             scene.arrow_right((x, y), ARROW, style.colour);

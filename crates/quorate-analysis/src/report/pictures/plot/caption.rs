@@ -55,18 +55,22 @@ impl Caption {
         language: Language,
     ) -> Self {
         let count = runs.count;
-        let length = runs.years.map(|years| match years >= 1.0 {
-            true => text!("figure-year-count", language, count = years.round()),
-            false => language.times(&numbers::length(years * SECONDS_PER_YEAR)),
+        let length = runs.years.map(|years| {
+            if years >= 1.0 {
+                text!("figure-year-count", language, count = years.round())
+            } else {
+                language.times(&numbers::length(years * SECONDS_PER_YEAR))
+            }
         });
         let counted = match length {
             _ if engine == "replay" => text!("figure-replays", language, count),
             Some(length) => text!("figure-runs-of", language, count, length),
             None => text!("figure-runs", language, count),
         };
-        let counted = match runs.is_per_point {
-            true => text!("figure-per-point", language, runs = counted),
-            false => counted,
+        let counted = if runs.is_per_point {
+            text!("figure-per-point", language, runs = counted)
+        } else {
+            counted
         };
         let named = text!("figure-engine", language, engine);
         let subtitle = match (engine, count) {

@@ -151,9 +151,10 @@ impl Chart {
             })
         };
         let Some(height) = size.page_height else {
-            return match width == self.scene.width {
-                true => self.scene.clone(),
-                false => stretched(1.0),
+            return if width == self.scene.width {
+                self.scene.clone()
+            } else {
+                stretched(1.0)
             };
         };
         // Bisect for the largest stretch at which the chart still fits.

@@ -211,9 +211,10 @@ impl MapPanel {
         let half = REGULAR.width(text) / 2.0;
         self.room_for(half, winner, window).is_some_and(|(x, y)| {
             let label = Label::centred(text, x, y + 5.0).colour(ink_on(fill));
-            match half < LETTER {
-                true => scene.text_if_free(label.bold()),
-                false => scene.text_on(label, fill),
+            if half < LETTER {
+                scene.text_if_free(label.bold())
+            } else {
+                scene.text_on(label, fill)
             }
         })
     }

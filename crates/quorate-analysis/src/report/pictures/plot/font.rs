@@ -128,9 +128,10 @@ impl Face {
             // One em per byte is a generous estimate, which saves shaping short words.
             let is_short = word.len() as f64 * self.px <= max_width;
             // A setting that is too long for any line breaks after its punctuation.
-            let pieces = match is_short || fits(word) {
-                true => vec![word],
-                false => words(word),
+            let pieces = if is_short || fits(word) {
+                vec![word]
+            } else {
+                words(word)
             };
             for (number, piece) in pieces.into_iter().enumerate() {
                 let (is_last, space) =

@@ -53,9 +53,10 @@ impl Page {
 
     /// A scene with title and subtitle, and the first free position below them.
     pub(super) fn begin(self, caption: &Caption) -> (Scene, f64) {
-        let (title_px, subtitle_px) = match self.is_narrow() {
-            true => (17.0, TEXT_PX),
-            false => (22.0, 15.0),
+        let (title_px, subtitle_px) = if self.is_narrow() {
+            (17.0, TEXT_PX)
+        } else {
+            (22.0, 15.0)
         };
         let mut scene = Scene::new(self.width, 0.0);
         scene.language = self.language;

@@ -53,9 +53,10 @@ pub struct Front {
 impl FrontPoint {
     /// The unavailability that a marker stands for: the bound where nothing was seen.
     fn marked(&self) -> f64 {
-        match self.unavailability > 0.0 {
-            true => self.unavailability,
-            false => self.high,
+        if self.unavailability > 0.0 {
+            self.unavailability
+        } else {
+            self.high
         }
     }
 

@@ -313,9 +313,10 @@ impl Measure {
     fn cell(&self, point: &LinePoint) -> Cell {
         let value = point.estimate();
         // The colour is that of the estimate, so the text is no bound either.
-        let value = match numbers::is_bound(&value) {
-            true => numbers::exact(numbers::rounded(value.estimate, 1)),
-            false => value,
+        let value = if numbers::is_bound(&value) {
+            numbers::exact(numbers::rounded(value.estimate, 1))
+        } else {
+            value
         };
         Cell {
             share: Some(self.axis.place(point.unavailability, (0.0, 1.0))),

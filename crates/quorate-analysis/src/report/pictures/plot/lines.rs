@@ -60,9 +60,10 @@ impl LinePoint {
 
     /// The unavailability that a marker stands for: the bound where nothing was seen.
     pub(super) fn marked(&self) -> f64 {
-        match self.is_bound() {
-            true => self.high,
-            false => self.unavailability,
+        if self.is_bound() {
+            self.high
+        } else {
+            self.unavailability
         }
     }
 
@@ -169,10 +170,13 @@ impl Lines {
     /// stretch it: at most one nine beyond the estimates is shown.
     fn axis_values(&self) -> impl Iterator<Item = f64> {
         let min = self.points().map(LinePoint::marked).fold(1.0, f64::min);
-        let ends = move |point: &LinePoint| match point.is_bound() {
-            // Room for the arrow.
-            true => [point.marked(), point.marked() / 2.0],
-            false => [point.high.min(1.0), point.low.max(min / 10.0)],
+        let ends = move |point: &LinePoint| {
+            if point.is_bound() {
+                // Room for the arrow.
+                [point.marked(), point.marked() / 2.0]
+            } else {
+                [point.high.min(1.0), point.low.max(min / 10.0)]
+            }
         };
         let marked = self.points().map(LinePoint::marked);
         self.points().flat_map(ends).chain(marked)
@@ -190,9 +194,10 @@ impl Lines {
     fn placed(&self, line: usize, area: &Area) -> Vec<Placed> {
         let xs = self.swept.positions(area.left, area.right);
         let spread_width = 0.7 * (area.right - area.left) / xs.len().max(1) as f64;
-        let max_step = match self.swept.is_continuous() {
-            true => 8.0,
-            false => 18.0,
+        let max_step = if self.swept.is_continuous() {
+            8.0
+        } else {
+            18.0
         };
         let step = (spread_width / self.lines.len() as f64).min(max_step);
         let offset = step * (line as f64 - (self.lines.len() - 1) as f64 / 2.0);

@@ -233,8 +233,9 @@ fn draw_time(scene: &mut Scene, area: &Area, day_zero: &str) {
 }
 
 fn number(value: f64) -> String {
-    match (value - value.round()).abs() <= 1e-9 * value {
-        true => grouped(value.round() as u64),
-        false => significant(value, 2),
+    if (value - value.round()).abs() <= 1e-9 * value {
+        grouped(value.round() as u64)
+    } else {
+        significant(value, 2)
     }
 }

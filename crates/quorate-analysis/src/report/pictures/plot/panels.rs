@@ -213,9 +213,10 @@ impl Panels {
         }
         for &(run, window, style) in &runs {
             for piece in window.line(self.curve(window, run)) {
-                match self.is_dashed(options) {
-                    true => style.line(scene, &piece, 2.5),
-                    false => scene.path(piece, 2.5, style.colour),
+                if self.is_dashed(options) {
+                    style.line(scene, &piece, 2.5);
+                } else {
+                    scene.path(piece, 2.5, style.colour);
                 }
             }
         }

@@ -125,9 +125,10 @@ impl Phases {
 }
 
 fn colour(phase: usize) -> Colour {
-    match phase + 1 == PHASES.len() {
-        true => OTHER,
-        false => palette::fill(phase),
+    if phase + 1 == PHASES.len() {
+        OTHER
+    } else {
+        palette::fill(phase)
     }
 }
 

@@ -57,9 +57,10 @@ impl Downtime {
 
     fn text(&self, language: Language) -> String {
         let estimate = duration::estimate(self.estimate, self.low, self.high);
-        match self.seen() || self.high > 0.0 {
-            true => language.times(&numbers::duration(&estimate)),
-            false => text!("figure-none", language),
+        if self.seen() || self.high > 0.0 {
+            language.times(&numbers::duration(&estimate))
+        } else {
+            text!("figure-none", language)
         }
     }
 }

@@ -125,13 +125,15 @@ impl Scale {
 
     /// The value at a share of an axis without inset.
     pub(super) fn value(&self, share: f64) -> f64 {
-        let value = match self.is_logarithmic {
-            true => self.min * libm::pow(self.max / self.min, share),
-            false => self.min + (self.max - self.min) * share,
+        let value = if self.is_logarithmic {
+            self.min * libm::pow(self.max / self.min, share)
+        } else {
+            self.min + (self.max - self.min) * share
         };
-        match self.is_continuous() {
-            true => value.clamp(self.min, self.max),
-            false => value.round().min(self.max.floor()).max(0.0),
+        if self.is_continuous() {
+            value.clamp(self.min, self.max)
+        } else {
+            value.round().min(self.max.floor()).max(0.0)
         }
     }
 
@@ -158,9 +160,12 @@ impl Scale {
     }
 
     fn share(&self, value: f64) -> f64 {
-        let scaled = |value: f64| match self.is_logarithmic {
-            true => libm::log(value.max(0.0)),
-            false => value,
+        let scaled = |value: f64| {
+            if self.is_logarithmic {
+                libm::log(value.max(0.0))
+            } else {
+                value
+            }
         };
         let share = (scaled(value) - scaled(self.min)) / (scaled(self.max) - scaled(self.min));
         let inset = if self.is_limited { 0.0 } else { INSET };
@@ -266,9 +271,10 @@ impl Scale {
             scene.path(vec![(*x, top), (*x, bottom + 5.0)], 1.0, GRID);
         }
         scene.path(vec![(ends.0, bottom), (ends.1, bottom)], 1.0, AXIS);
-        let room = match self.is_continuous() {
-            true => 96.0,
-            false => (ends.1 - ends.0) * 0.88 / positions.len() as f64 - 10.0,
+        let room = if self.is_continuous() {
+            96.0
+        } else {
+            (ends.1 - ends.0) * 0.88 / positions.len() as f64 - 10.0
         };
         for (x, label) in spread(scene, &labels, &positions, room.max(60.0)) {
             // A label at the very end must stay clear of the next panel.

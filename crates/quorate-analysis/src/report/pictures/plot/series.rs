@@ -120,9 +120,10 @@ impl Series {
         match &self.shape {
             Shape::Points(points) => {
                 for (x, y) in points {
-                    match points.len() > FEW_POINTS {
-                        true => style.small(scene, pixel(*x, *y)),
-                        false => style.filled(scene, pixel(*x, *y)),
+                    if points.len() > FEW_POINTS {
+                        style.small(scene, pixel(*x, *y));
+                    } else {
+                        style.filled(scene, pixel(*x, *y));
                     }
                 }
                 (!points.is_empty()).then_some(Picture::Marker(style))

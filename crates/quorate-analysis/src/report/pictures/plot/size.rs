@@ -123,12 +123,13 @@ impl Size {
     /// A length of the layout as an attribute of an SVG.
     pub(super) fn shown(self, length: f64) -> String {
         let pixels = (length * self.scale).round();
-        match self.is_physical {
-            true => format!(
+        if self.is_physical {
+            format!(
                 "{}mm",
                 (pixels / self.dpi * MM_PER_INCH * 10.0).round() / 10.0
-            ),
-            false => pixels.to_string(),
+            )
+        } else {
+            pixels.to_string()
         }
     }
 }

@@ -93,9 +93,10 @@ impl StepPanels {
     pub(super) fn scene(&self, page: Page, caption: &Caption) -> Scene {
         let (mut scene, mut y) = page.begin(caption);
         let legend = self.legend(page);
-        let right = match page.is_narrow() {
-            true => page.right() - 12.0,
-            false => legend.left - 36.0,
+        let right = if page.is_narrow() {
+            page.right() - 12.0
+        } else {
+            legend.left - 36.0
         };
         let axis = self.axis(right);
         scene.text(Label::new(&self.share_name, MARGIN, y + 8.0).colour(FAINT_INK));
@@ -135,9 +136,10 @@ impl StepPanels {
             let visible = steps.filter(move |(_, share)| (share - start).abs() >= INVISIBLE);
             visible.map(|(seconds, _)| *seconds)
         });
-        match self.is_always_logarithmic {
-            true => TimeAxis::logarithmic(times, LEFT, right),
-            false => TimeAxis::fitting(times, LEFT, right),
+        if self.is_always_logarithmic {
+            TimeAxis::logarithmic(times, LEFT, right)
+        } else {
+            TimeAxis::fitting(times, LEFT, right)
         }
     }
 
@@ -153,9 +155,10 @@ impl StepPanels {
         }
         let names = self.curves().map(|curve| &curve.name);
         let widest = REGULAR.widest(names).min(WIDEST_NAME) + 1.0;
-        let left = match page.is_narrow() {
-            true => MARGIN,
-            false => x - widest - NAMES,
+        let left = if page.is_narrow() {
+            MARGIN
+        } else {
+            x - widest - NAMES
         };
         Legend {
             left,

@@ -72,9 +72,12 @@ impl Swept {
         let room = right - left - 2.0 * INSET;
         scaled
             .iter()
-            .map(|value| match max > min {
-                true => left + INSET + room * (value - min) / (max - min),
-                false => (left + right) / 2.0,
+            .map(|value| {
+                if max > min {
+                    left + INSET + room * (value - min) / (max - min)
+                } else {
+                    (left + right) / 2.0
+                }
             })
             .collect()
     }
@@ -110,9 +113,10 @@ pub(super) fn spread(
 }
 
 pub(super) fn axis_title(name: &str, is_logarithmic: bool, language: Language) -> String {
-    match is_logarithmic {
-        true => text!("figure-log-scale", language, name),
-        false => name.to_owned(),
+    if is_logarithmic {
+        text!("figure-log-scale", language, name)
+    } else {
+        name.to_owned()
     }
 }
 

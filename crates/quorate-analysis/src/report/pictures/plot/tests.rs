@@ -112,9 +112,12 @@ fn attribution(designs: usize, services: usize, causes: usize) -> Attribution {
 fn yearly(designs: usize) -> YearlyDowntimes {
     let zero = [0.0, 0.1, 0.37, 0.62, 0.9997, 0.5];
     let median = [9e4, 4e3, 1.5e3, 900.0, 12.0, 300.0];
-    let year = |d: usize, i: usize| match noise(10_000 * d + 2 * i) < zero[d] {
-        true => 0.0,
-        false => median[d] * (3.0 * noise(10_000 * d + 2 * i + 1) - 1.5).exp().powi(2),
+    let year = |d: usize, i: usize| {
+        if noise(10_000 * d + 2 * i) < zero[d] {
+            0.0
+        } else {
+            median[d] * (3.0 * noise(10_000 * d + 2 * i + 1) - 1.5).exp().powi(2)
+        }
     };
     let design = |d: usize| YearlyDowntime {
         design: DESIGNS[d].to_owned(),
@@ -190,9 +193,10 @@ fn point(value: usize, unavailability: f64) -> LinePoint {
         value,
         unavailability,
         low: 0.6 * unavailability,
-        high: match unavailability > 0.0 {
-            true => 1.5 * unavailability,
-            false => 3e-6,
+        high: if unavailability > 0.0 {
+            1.5 * unavailability
+        } else {
+            3e-6
         },
     }
 }

@@ -51,9 +51,10 @@ pub(super) fn outline(label: &Label) -> Option<Path> {
 fn shape_line(text: &str, weight: Weight) -> (Vec<Glyph>, f32) {
     let (mut glyphs, mut pen) = (Vec::new(), 0.0);
     for run in runs(text, weight) {
-        let direction = match run.right_to_left {
-            true => Direction::RightToLeft,
-            false => Direction::LeftToRight,
+        let direction = if run.right_to_left {
+            Direction::RightToLeft
+        } else {
+            Direction::LeftToRight
         };
         let shaped = font::shape(run.font, &run.text, direction, None);
         let ems = |units: i32| units as f32 / f32::from(run.font.units_per_em());

@@ -94,9 +94,10 @@ impl TimeAxis {
         let min = min.max(1e-8 * max);
         let (low, high) = enclosing_ticks(min, max, 1);
         // Where whole orders of magnitude would leave most of the axis empty, cut closer.
-        let (low, high) = match high / low > 12.0 * (max / min) {
-            true => enclosing_ticks(min, max, 3),
-            false => (low, high),
+        let (low, high) = if high / low > 12.0 * (max / min) {
+            enclosing_ticks(min, max, 3)
+        } else {
+            (low, high)
         };
         TimeAxis {
             low,
@@ -129,9 +130,10 @@ impl TimeAxis {
 
     /// Position of a time, held inside the axis.
     pub(super) fn x(&self, seconds: f64) -> f64 {
-        let share = match self.logarithmic {
-            true => libm::log(seconds / self.low) / libm::log(self.high / self.low),
-            false => (seconds - self.low) / (self.high - self.low),
+        let share = if self.logarithmic {
+            libm::log(seconds / self.low) / libm::log(self.high / self.low)
+        } else {
+            (seconds - self.low) / (self.high - self.low)
         };
         self.left + share.clamp(0.0, 1.0) * (self.right - self.left)
     }
@@ -206,9 +208,10 @@ fn enclosing_ticks(min: f64, max: f64, rank: u8) -> (f64, f64) {
     let last = times.len() - 1;
     let below = times.iter().rposition(|at| *at <= min).unwrap_or(0);
     let above = times.iter().position(|at| *at >= max).unwrap_or(last);
-    match below < above {
-        true => (times[below], times[above]),
-        false => (times[below.saturating_sub(1)], times[(above + 1).min(last)]),
+    if below < above {
+        (times[below], times[above])
+    } else {
+        (times[below.saturating_sub(1)], times[(above + 1).min(last)])
     }
 }
 

@@ -54,9 +54,10 @@ impl Tornado {
         key.add(Picture::Swatch(better), label);
         key.add(Picture::Dashed(INK), text!("figure-overall-mean", language));
         // On a narrow page a name stands above its bar.
-        let (above, beside, name_room) = match page.is_narrow() {
-            true => (20.0, 0.0, page.room()),
-            false => (0.0, NAME + 12.0, NAME),
+        let (above, beside, name_room) = if page.is_narrow() {
+            (20.0, 0.0, page.room())
+        } else {
+            (0.0, NAME + 12.0, NAME)
         };
         let pitch = above + page.flexible(ROW, 26.0);
         let half = (0.3 * (pitch - above)).clamp(9.0, 20.0);
@@ -96,9 +97,10 @@ impl Tornado {
             {
                 let x = self.scale.place(*mean, across);
                 let (left, right) = (x.min(middle), x.max(middle));
-                match is_worst {
-                    true => scene.hatched((left, y - half), (right, y + half), worse),
-                    false => scene.rectangle((left, y - half), (right, y + half), better),
+                if is_worst {
+                    scene.hatched((left, y - half), (right, y + half), worse);
+                } else {
+                    scene.rectangle((left, y - half), (right, y + half), better);
                 }
                 let end = if gap < 0.0 { left } else { right };
                 scene.text(Label::new(value, end + gap, y + 5.0).anchor(anchor));

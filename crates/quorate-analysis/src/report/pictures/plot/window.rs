@@ -41,9 +41,10 @@ impl Window {
             if before * depth < 0.0 {
                 piece.push(between(from, *to, before / (before - depth)));
             }
-            match depth >= 0.0 {
-                true => piece.push(*to),
-                false => pieces.push(std::mem::take(&mut piece)),
+            if depth >= 0.0 {
+                piece.push(*to);
+            } else {
+                pieces.push(std::mem::take(&mut piece));
             }
         }
         pieces.push(piece);

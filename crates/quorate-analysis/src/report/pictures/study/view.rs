@@ -27,9 +27,10 @@ fn more_is_better(measure: &str) -> bool {
 
 /// A cost with its unit, in whole units unless it is small.
 fn cost(amount: f64, unit: &str, language: Language) -> String {
-    let amount = match amount >= 100.0 {
-        true => grouped(amount.round() as u64),
-        false => significant(amount, 3),
+    let amount = if amount >= 100.0 {
+        grouped(amount.round() as u64)
+    } else {
+        significant(amount, 3)
     };
     match unit {
         "" => text!("figure-cost-amount", language, amount),
@@ -231,9 +232,10 @@ impl View<'_> {
 
     /// The measure at a sample, with the digits that its interval supports.
     fn result(&self, sample: &Sample) -> String {
-        let estimate = match self.shows_forecast() {
-            true => forecast::rough(f64::from(sample.band[0])),
-            false => sample.estimate(),
+        let estimate = if self.shows_forecast() {
+            forecast::rough(f64::from(sample.band[0]))
+        } else {
+            sample.estimate()
         };
         let language = self.all.language;
         match described(self.spec.measure).1 {
@@ -287,9 +289,10 @@ impl View<'_> {
         let index = |sample: &Sample| all.level(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
         order.order_by(|a, b| amounts[*a].total_cmp(&amounts[*b]));
-        let count = match order.len() <= FEW || matches!(unit, Unit::Names(_)) {
-            true => order.len(),
-            false => GROUPS,
+        let count = if order.len() <= FEW || matches!(unit, Unit::Names(_)) {
+            order.len()
+        } else {
+            GROUPS
         };
         let mut group = vec![0; order.len()];
         for (rank, value) in order.iter().enumerate() {

@@ -36,9 +36,10 @@ pub(crate) fn when_it_helps(effect: &ChangeForecast, language: Language) -> Diag
         (Helps::Always | Helps::Never, _) => message("change-helps"),
         (Helps::Unclear, _) => message("change-helps-unclear"),
         (Helps::Depends, None) => message("change-helps-jointly"),
-        (Helps::Depends, Some(first)) => match effect.helps_centrally {
-            true => message("change-helps-unless"),
-            false => message("change-helps-if"),
+        (Helps::Depends, Some(first)) => if effect.helps_centrally {
+            message("change-helps-unless")
+        } else {
+            message("change-helps-if")
         }
         .value("condition", condition(first, language)),
     };

@@ -82,9 +82,10 @@ impl Style {
 
     /// The state that a condition describes. Only engineers get the condition itself.
     pub fn state(self, condition: &str, plain: Diagnostic) -> Diagnostic {
-        match self.is_technical {
-            true => message("evidence-state").value("condition", condition),
-            false => plain,
+        if self.is_technical {
+            message("evidence-state").value("condition", condition)
+        } else {
+            plain
         }
     }
 
@@ -175,9 +176,10 @@ impl Style {
         }
         remarks.extend(measured.note.clone());
         let remarked = message("evidence-remarked").value("text", &text);
-        match remarks.is_empty() {
-            true => text,
-            false => self.text(&remarked.value("remarks", remarks)),
+        if remarks.is_empty() {
+            text
+        } else {
+            self.text(&remarked.value("remarks", remarks))
         }
     }
 
@@ -302,18 +304,20 @@ impl Style {
         let [min, median, max] = result
             .times_s
             .map(|time| self.amount(time, Unit::Seconds, 3));
-        let value = match min == max {
-            true => min,
-            false => self.text(
+        let value = if min == max {
+            min
+        } else {
+            self.text(
                 &message("evidence-spread")
                     .value("least", min)
                     .value("median", median)
                     .value("most", max),
-            ),
+            )
         };
-        let held = match fact.contrary {
-            true => result.of - result.held,
-            false => result.held,
+        let held = if fact.contrary {
+            result.of - result.held
+        } else {
+            result.held
         };
         let is = message("evidence-is").value("quantity", quantity);
         let requires = message("evidence-requires-in-runs")

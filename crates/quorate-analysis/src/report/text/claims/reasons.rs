@@ -136,9 +136,10 @@ fn of_fact(fact: &Fact, style: Style) -> Diagnostic {
             held,
             of,
         } => {
-            let state = match fact.contrary {
-                true => message("evidence-state-excluded"),
-                false => message("evidence-state-claimed"),
+            let state = if fact.contrary {
+                message("evidence-state-excluded")
+            } else {
+                message("evidence-state-claimed")
             };
             match when {
                 When::Always => message("evidence-holds-throughout"),
@@ -273,13 +274,14 @@ pub fn decided_by(facts: &[Fact]) -> Diagnostic {
                 .value("what", &unknown.what)
                 .value("reason", unknown.note.clone().unwrap_or_else(undefined));
         }
-        let factor = match comparison
+        let factor = if comparison
             .measured
             .iter()
             .any(|measure| measure.is_replayed)
         {
-            true => &mut plays,
-            false => &mut replications,
+            &mut plays
+        } else {
+            &mut replications
         };
         *factor = factor.max(comparison.more.unwrap_or(0.0));
     }

@@ -36,9 +36,10 @@ pub(super) fn break_even(step: &Step, language: Language) -> Option<String> {
     let (price, saved) = (step.break_even_per_hour?, step.saved_s_per_year);
     let [low, high] =
         [saved.high, saved.low].map(|end| forecast::number(price * saved.estimate / end));
-    Some(match saved.relative_half_width() > PRECISE_PRICE {
-        true => numbers::range(&low, &high, language),
-        false => forecast::number(price),
+    Some(if saved.relative_half_width() > PRECISE_PRICE {
+        numbers::range(&low, &high, language)
+    } else {
+        forecast::number(price)
     })
 }
 
@@ -206,9 +207,10 @@ impl Table<'_> {
 
     /// Sets the bar length of the rows that a report also draws.
     fn mark_panels(&mut self) {
-        let downtime = match self.decision.is_by_requests {
-            true => message("column-failed-requests"),
-            false => message("decision-downtime-brief").value("expected", self.has_ranges),
+        let downtime = if self.decision.is_by_requests {
+            message("column-failed-requests")
+        } else {
+            message("decision-downtime-brief").value("expected", self.has_ranges)
         };
         let cost =
             message("decision-cost-brief").value("example", self.decision.has_example_prices);
@@ -486,14 +488,16 @@ impl Table<'_> {
             let step = design.step.as_ref().filter(|_| has_step_row(decision))?;
             // A cell has no room for a range.
             let price = step.break_even_per_hour.map(|price| {
-                match step.saved_s_per_year.relative_half_width() > PRECISE_PRICE {
-                    true => format!("~{}", money(numbers::rounded(price, 1))),
-                    false => money(numbers::rounded(price, 2)),
+                if step.saved_s_per_year.relative_half_width() > PRECISE_PRICE {
+                    format!("~{}", money(numbers::rounded(price, 1)))
+                } else {
+                    money(numbers::rounded(price, 2))
                 }
             });
-            let otherwise = match step.saved_s_per_year.estimate > 0.0 {
-                true => message("decision-unknown"),
-                false => message("frequency-never"),
+            let otherwise = if step.saved_s_per_year.estimate > 0.0 {
+                message("decision-unknown")
+            } else {
+                message("frequency-never")
             };
             Some(price.unwrap_or_else(|| otherwise.text(wording)))
         });
@@ -510,9 +514,10 @@ impl Table<'_> {
                 }
                 Some(time) => numbers::duration(&time),
             };
-        let title = match other.is_by_requests {
-            true => message("compare-row-requests"),
-            false => message("decision-other-service"),
+        let title = if other.is_by_requests {
+            message("compare-row-requests")
+        } else {
+            message("decision-other-service")
         };
         let service = label(&other.service, &other.label, language);
         self.rows.push(Row {

@@ -43,9 +43,10 @@ pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diag
         }
         None if ranked().count() < 2 => {
             let names = Vec::from_iter(ranked().map(name));
-            let alone = match names.is_empty() {
-                true => message("compare-incomparable"),
-                false => message("compare-alone").value("designs", names),
+            let alone = if names.is_empty() {
+                message("compare-incomparable")
+            } else {
+                message("compare-alone").value("designs", names)
             };
             (Standing::Open, vec![alone], ranked().next())
         }
@@ -105,9 +106,10 @@ fn recommendation(
         None => message("decision-choose"),
     };
     let doubts = Vec::from_iter(disagreement.into_iter().chain(doubts(decision)));
-    let standing = match doubts.is_empty() && overload_after_loss(chosen).is_none() {
-        true => Standing::Clear,
-        false => Standing::Open,
+    let standing = if doubts.is_empty() && overload_after_loss(chosen).is_none() {
+        Standing::Clear
+    } else {
+        Standing::Open
     };
     let choice = choice.value("design", name(chosen));
     (standing, [vec![choice], doubts].concat())
@@ -249,9 +251,10 @@ fn overload(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnos
 
 /// What is overloaded in a design: with all nodes up, or else with one node lost.
 fn bottleneck(design: &DesignFigures) -> Option<Diagnostic> {
-    let share = match design.is_overloaded() {
-        true => design.utilisation_in_planning_year.or(design.utilisation)?,
-        false => overload_after_loss(design)?,
+    let share = if design.is_overloaded() {
+        design.utilisation_in_planning_year.or(design.utilisation)?
+    } else {
+        overload_after_loss(design)?
     };
     let sentence = match (design.is_overloaded(), &design.busiest_tier) {
         (true, Some(tier)) => message("decision-relieve-tier").value("tier", tier),

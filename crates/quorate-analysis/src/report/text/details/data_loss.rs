@@ -55,15 +55,16 @@ pub fn figures(loss: &DataLossOutcome) -> [intervals::TwoLines; 4] {
 /// The interval allows for one loss of hours beside many of milliseconds: then each end has its unit.
 fn lost(seconds: &Estimate) -> intervals::TwoLines {
     let (value, interval) = intervals::duration(seconds);
-    match seconds.high > 100.0 * seconds.estimate {
-        true => (
+    if seconds.high > 100.0 * seconds.estimate {
+        (
             value,
             format!(
                 "{}..{}",
                 numbers::length(seconds.low),
                 numbers::length(seconds.high)
             ),
-        ),
-        false => (value, interval),
+        )
+    } else {
+        (value, interval)
     }
 }

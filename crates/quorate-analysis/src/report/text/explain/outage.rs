@@ -56,9 +56,10 @@ impl Details for OutageReport {
 fn timeline(report: &OutageReport, language: Language) -> String {
     let mut lines = Lines::default();
     if let Some(root) = &report.root_cause {
-        let line = match root.t_s < 0.0 {
-            true => message("outage-earlier-root").value("earlier", -root.t_s),
-            false => message("outage-root"),
+        let line = if root.t_s < 0.0 {
+            message("outage-earlier-root").value("earlier", -root.t_s)
+        } else {
+            message("outage-root")
         };
         let line = localised(&line.value("cause", root_cause(root, language)), language);
         lines.add(just_before(root), format!("** {line}"));
@@ -133,9 +134,10 @@ pub(in crate::report::text) fn hardware_change(
     now: &[String],
     language: Language,
 ) -> Option<(Diagnostic, String)> {
-    let what = match now.is_empty() {
-        true => message("outage-component-fails"),
-        false => message("outage-component-back"),
+    let what = if now.is_empty() {
+        message("outage-component-fails")
+    } else {
+        message("outage-component-back")
     };
     if let Some(name) = dependency::of_signal(signal) {
         let what = what.value("component", message("dependency-named").value("name", name));

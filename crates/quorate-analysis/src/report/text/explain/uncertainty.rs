@@ -88,9 +88,10 @@ fn decision(all: &Uncertainty, language: Language) -> [Diagnostic; 2] {
         );
     let first = decision.break_evens.iter().take(BREAK_EVENS);
     let conditions = Vec::from_iter(first.map(|flip| condition(flip, language)));
-    let flips = match conditions.is_empty() {
-        true => message("explain-no-break-even"),
-        false => message("explain-break-even").value("conditions", conditions),
+    let flips = if conditions.is_empty() {
+        message("explain-no-break-even")
+    } else {
+        message("explain-break-even").value("conditions", conditions)
     };
     [odds, flips.value("is_met", decision.is_met)]
 }

@@ -16,9 +16,10 @@ pub(crate) fn time(seconds: f64, [low, high]: [f64; 2]) -> Diagnostic {
     if seconds.is_infinite() {
         return message("latency-unbounded");
     }
-    let (code, high) = match high.is_finite() {
-        true => ("latency-time", high),
-        false => ("latency-time-or-more", seconds),
+    let (code, high) = if high.is_finite() {
+        ("latency-time", high)
+    } else {
+        ("latency-time-or-more", seconds)
     };
     // Cap the interval at ±20%, so that the time keeps a significant digit.
     let estimate = Estimate {

@@ -117,14 +117,16 @@ pub fn duration_interval(seconds: &Estimate, language: Language) -> String {
     }
     let (unit, name) = unit_for(shown_value(seconds));
     let value = seconds.scaled(1.0 / unit);
-    let place = match is_bound(&value) {
-        true => Place::of_bound(value.high),
-        false => Place::of(&value),
+    let place = if is_bound(&value) {
+        Place::of_bound(value.high)
+    } else {
+        Place::of(&value)
     };
     // A lower bound that is small beside the estimate keeps one digit, unless it is negligible.
-    let low = match value.low >= 0.01 {
-        true => place.min(Place::leading(value.low)).down(value.low),
-        false => "0".to_owned(),
+    let low = if value.low >= 0.01 {
+        place.min(Place::leading(value.low)).down(value.low)
+    } else {
+        "0".to_owned()
     };
     format!("{} {name}", range(&low, &place.up(value.high), language))
 }
@@ -152,9 +154,10 @@ pub fn availability(unavailability: &Estimate) -> String {
     if missing_units(shown, MAX_DECIMALS) < 1.0 - ALLOWANCE {
         return format!("> {}%", percent_up(0.0, MAX_DECIMALS));
     }
-    let (above, place) = match is_bound(unavailability) {
-        true => ("> ", Place::leading(100.0 * shown)),
-        false => ("", Place::of(&unavailability.scaled(100.0))),
+    let (above, place) = if is_bound(unavailability) {
+        ("> ", Place::leading(100.0 * shown))
+    } else {
+        ("", Place::of(&unavailability.scaled(100.0)))
     };
     let text = percent_up(shown, place.decimals().min(MAX_DECIMALS));
     let text = if is_exact(unavailability) {
@@ -213,14 +216,16 @@ pub(crate) fn frequency(per_year: &Estimate) -> Diagnostic {
 /// Like [`frequency`], for a narrow cell: `43 a year`, `1 in 360 years`. A bound stops at 10,000
 /// years.
 pub(crate) fn brief_frequency(per_year: &Estimate) -> Diagnostic {
-    let high = match is_bound(per_year) {
-        true => per_year.high.max(1e-4),
-        false => per_year.high,
+    let high = if is_bound(per_year) {
+        per_year.high.max(1e-4)
+    } else {
+        per_year.high
     };
     let long = frequency(&Estimate { high, ..*per_year });
-    let mut brief = match long.values.contains_key("years") {
-        true => message("frequency-brief-rare"),
-        false => message("frequency-brief-often"),
+    let mut brief = if long.values.contains_key("years") {
+        message("frequency-brief-rare")
+    } else {
+        message("frequency-brief-often")
     };
     brief.values = long.values;
     brief.value("bound", is_bound(per_year))
@@ -311,17 +316,19 @@ pub fn range(low: &str, high: &str, language: Language) -> String {
 }
 
 fn signed(text: String) -> String {
-    match text.starts_with('-') || text == "0" {
-        true => text,
-        false => format!("+{text}"),
+    if text.starts_with('-') || text == "0" {
+        text
+    } else {
+        format!("+{text}")
     }
 }
 
 /// Without zeros at the end of the decimals.
 pub(crate) fn trimmed(text: String) -> String {
-    match text.contains('.') {
-        true => text.trim_end_matches('0').trim_end_matches('.').to_owned(),
-        false => text,
+    if text.contains('.') {
+        text.trim_end_matches('0').trim_end_matches('.').to_owned()
+    } else {
+        text
     }
 }
 
@@ -332,9 +339,10 @@ struct Place(i32);
 impl Place {
     /// The place of the first digit of a number.
     fn leading(value: f64) -> Place {
-        match value == 0.0 {
-            true => Place(0),
-            false => Place((value.abs().log10() + NOISE).floor() as i32),
+        if value == 0.0 {
+            Place(0)
+        } else {
+            Place((value.abs().log10() + NOISE).floor() as i32)
         }
     }
 
@@ -378,9 +386,10 @@ impl Place {
         let has_grown = Place::leading(steps * step) > Place::leading(value);
         let decimals = Place(self.0 + i32::from(has_grown && steps.abs() >= 10.0)).decimals();
         let (sign, size) = (if steps < 0.0 { "-" } else { "" }, steps.abs() * step);
-        match decimals == 0 && size < 1e18 {
-            true => format!("{sign}{}", grouped(size.round() as u64)),
-            false => format!("{sign}{size:.decimals$}"),
+        if decimals == 0 && size < 1e18 {
+            format!("{sign}{}", grouped(size.round() as u64))
+        } else {
+            format!("{sign}{size:.decimals$}")
         }
     }
 }

@@ -36,9 +36,10 @@ pub fn availability(unavailability: &Estimate) -> TwoLines {
 
 /// A value with its interval in parentheses, if it has one.
 pub(crate) fn one_line((value, interval): TwoLines) -> String {
-    match interval.is_empty() {
-        true => value,
-        false => format!("{value} ({interval})"),
+    if interval.is_empty() {
+        value
+    } else {
+        format!("{value} ({interval})")
     }
 }
 
@@ -64,9 +65,12 @@ fn percent_digits(unavailability: &Estimate) -> usize {
 
 /// The number of nines: -log10 of the unavailability, rounded down.
 pub fn nines(unavailability: &Estimate) -> TwoLines {
-    let of = |u: f64| match u > 0.0 {
-        true => rounded_nines(u),
-        false => "-".to_owned(),
+    let of = |u: f64| {
+        if u > 0.0 {
+            rounded_nines(u)
+        } else {
+            "-".to_owned()
+        }
     };
     if unavailability.high == 0.0 {
         return (of(0.0), String::new());

@@ -68,9 +68,10 @@ impl PlanReport {
                 .find(|kind| *kind == TargetKind::PeakLatency);
         }
         Some(
-            match missed.binds(&design.failed_share?, 1.0 - self.target.availability) {
-                true => TargetKind::Latency,
-                false => TargetKind::RequestAvailability,
+            if missed.binds(&design.failed_share?, 1.0 - self.target.availability) {
+                TargetKind::Latency
+            } else {
+                TargetKind::RequestAvailability
             },
         )
     }

@@ -187,9 +187,10 @@ impl Advice<'_> {
         let lead = message("advise-forecast-lead")
             .value("service", self.service())
             .value("mean", mean);
-        let tone = match self.helpful.is_empty() {
-            true => Tone::Undecided,
-            false => Tone::Neutral,
+        let tone = if self.helpful.is_empty() {
+            Tone::Undecided
+        } else {
+            Tone::Neutral
         };
         summary.verdict(tone, &lead.value("is_time", is_time).value("range", range));
     }
@@ -202,13 +203,15 @@ impl Advice<'_> {
         }
         self.add_forecast(summary);
         let Some(best) = self.helpful.first() else {
-            let none = match report.changes.iter().any(|change| change.applies) {
-                true => message("advise-nothing-helps"),
-                false => message("advise-nothing-evaluated"),
+            let none = if report.changes.iter().any(|change| change.applies) {
+                message("advise-nothing-helps")
+            } else {
+                message("advise-nothing-evaluated")
             };
-            let now = match is_time {
-                true => message("advise-downtime-now"),
-                false => message("advise-failures-now"),
+            let now = if is_time {
+                message("advise-downtime-now")
+            } else {
+                message("advise-failures-now")
             };
             summary.verdict(Tone::Undecided, &none.value("service", self.service()));
             if report.forecast.is_none() {
@@ -236,9 +239,10 @@ impl Advice<'_> {
             let gains = other.gain.zip(best.gain);
             other.is_safe() && gains.is_some_and(|(other, best)| other.high >= best.low)
         };
-        let headline = match self.helpful[1..].iter().any(is_tied) {
-            true => message("advise-one-of-the-best"),
-            false => message("advise-best"),
+        let headline = if self.helpful[1..].iter().any(is_tied) {
+            message("advise-one-of-the-best")
+        } else {
+            message("advise-best")
         };
         let headline = headline.value("service", self.service());
         summary.verdict(Tone::Neutral, &headline.value("change", self.title(best)));
@@ -310,13 +314,14 @@ impl Advice<'_> {
         };
         let cost = message("target-column-cost").value("currency", &self.report.currency);
         let has_ranges = self.report.forecast.is_some();
-        let [saved, after] = match has_ranges {
-            true => [
+        let [saved, after] = if has_ranges {
+            [
                 message("advise-column-saved-range")
                     .value("is_time", self.report.ranked_by == Meaning::Time),
                 message("advise-column-helps"),
-            ],
-            false => effect.map(message),
+            ]
+        } else {
+            effect.map(message)
         };
         let is_priced = self.report.downtime_cost_per_hour.is_some();
         let mut header = vec![message("advise-column-change"), saved, after, cost];
@@ -329,9 +334,10 @@ impl Advice<'_> {
                 let index = find_or_push(&mut notes, effect);
                 title += &format!(" [{}]", index + 1);
             }
-            let [saved, after] = match has_ranges {
-                true => self.effect_over_ranges(change, summary),
-                false => self.effect(change),
+            let [saved, after] = if has_ranges {
+                self.effect_over_ranges(change, summary)
+            } else {
+                self.effect(change)
             };
             let cost = change.cost_per_year.map_or(NONE.to_owned(), money);
             let net = change

@@ -111,9 +111,10 @@ fn describe_example(
         return;
     }
     for outage in run.longest(LISTED) {
-        let line = message(match outage.planned {
-            true => "backtest-outage-planned",
-            false => "backtest-outage",
+        let line = message(if outage.planned {
+            "backtest-outage-planned"
+        } else {
+            "backtest-outage"
         });
         let line = line.value("start", result.zone.date_and_time(outage.start_s));
         let causes = Some(causes(outage)).filter(|text| !text.is_empty());
@@ -176,9 +177,10 @@ fn table(summary: &Summary, result: &Backtest, scenario: &Scenario) -> SummaryTa
         }));
     } else {
         columns.push(column(message("column-availability"), |service| {
-            match service.unavailability.high > 0.0 {
-                true => numbers::availability(&service.unavailability),
-                false => NONE.to_owned(),
+            if service.unavailability.high > 0.0 {
+                numbers::availability(&service.unavailability)
+            } else {
+                NONE.to_owned()
             }
         }));
         columns.push(column(message("column-outages"), |service| {

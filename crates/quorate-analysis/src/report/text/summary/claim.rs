@@ -201,9 +201,10 @@ impl<'a> Claim<'a> {
             None => message("claim-reached-by-time"),
         };
         let reached = measure.value("availability", numbers::availability(&down));
-        match is_rough {
-            true => message("claim-reached-roughly").value("reached", reached),
-            false => reached,
+        if is_rough {
+            message("claim-reached-roughly").value("reached", reached)
+        } else {
+            reached
         }
     }
 }

@@ -255,12 +255,13 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
 
 /// The size of a simulation.
 pub fn simulated(runs: u64, horizon_years: f64) -> Diagnostic {
-    let horizon = match horizon_years >= 1.0 {
-        true => message("horizon-years").value("years", (horizon_years * 100.0).round() / 100.0),
-        false => message("horizon-short").value(
+    let horizon = if horizon_years >= 1.0 {
+        message("horizon-years").value("years", (horizon_years * 100.0).round() / 100.0)
+    } else {
+        message("horizon-short").value(
             "time",
             numbers::duration(&yearly(numbers::exact(horizon_years))),
-        ),
+        )
     };
     message("method-simulated")
         .value("runs", runs)
@@ -353,9 +354,10 @@ pub(super) fn short_form(warning: &Diagnostic) -> Option<Diagnostic> {
 
 /// What fails most requests of a service, where that is not its downtime.
 pub(crate) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic {
-    let cause = match excess.is_overload {
-        true => message("requests-fail-by-overload"),
-        false => message("requests-fail-while-up"),
+    let cause = if excess.is_overload {
+        message("requests-fail-by-overload")
+    } else {
+        message("requests-fail-while-up")
     };
     cause
         .value("share", whole_percent(excess.share))

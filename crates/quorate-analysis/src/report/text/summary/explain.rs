@@ -43,10 +43,11 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     match downtime {
         Some(downtime) if downtime.estimate > 0.0 => {
             let interval = numbers::duration_interval(downtime, language);
-            let verdict = match interval.is_empty() {
-                true => about(message("explain-downtime-exact")),
-                false => (about(message("explain-downtime")).value("interval", interval))
-                    .value("level", trimmed_percent(explanation.confidence)),
+            let verdict = if interval.is_empty() {
+                about(message("explain-downtime-exact"))
+            } else {
+                (about(message("explain-downtime")).value("interval", interval))
+                    .value("level", trimmed_percent(explanation.confidence))
             };
             let verdict = verdict.value("downtime", numbers::duration(downtime));
             if lead.is_none() {
@@ -105,9 +106,10 @@ fn root_causes(summary: &Summary, parts: &Breakdown, downtime: &Estimate) -> Sum
         let wait = root.mechanisms.first().map(|main| {
             let (wait, share) = (causes::wait(main, language), main.share / root.share);
             let in_part = message("explain-wait-in-part").value("share", whole_percent(share));
-            match share > 0.5 {
-                true => wait,
-                false => summary.text(&in_part.value("wait", wait)),
+            if share > 0.5 {
+                wait
+            } else {
+                summary.text(&in_part.value("wait", wait))
             }
         });
         vec![
@@ -165,9 +167,10 @@ fn effect(sentence: Diagnostic, input: &Sensitivity, language: Language) -> Diag
     let elasticity = &input.elasticity;
     let is_precise = elasticity.high - elasticity.low < 0.2 * elasticity.estimate.abs();
     // Near a probability of 1 there is no value that is 1% higher.
-    let effect = match is_precise && elasticity.estimate > -100.0 {
-        true => message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2)),
-        false => message("explain-direction"),
+    let effect = if is_precise && elasticity.estimate > -100.0 {
+        message("explain-effect").value("size", significant(elasticity.estimate.abs(), 2))
+    } else {
+        message("explain-direction")
     };
     sentence
         .value("name", settings::name(&input.parameter, language))
@@ -184,9 +187,10 @@ fn component(explanation: &Explanation) -> Option<Diagnostic> {
         .iter()
         .all(|part| part.fussell_vesely.high < share.low);
     (is_ahead && !others.is_empty()).then(|| {
-        let sentence = match first.kind == DEPENDENCY {
-            true => message("explain-dependency"),
-            false => message("explain-component"),
+        let sentence = if first.kind == DEPENDENCY {
+            message("explain-dependency")
+        } else {
+            message("explain-component")
         };
         sentence
             .value("component", &first.component)

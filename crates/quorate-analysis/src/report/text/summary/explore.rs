@@ -300,14 +300,18 @@ impl View<'_> {
         } else {
             Tone::Neutral
         };
-        let qualified = |sentence: Diagnostic| match misses_outages(self.report) {
-            true => message("explore-ignoring-overload").value("text", sentence),
-            false => sentence,
+        let qualified = |sentence: Diagnostic| {
+            if misses_outages(self.report) {
+                message("explore-ignoring-overload").value("text", sentence)
+            } else {
+                sentence
+            }
         };
         let sentence = self.tolerance_sentence();
-        match self.services.iter().all(is_fragile) {
-            true => summary.verdict(tone, &sentence),
-            false => summary.verdict(tone, &qualified(sentence)),
+        if self.services.iter().all(is_fragile) {
+            summary.verdict(tone, &sentence);
+        } else {
+            summary.verdict(tone, &qualified(sentence));
         }
         if !points.is_empty() {
             let points = at_most(points, self.language);
@@ -316,9 +320,10 @@ impl View<'_> {
         } else if has_cuts && events.is_empty() {
             let mut findings = harm.iter().flat_map(|search| &search.findings);
             let sentence =
-                match findings.any(|case| case.harm == HarmKind::Outage && case.kinds.len() == 1) {
-                    true => message("explore-no-single-crash"),
-                    false => message("explore-no-single-point"),
+                if findings.any(|case| case.harm == HarmKind::Outage && case.kinds.len() == 1) {
+                    message("explore-no-single-crash")
+                } else {
+                    message("explore-no-single-point")
                 };
             summary.verdict(tone, &qualified(sentence));
         }
@@ -432,9 +437,10 @@ impl View<'_> {
             let [cut, why] = self.cut_cells(service);
             let row = vec![
                 (self.labels)(service),
-                match self.report.nodes.is_empty() {
-                    true => "-".to_owned(),
-                    false => summary.text(&tolerance.number()),
+                if self.report.nodes.is_empty() {
+                    "-".to_owned()
+                } else {
+                    summary.text(&tolerance.number())
                 },
                 cut,
                 why,

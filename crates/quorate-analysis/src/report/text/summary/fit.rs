@@ -27,13 +27,14 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     let legend = [
         Some(message("fit-legend")),
         fit.is_service.then(|| {
-            match fit
+            if fit
                 .diagnostics
                 .iter()
                 .any(|note| note.is("record-no-severity"))
             {
-                true => message("fit-legend-service-unweighted"),
-                false => message("fit-legend-service"),
+                message("fit-legend-service-unweighted")
+            } else {
+                message("fit-legend-service")
             }
         }),
     ];
@@ -56,9 +57,10 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     base.for_each(|note| summary.finding(&message("fit-base").value("text", note)));
     let is_warning = |note: &&Diagnostic| note.severity == Severity::Warning;
     for warning in fit.diagnostics.iter().filter(is_warning) {
-        match warning.is("record-often-down") {
-            true => summary.grave_caution(warning),
-            false => summary.caution(warning),
+        if warning.is("record-often-down") {
+            summary.grave_caution(warning);
+        } else {
+            summary.caution(warning);
         }
     }
     let is_from_reading = |note: &&Diagnostic| {
@@ -119,9 +121,10 @@ fn reading(fit: &Fit) -> Vec<Diagnostic> {
         (count > 0).then(|| reason.value("count", count))
     };
     let reasons = Vec::from_iter(reasons.into_iter().filter_map(counted));
-    let left_out = match reasons.is_empty() {
-        true => message("fit-left-none"),
-        false => message("fit-left-out").value("reasons", reasons),
+    let left_out = if reasons.is_empty() {
+        message("fit-left-none")
+    } else {
+        message("fit-left-out").value("reasons", reasons)
     };
     vec![message("fit-read").value("text", layout), left_out]
 }

@@ -52,9 +52,10 @@ pub(super) fn add_findings(summary: &mut Summary, outcome: &RunOutcome) -> Vec<D
         let [p50, p95, p99] = times
             .with_intervals()
             .map(|(at, ends)| latency::time(at, ends));
-        let sentence = match load.latency_cautions.iter().any(|note| note.is(GUESSED)) {
-            true => message("latency-run-guess"),
-            false => message("latency-run"),
+        let sentence = if load.latency_cautions.iter().any(|note| note.is(GUESSED)) {
+            message("latency-run-guess")
+        } else {
+            message("latency-run")
         };
         let sentence = sentence.value("service", label).value("p50", p50);
         summary.finding(&sentence.value("p95", p95).value("p99", p99));
@@ -82,9 +83,10 @@ pub(super) fn peak_p99(row: &Row) -> Option<Diagnostic> {
 
 /// The line below a table with [`peak_p99`], and the cautions that it leaves out.
 pub(super) fn legend(cautions: &[Diagnostic]) -> (Diagnostic, impl Iterator<Item = &Diagnostic>) {
-    let legend = match cautions.iter().any(|note| note.is(GUESSED)) {
-        true => message("latency-load-legend-guess"),
-        false => message("latency-load-legend"),
+    let legend = if cautions.iter().any(|note| note.is(GUESSED)) {
+        message("latency-load-legend-guess")
+    } else {
+        message("latency-load-legend")
     };
     (legend, cautions.iter().filter(|note| !note.is(GUESSED)))
 }

@@ -215,12 +215,13 @@ fn shortfall(row: &Row, limit: f64, design: &Description, language: Language) ->
             .into_iter()
             .map(|name| design.label(name, language)),
     );
-    match down.is_empty() {
-        true => message("load-too-busy")
+    if down.is_empty() {
+        message("load-too-busy")
             .value("busiest", percent(row.busiest()))
             .value("is_cpu", row.cpu.peak_worst >= row.memory.peak_worst)
-            .value("limit", percent(limit)),
-        false => message("load-can-be-down").value("services", listed(&down)),
+            .value("limit", percent(limit))
+    } else {
+        message("load-can-be-down").value("services", listed(&down))
     }
 }
 
@@ -240,9 +241,12 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
     let header = Vec::from_iter(header.map(|code| summary.text(&message(code))));
     let cells = |row: &Row| {
         // Work that no node takes is missing from the utilisation.
-        let busy = |share| match row.unserved.is_empty() {
-            true => percent(share),
-            false => NONE.to_owned(),
+        let busy = |share| {
+            if row.unserved.is_empty() {
+                percent(share)
+            } else {
+                NONE.to_owned()
+            }
         };
         let p99 = latency::peak_p99(row).filter(|_| row.down().is_empty());
         let cells = [
@@ -257,9 +261,10 @@ fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
         cells.into_iter().flatten().collect()
     };
     let mut services = analysis.rows.iter().flat_map(|row| &row.services);
-    let headroom_legend = match services.any(|service| service.latency_objective.is_some()) {
-        true => message("load-legend-headroom-latency"),
-        false => message("load-legend-headroom"),
+    let headroom_legend = if services.any(|service| service.latency_objective.is_some()) {
+        message("load-legend-headroom-latency")
+    } else {
+        message("load-legend-headroom")
     };
     let legend = [
         message("load-legend")

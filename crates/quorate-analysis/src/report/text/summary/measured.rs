@@ -116,9 +116,10 @@ fn table(
         let range = message("measured-range").value("low", row.predicted.low_s);
         vec![
             format!("{:.1} s", row.step.at_s),
-            match faults.is_empty() {
-                true => message("measured-before-faults").text(wording),
-                false => list(&faults),
+            if faults.is_empty() {
+                message("measured-before-faults").text(wording)
+            } else {
+                list(&faults)
             },
             length(row.measured_s, row.measured_recovered),
             length(row.predicted.median_s, row.predicted_recovered()),

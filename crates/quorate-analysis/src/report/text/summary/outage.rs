@@ -14,9 +14,10 @@ const ROUNDING_S: f64 = 1e-5;
 pub fn of(report: &OutageReport, labels: Labels<'_>, wording: Wording) -> Summary {
     let (outage, language) = (&report.outage, wording.language());
     let mut summary = timeline::without_limit(wording);
-    let (tone, sentence) = match outage.is_over {
-        true => (Tone::Neutral, message("outage-lasted")),
-        false => (Tone::Bad, message("outage-unfinished")),
+    let (tone, sentence) = if outage.is_over {
+        (Tone::Neutral, message("outage-lasted"))
+    } else {
+        (Tone::Bad, message("outage-unfinished"))
     };
     let sentence = sentence
         .value("number", outage.number)

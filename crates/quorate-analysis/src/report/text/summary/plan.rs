@@ -217,11 +217,12 @@ impl<'a> Plan<'a> {
 
     /// Marks a figure that stands in for a mean over the ranges.
     fn central(&self, figure: String) -> String {
-        match self.report.has_ranges {
-            true => message("value-at-central-values")
+        if self.report.has_ranges {
+            message("value-at-central-values")
                 .value("value", figure)
-                .text(self.wording),
-            false => figure,
+                .text(self.wording)
+        } else {
+            figure
         }
     }
 
@@ -373,11 +374,13 @@ impl<'a> Plan<'a> {
         };
         let is_complete = report.failure.is_none() && !report.interrupted;
         let (tone, headline, figures) = match design.verdict {
-            Verdict::Met if design.total_cost_per_year.is_some() => match self.targets().is_empty()
-            {
-                true => (Tone::Good, "plan-lowest-total", reaches),
-                false => (Tone::Good, "plan-lowest-total-of", reaches),
-            },
+            Verdict::Met if design.total_cost_per_year.is_some() => {
+                if self.targets().is_empty() {
+                    (Tone::Good, "plan-lowest-total", reaches)
+                } else {
+                    (Tone::Good, "plan-lowest-total-of", reaches)
+                }
+            }
             Verdict::Met if self.is_judged_centrally(design) => {
                 (Tone::Undecided, "plan-cheapest-central", reaches)
             }
@@ -416,9 +419,12 @@ impl<'a> Plan<'a> {
             Some(message("column-design")),
             Some(message("target-column-cost").value("currency", &self.report.currency)),
             is_priced.then(|| message("plan-column-total")),
-            has_availability.then(|| match shows_peak {
-                true => message("column-availability"),
-                false => targets::availability_header(goals.means),
+            has_availability.then(|| {
+                if shows_peak {
+                    message("column-availability")
+                } else {
+                    targets::availability_header(goals.means)
+                }
             }),
             latency.map(|goal| goal.objective.about("target-column-in-time")),
             is_time.then(|| message("column-downtime")),
@@ -469,9 +475,10 @@ impl<'a> Plan<'a> {
             let risk = risk.map_or(String::new(), |risk| format!(" ({risk})"));
             format!("{}: {title}{risk}", letter(index))
         });
-        let legend = match has_ranges {
-            true => message("plan-legend-ranges").value("odds", has_odds),
-            false => message("plan-legend"),
+        let legend = if has_ranges {
+            message("plan-legend-ranges").value("odds", has_odds)
+        } else {
+            message("plan-legend")
         };
         let peak = shows_peak.then(|| message("plan-legend-peak").value("lost", lost));
         SummaryTable {

@@ -129,9 +129,10 @@ impl View<'_> {
         let is_overloaded = |moment: &Moment<'_>| exceeds(moment.sample.utilisation, 1.0);
         let entry = |moment: &Moment<'_>| Entry {
             t_s: moment.sample.t_s,
-            rank: match is_overloaded(moment) {
-                true => Rank::Explanation,
-                false => Rank::Detail,
+            rank: if is_overloaded(moment) {
+                Rank::Explanation
+            } else {
+                Rank::Detail
             },
             kind: moment.kind.clone(),
             text: localised(
@@ -269,9 +270,10 @@ impl View<'_> {
     /// Services with the length of their outages, or else of their degradation.
     fn list(&self, outcomes: &[&ServiceHistory]) -> Vec<String> {
         let item = |(label, course): &&ServiceHistory| {
-            let item = match course.has_outage() && course.down_s == 0.0 {
-                true => message("replay-read-only-time-of-service"),
-                false => message("replay-time-of-service"),
+            let item = if course.has_outage() && course.down_s == 0.0 {
+                message("replay-read-only-time-of-service")
+            } else {
+                message("replay-time-of-service")
             };
             let time = length(course);
             localised(
@@ -414,9 +416,10 @@ fn only_outage(label: &str, course: &Course) -> Diagnostic {
         (false, true) => message("state-read-only"),
         (_, false) => message("state-down"),
     };
-    let sentence = match course.ends_in_outage {
-        true => message("replay-service-not-recovered"),
-        false => message("replay-service-recovered"),
+    let sentence = if course.ends_in_outage {
+        message("replay-service-not-recovered")
+    } else {
+        message("replay-service-recovered")
     };
     let sentence = sentence.value("service", label).value("state", state);
     sentence.value("time", length(course))

@@ -106,9 +106,10 @@ fn headline(
                 let range = Spread::from(failed).percent(language);
                 let mean = forecast::mean_percent(failed);
                 // Overload does not depend on failure rates, so it may leave no range.
-                let sentence = match range == forecast::percent(failed.mean) {
-                    true => message("run-requests-fail"),
-                    false => message("run-forecast-requests"),
+                let sentence = if range == forecast::percent(failed.mean) {
+                    message("run-requests-fail")
+                } else {
+                    message("run-forecast-requests")
                 };
                 (Tone::Bad, sentence.value("share", range), mean)
             }
@@ -186,15 +187,17 @@ fn services(summary: &Summary, outcome: &RunOutcome) -> SummaryTable {
     let services = worst_first(outcome);
     let mut header = vec![message("column-service")];
     let has_forecast = design::has_forecast([outcome]);
-    header.extend(match has_forecast {
-        true => design::forecast_headers(outcome.confidence),
-        false => design::figure_headers(outcome.confidence),
+    header.extend(if has_forecast {
+        design::forecast_headers(outcome.confidence)
+    } else {
+        design::figure_headers(outcome.confidence)
     });
     let row = |(name, service): &&(String, ServiceOutcome)| {
         let name = shortened(outcome.label(name, language));
-        let figures = match has_forecast {
-            true => design::forecast_figures(summary, service),
-            false => design::figures(summary, service),
+        let figures = if has_forecast {
+            design::forecast_figures(summary, service)
+        } else {
+            design::figures(summary, service)
         };
         [vec![name], figures].concat()
     };
@@ -264,9 +267,10 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     let loss = |(system, lost): (&str, LostWrites)| {
         let per_year = lost.data_loss_events;
         let often = numbers::frequency(&per_year);
-        let loss = match numbers::is_bound(&per_year) {
-            true => message("run-rare-loss-of-system"),
-            false => message("run-loss-of-system").value("amount", numbers::mean_loss(lost)),
+        let loss = if numbers::is_bound(&per_year) {
+            message("run-rare-loss-of-system")
+        } else {
+            message("run-loss-of-system").value("amount", numbers::mean_loss(lost))
         };
         loss.value("system", system).value("frequency", often)
     };

@@ -286,9 +286,10 @@ impl<'a> Scores<'a> {
             labels.find(|label| *label != name).unwrap_or(name)
         };
         let label = of(service);
-        match (0..self.services.len()).any(|other| other != service && of(other) == label) {
-            true => &self.services[service],
-            false => label,
+        if (0..self.services.len()).any(|other| other != service && of(other) == label) {
+            &self.services[service]
+        } else {
+            label
         }
     }
 

@@ -259,9 +259,10 @@ impl Summary {
     /// Adds what the result assumes and leaves out, in brief.
     pub fn assuming(mut self, assumed: &Assumed) -> Summary {
         self.add_findings(assumptions::effects(assumed));
-        self.assumptions = match self.has_brief_assumptions {
-            true => assumptions::one_line(assumed, self.wording),
-            false => assumptions::brief(assumed, self.wording),
+        self.assumptions = if self.has_brief_assumptions {
+            assumptions::one_line(assumed, self.wording)
+        } else {
+            assumptions::brief(assumed, self.wording)
         };
         self
     }
@@ -283,9 +284,12 @@ impl Summary {
     pub fn render(&self, next: Option<&str>, has_colour: bool) -> String {
         let blocks = self.shortened(next).blocks(next);
         let is_dense = self.droppable_rows.is_some() && exceeds_brief_lines(&blocks);
-        let paint = |(style, line): &Line| match has_colour {
-            true => format!("{style}{line}{style:#}\n"),
-            false => format!("{line}\n"),
+        let paint = |(style, line): &Line| {
+            if has_colour {
+                format!("{style}{line}{style:#}\n")
+            } else {
+                format!("{line}\n")
+            }
         };
         let blocks = blocks.iter().filter(|block| !block.is_empty());
         let blocks = blocks.map(|block| block.iter().map(paint).collect::<String>());

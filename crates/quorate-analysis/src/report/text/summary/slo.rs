@@ -43,9 +43,10 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     let counts_requests = lines.iter().any(|line| line.measure != TIME);
     let method = simulated(report.replications, report.horizon_years);
     let legend = [
-        Some(match has_ranges {
-            true => message("slo-legend-ranges"),
-            false => message("slo-legend"),
+        Some(if has_ranges {
+            message("slo-legend-ranges")
+        } else {
+            message("slo-legend")
         }),
         counts_requests.then(|| message("slo-legend-requests")),
         (!has_target).then(|| message("slo-legend-default")),
@@ -76,9 +77,10 @@ fn add_latency(summary: &mut Summary, report: &SloReport, service: &str) {
     let sentence = sentence.value("p99", latency(budget.p99_s));
     summary.finding(&sentence.value("is_central", !report.forecasts.is_empty()));
     if report.stated_targets.iter().any(|name| name == service) {
-        summary.finding(&targets::binding(match budget.binds {
-            true => TargetKind::Latency,
-            false => TargetKind::RequestAvailability,
+        summary.finding(&targets::binding(if budget.binds {
+            TargetKind::Latency
+        } else {
+            TargetKind::RequestAvailability
         }));
     }
 }
@@ -117,9 +119,10 @@ fn add_central_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Descr
     );
     summary.verdict(tone, &headline);
     let used = &objective.month.budget_used;
-    let consumed = match is_many(used) {
-        true => message("slo-consumes-times").value("times", multiple(used)),
-        false => message("slo-consumes").value("share", numbers::percentage(used)),
+    let consumed = if is_many(used) {
+        message("slo-consumes-times").value("times", multiple(used))
+    } else {
+        message("slo-consumes").value("share", numbers::percentage(used))
     };
     summary.verdict(tone, &consumed);
     let count = |is_counted: fn(&Line<'_>) -> bool| {
@@ -143,9 +146,10 @@ fn central_table(summary: &Summary, lines: &[Line<'_>], design: &Description) ->
             shortened(design.label(name, summary.language())),
             target_cell(objective),
             numbers::exact_duration(month.budget_s),
-            match is_many(used) {
-                true => summary.text(&message("slo-times").value("times", multiple(used))),
-                false => numbers::percentage(used),
+            if is_many(used) {
+                summary.text(&message("slo-times").value("times", multiple(used)))
+            } else {
+                numbers::percentage(used)
             },
             numbers::percentage(&month.breach_probability),
             year.unwrap_or(NONE.to_owned()),
@@ -186,9 +190,10 @@ fn add_forecast_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Desc
             TargetStatus::Undecided => message("slo-mean-undecided"),
             TargetStatus::Missed => message("slo-mean-missed"),
         };
-        let figure = match objective.measure == TIME {
-            true => forecast::expected_downtime(share, true),
-            false => message("slo-mean-requests").value("share", forecast::percent(share.estimate)),
+        let figure = if objective.measure == TIME {
+            forecast::expected_downtime(share, true)
+        } else {
+            message("slo-mean-requests").value("share", forecast::percent(share.estimate))
         };
         let sentence = sentence.value("service", label).value("figure", figure);
         summary.verdict(tone, &sentence.value("target", objective.cell()));

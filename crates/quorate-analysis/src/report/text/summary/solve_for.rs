@@ -127,9 +127,10 @@ fn new_values(report: &SolveForReport, wording: Wording) -> Diagnostic {
     let mut values = Vec::new();
     for setting in &report.turned {
         let then = setting.then.as_deref().unwrap_or(&setting.now);
-        let sentence = match then == setting.now {
-            true => message("solve-value-unchanged"),
-            false => message("solve-value").value("now", value(&setting.now)),
+        let sentence = if then == setting.now {
+            message("solve-value-unchanged")
+        } else {
+            message("solve-value").value("now", value(&setting.now))
         };
         let sentence = sentence.value("setting", settings::name(&setting.path, wording.language()));
         values.push((then == setting.now, sentence.value("value", value(then))));

@@ -53,9 +53,10 @@ pub(super) fn reached(
 
 /// The phrase of [`reached`] with a latency objective. It takes `in_time` and `availability`.
 pub(super) fn reached_in_time(goal: LatencyGoal) -> Diagnostic {
-    goal.objective.about(match goal.is_only_target {
-        true => "target-reached-latency",
-        false => "target-reached-both",
+    goal.objective.about(if goal.is_only_target {
+        "target-reached-latency"
+    } else {
+        "target-reached-both"
     })
 }
 
@@ -93,9 +94,10 @@ pub(super) fn availability_header(means: Meaning) -> Diagnostic {
 /// An availability, with more digits where rounding would put it below a target that it meets.
 pub(crate) fn availability(down: &Estimate, goal: f64) -> String {
     let text = numbers::availability(down);
-    match down.high <= 1.0 - goal {
-        true => target::not_below(text, down, goal),
-        false => text,
+    if down.high <= 1.0 - goal {
+        target::not_below(text, down, goal)
+    } else {
+        text
     }
 }
 

@@ -110,9 +110,10 @@ fn service_entries(
         let groups = instant.chunk_by(|a, b| (a.state, a.success) == (b.state, b.success));
         Entry {
             t_s: instant[0].t_s,
-            rank: match final_times.contains(&instant[0].t_s) {
-                true => Rank::Final,
-                false => Rank::Change,
+            rank: if final_times.contains(&instant[0].t_s) {
+                Rank::Final
+            } else {
+                Rank::Change
             },
             kind: message("timeline-service"),
             text: Vec::from_iter(groups.map(of_state)).join("; "),

@@ -78,14 +78,18 @@ fn table(summary: &Summary, result: &Verification, engines: &[&str]) -> SummaryT
                 .found
                 .iter()
                 .find(|entry| entry.engine == *engine);
-            finding.map_or("-".to_owned(), |finding| match is_downtime {
-                true => numbers::duration(&design::yearly(finding.value)),
-                false => numbers::number(&finding.value),
+            finding.map_or("-".to_owned(), |finding| {
+                if is_downtime {
+                    numbers::duration(&design::yearly(finding.value))
+                } else {
+                    numbers::number(&finding.value)
+                }
             })
         };
-        let status = match comparison.disagree.is_empty() {
-            true => message("verify-cell-agree"),
-            false => message("verify-cell-disagree"),
+        let status = if comparison.disagree.is_empty() {
+            message("verify-cell-agree")
+        } else {
+            message("verify-cell-disagree")
         };
         let mut row = vec![shortened(&comparison.of), summary.text(&quantity)];
         row.extend(engines.iter().map(cell).chain([summary.text(&status)]));

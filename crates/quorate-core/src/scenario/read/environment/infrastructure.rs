@@ -134,9 +134,10 @@ pub(super) fn correlated_failures(env: &mut Expansion<'_>, table: &Reader<'_>) -
     let name = env.claim("multi_node_event", table)?;
     env.scenario.shocks.push(Shock {
         name,
-        every: match mean.is_finite() {
-            true => Distribution::Exponential { mean },
-            false => Distribution::Never,
+        every: if mean.is_finite() {
+            Distribution::Exponential { mean }
+        } else {
+            Distribution::Never
         },
         nodes,
         hits: Hits::Sizes(sizes),

@@ -357,9 +357,12 @@ impl<'m> Fluid<'m> {
         let Some(threshold_s) = self.workload.unresponsive_s else {
             return false;
         };
-        let is_unresponsive = |node: &usize| match self.unresponsive.contains(node) {
-            true => self.backlogs_s[*node] >= RESPONSIVE_FRACTION * threshold_s,
-            false => self.backlogs_s[*node] >= threshold_s,
+        let is_unresponsive = |node: &usize| {
+            if self.unresponsive.contains(node) {
+                self.backlogs_s[*node] >= RESPONSIVE_FRACTION * threshold_s
+            } else {
+                self.backlogs_s[*node] >= threshold_s
+            }
         };
         let nodes = (0..self.backlogs_s.len()).filter(is_unresponsive).collect();
         std::mem::replace(&mut self.unresponsive, nodes) != self.unresponsive
@@ -548,11 +551,13 @@ impl<'m> Fluid<'m> {
 
     /// The time until a backlog crosses a threshold, is empty or is full.
     fn next_threshold_s(&self) -> f64 {
-        let until =
-            |node: usize, threshold_s: f64| match threshold_s <= self.outlook.nodes[node].limit_s {
-                true => crossing_s(self.backlogs_s[node], self.drifts[node], threshold_s),
-                false => f64::INFINITY,
-            };
+        let until = |node: usize, threshold_s: f64| {
+            if threshold_s <= self.outlook.nodes[node].limit_s {
+                crossing_s(self.backlogs_s[node], self.drifts[node], threshold_s)
+            } else {
+                f64::INFINITY
+            }
+        };
         let stalls = self.outlook.stalls.iter().flatten();
         let mut soonest =
             (stalls.map(|stall| until(stall.node, stall.delay_s))).fold(f64::INFINITY, f64::min);

@@ -125,14 +125,13 @@ impl<const W: usize> Action<W> {
     fn of(call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> Self {
         let (mut view_change, mut spill) = (call.switched, Spill::default());
         for &(word, bits) in call.flips {
-            views.report(
-                word,
-                bits,
-                &mut |viewer, change| match Some(viewer) == call.author {
-                    true => view_change ^= change,
-                    false => spill.add_view_change(viewer, change),
-                },
-            );
+            views.report(word, bits, &mut |viewer, change| {
+                if Some(viewer) == call.author {
+                    view_change ^= change
+                } else {
+                    spill.add_view_change(viewer, change)
+                }
+            });
         }
         for command in call.orders {
             spill

@@ -299,9 +299,10 @@ impl<const W: usize> StepCache<W> {
         let hopeless = hits < self.misses;
         let worth = hits >= MIN_HITS_PER_MISS * self.misses;
         self.misses = 0;
-        self.failed_trials = match worth {
-            true => self.failed_trials.saturating_sub(1),
-            false => self.failed_trials + 1,
+        self.failed_trials = if worth {
+            self.failed_trials.saturating_sub(1)
+        } else {
+            self.failed_trials + 1
         };
         self.failed_trials < MAX_FAILED_TRIALS && !hopeless
     }

@@ -41,9 +41,10 @@ impl<const W: usize> Client<W> {
         let waits = |server| self.wait((Some(entry), Some(server)), step).is_some();
         let bad = (self.unresponsive(entry, step) - self.useful(entry, step)).filter(waits);
         let all = bad | self.useful(entry, step);
-        match step.chance(bad.len() as f64 / all.len() as f64) {
-            true => Attempt::Waits((Some(entry), bad.first())),
-            false => attempt,
+        if step.chance(bad.len() as f64 / all.len() as f64) {
+            Attempt::Waits((Some(entry), bad.first()))
+        } else {
+            attempt
         }
     }
 

@@ -135,12 +135,11 @@ impl<const W: usize> Client<W> {
 
     /// Whether the client's packets arrive at a node that does not know the connection.
     fn is_reset(&self, entry: Node, step: &Step<'_, W>) -> bool {
-        match self.arrives(entry, step) {
-            true => step.has(self.pooled.dropped, entry),
-            false => {
-                matches!(self.first.entry_kind, EntryKind::Address | EntryKind::Any)
-                    && !self.entries(step).is_empty()
-            }
+        if self.arrives(entry, step) {
+            step.has(self.pooled.dropped, entry)
+        } else {
+            matches!(self.first.entry_kind, EntryKind::Address | EntryKind::Any)
+                && !self.entries(step).is_empty()
         }
     }
 

@@ -320,9 +320,10 @@ impl<const W: usize> Workload<W> {
     fn finish(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let nodes = nodes & self.terminating(step);
         step.remove_all(self.vars.terminating, nodes);
-        let next = match self.settings.attaches() {
-            true => Phase::Detaching,
-            false => Phase::Missing,
+        let next = if self.settings.attaches() {
+            Phase::Detaching
+        } else {
+            Phase::Missing
         };
         step.insert_all(self.vars.attached, nodes.when(self.settings.attaches()));
         self.ledger.advance(nodes, Phase::Terminating, next, step);
@@ -412,9 +413,12 @@ impl<const W: usize> Workload<W> {
             step.retain(vars.unready, running);
             let (failing, unready) = (running - self.passing.value(step), step.get(vars.unready));
             let period = settings.probe_period;
-            let delay = |node, _: &Step<'_, W>| match failing.contains(node) {
-                true => Delay::after(period.times(settings.failure_threshold - 1), period),
-                false => Delay::phase(period),
+            let delay = |node, _: &Step<'_, W>| {
+                if failing.contains(node) {
+                    Delay::after(period.times(settings.failure_threshold - 1), period)
+                } else {
+                    Delay::phase(period)
+                }
             };
             let changing = ((failing - unready) | (unready - failing)) & cluster.connected;
             vars.probe.keep_each(changing, &delay, step);

@@ -58,9 +58,10 @@ impl<const W: usize> Workload<W> {
             let pods = self.ledger.pods(step);
             pods.filter(|pod| pod.phase == Phase::Pending)
         };
-        let count = match self.settings.has_identities() {
-            true => pending().count(),
-            false => self.unbound(step) as usize,
+        let count = if self.settings.has_identities() {
+            pending().count()
+        } else {
+            self.unbound(step) as usize
         };
         if count == 0 || !cluster.is_controlled {
             return None;

@@ -82,9 +82,12 @@ impl<const W: usize> Scheduler<W> {
         view: View<W>,
         step: &Step<'_, W>,
     ) -> Result<Node, Obstacle> {
-        let non_empty = |nodes: NodeSet<W>, obstacle| match nodes.is_empty() {
-            true => Err(obstacle),
-            false => Ok(nodes),
+        let non_empty = |nodes: NodeSet<W>, obstacle| {
+            if nodes.is_empty() {
+                Err(obstacle)
+            } else {
+                Ok(nodes)
+            }
         };
         let has_room = |node| view.bound.on(node, step) < self.per_node;
         let mut free = non_empty((view.open & self.nodes).filter(has_room), Obstacle::NoNode)?;
@@ -103,9 +106,10 @@ impl<const W: usize> Scheduler<W> {
     /// The nodes on which one more pod keeps the skew within its limit. Unless taints are honored,
     /// a failed zone counts as one with few pods.
     fn within(&self, spread: Spread, view: View<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let counted = match spread.honors_taints {
-            true => self.nodes & view.open,
-            false => self.nodes - view.deleted,
+        let counted = if spread.honors_taints {
+            self.nodes & view.open
+        } else {
+            self.nodes - view.deleted
         };
         let mut domains: Vec<NodeSet<W>> = match spread.topology {
             Topology::Hostname => counted.iter().map(NodeSet::single).collect(),
