@@ -122,7 +122,7 @@ pub fn check_number_of_parts(reader: &Reader<'_>, total: usize) -> Result<()> {
     Err(ScenarioError::at(
         origin.unwrap_or(reader.origin()),
         format!(
-            "too many protocols, coverages, signals, maintenance plans, operators and human errors: {total}"
+            "too many protocols, coverages, dependencies, signals, maintenance tasks, operators and human errors: {total}"
         ),
         format!("the limit is {MAX_PARTS} in total"),
     )

@@ -14,7 +14,7 @@ pub const ALL: [&ModelRule; 4] = [&MACHINE, &PROCESS, &PATH, &AVAILABILITY];
 pub const MACHINE: ModelRule = ModelRule {
     code: "Q9001",
     severity: Severity::Warning,
-    text: "a machine is a single point of failure: 15 minutes after its crash a service is still down",
+    text: "a machine is a single point of failure: after its crash a service is still down at the recovery deadline",
 };
 pub const PROCESS: ModelRule = ModelRule {
     code: "Q9002",
