@@ -221,12 +221,12 @@ fn keys(value: Option<&toml::Value>) -> Vec<&str> {
 }
 
 fn is_format(name: &str) -> bool {
-    let is_derived =
-        |(_, code): &(String, String)| code.contains(&format!("Format::derived({name:?}"));
+    let is_declared =
+        |(_, code): &(String, String)| code.contains(&format!("Format::named({name:?}"));
     FORMATS.iter().any(|format| format.name == name)
         || sources("crates/quorate-import/src/configuration/formats")
             .iter()
-            .any(is_derived)
+            .any(is_declared)
 }
 
 #[test]
