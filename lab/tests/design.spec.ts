@@ -79,7 +79,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   await expect(page.locator(".machine")).toHaveCount(5);
 });
 
-test("three tiers are built, sized and reported, and `quorate compare` agrees @served", async ({
+test("three tiers are built, sized and reported, and `quorate compare` agrees @served @long", async ({
   page,
 }) => {
   test.setTimeout(600_000);
