@@ -671,7 +671,7 @@ impl<'a, const W: usize> Builder<'a, W> {
             (
                 self.automata.len(),
                 MAX_AUTOMATA,
-                "protocols, coverages, signals, maintenance plans, operators and human errors",
+                "protocols, coverages, dependencies, signals, maintenance tasks, operators and human errors",
             ),
             (self.registry.timer_count(), MAX_TIMERS, "timers"),
         ];
