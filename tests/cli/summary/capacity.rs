@@ -289,6 +289,26 @@ fn days_count_from_the_end_of_a_series_or_from_a_later_date() {
 }
 
 #[test]
+fn the_end_of_a_series_is_a_day_of_the_calendar() {
+    for (end, exists) in [
+        ("2024-02-29", true),
+        ("2000-02-29", true),
+        ("2025-12-31", true),
+        ("2025-02-29", false),
+        ("2100-02-29", false),
+        ("2025-04-31", false),
+    ] {
+        let fit = format!("capacity-fit-{end}.toml");
+        file(&fit, &format!("peak = '4000/s'\nseries_end = '{end}'\n"));
+        let design = WEB.replace("peak = \"4000/s\"", &format!("series = '{fit}'"));
+        let design = file(&format!("capacity-series-{end}.toml"), &design);
+        let ran = run(&["check", &design]);
+        assert_eq!(ran.code == Some(0), exists, "{end}: {}", ran.stderr);
+        assert_eq!(ran.stderr.contains("this is not a date"), !exists, "{end}");
+    }
+}
+
+#[test]
 fn unknown_growth_is_not_zero_growth() {
     let text = WEB.replace("load = { growth = \"40%/y\" }", "");
     assert_eq!(

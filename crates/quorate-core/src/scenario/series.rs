@@ -131,10 +131,21 @@ fn date(item: &Item) -> Result<String> {
     let text = reader::text(item)?;
     let parts: Option<Vec<u16>> = text.split('-').map(|part| part.parse().ok()).collect();
     match parts.as_deref() {
-        Some([year, month @ 1..=12, day @ 1..=31]) => Ok(format!("{year:04}-{month:02}-{day:02}")),
+        Some(&[year, month @ 1..=12, day]) if (1..=days_in_month(year, month)).contains(&day) => {
+            Ok(format!("{year:04}-{month:02}-{day:02}"))
+        }
         _ => Err(item
             .error("this is not a date", "invalid date")
             .help("write e.g. \"2025-03-31\"")),
+    }
+}
+
+fn days_in_month(year: u16, month: u16) -> u16 {
+    let is_leap = year.is_multiple_of(4) && (!year.is_multiple_of(100) || year.is_multiple_of(400));
+    match month {
+        2 => 28 + u16::from(is_leap),
+        4 | 6 | 9 | 11 => 30,
+        _ => 31,
     }
 }
 
