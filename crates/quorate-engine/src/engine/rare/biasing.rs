@@ -461,13 +461,15 @@ fn bias(rates: &[Rate], total: f64) -> Vec<Transition> {
         .filter(|rate| !rate.is_failure)
         .map(probability)
         .sum();
-    let min = match repairs > 0.0 {
-        true if failures().sum::<f64>() < FAILURE_BIAS => {
+    let min = if repairs > 0.0 {
+        if failures().sum::<f64>() < FAILURE_BIAS {
             min_failure_probability(failures().collect())
+        } else {
+            0.0
         }
-        true => 0.0,
+    } else {
         // Only failures are possible: make them equally likely.
-        false => 1.0 / rates.len() as f64,
+        1.0 / rates.len() as f64
     };
     let biased_probability = |natural: f64| if repairs > 0.0 { natural.max(min) } else { min };
     let for_failures: f64 = failures().map(biased_probability).sum();

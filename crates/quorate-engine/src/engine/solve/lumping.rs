@@ -50,11 +50,14 @@ enum Sojourn {
 }
 
 fn kind(chain: &Chain, state: usize) -> Sojourn {
-    match () {
-        () if chain.next(state).is_empty() => Sojourn::Infinite,
-        () if chain.sojourn_s[state] == 0.0 => Sojourn::Zero,
-        () if chain.clocks[state] => Sojourn::Clock,
-        () => Sojourn::Exponential,
+    if chain.next(state).is_empty() {
+        Sojourn::Infinite
+    } else if chain.sojourn_s[state] == 0.0 {
+        Sojourn::Zero
+    } else if chain.clocks[state] {
+        Sojourn::Clock
+    } else {
+        Sojourn::Exponential
     }
 }
 

@@ -240,11 +240,14 @@ impl<const W: usize> Haproxy<W> {
         let pair = self.pair(view, server);
         let counter = self.health.nth(pair);
         let (health, rise) = (step.count(counter), self.checks.rise);
-        let health = match passed {
-            true if health + 1 >= rise => self.checks.max_health(),
-            true => health + 1,
-            false if health > rise => health - 1,
-            false => 0,
+        let health = if passed && health + 1 >= rise {
+            self.checks.max_health()
+        } else if passed {
+            health + 1
+        } else if health > rise {
+            health - 1
+        } else {
+            0
         };
         step.set_count(counter, health);
         step.remove(balancer.stalled, server);

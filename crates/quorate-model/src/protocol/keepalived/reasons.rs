@@ -41,16 +41,13 @@ impl<const W: usize> Keepalived<W> {
         let best = better.iter().map(|node| self.priority(node, step)).max()?;
         let priority = self.priority(holder, step);
         let numbers = [usize::from(priority), usize::from(best)];
-        let key = match priority >= best {
-            true => "keepalived.priority_still_highest",
-            false
-                if better
-                    .iter()
-                    .all(|node| self.settings.nopreempt[node.index()]) =>
-            {
-                "keepalived.nopreempt"
-            }
-            false => return None,
+        let never_preempts = |node: Node| self.settings.nopreempt[node.index()];
+        let key = if priority >= best {
+            "keepalived.priority_still_highest"
+        } else if better.iter().all(never_preempts) {
+            "keepalived.nopreempt"
+        } else {
+            return None;
         };
         Some(Reason::keyed(key, NodeSet::single(holder)).with(numbers))
     }

@@ -419,10 +419,12 @@ impl Policy {
                 } else {
                     &mut then.nodes
                 };
-                let runnable = match ordering.per_node {
-                    true => *then_nodes & first_nodes,
-                    false if first_nodes.is_empty() => NodeSet::EMPTY,
-                    false => *then_nodes,
+                let runnable = if ordering.per_node {
+                    *then_nodes & first_nodes
+                } else if first_nodes.is_empty() {
+                    NodeSet::EMPTY
+                } else {
+                    *then_nodes
                 };
                 if runnable != *then_nodes {
                     *then_nodes = runnable;

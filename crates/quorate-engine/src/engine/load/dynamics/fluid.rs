@@ -74,10 +74,13 @@ pub(super) fn after(now: Nanos, seconds: f64) -> Nanos {
 
 /// The time until a backlog crosses a threshold, in seconds.
 pub(super) fn crossing_s(backlog_s: f64, drift: f64, threshold_s: f64) -> f64 {
-    match backlog_s < threshold_s {
-        true if drift > 0.0 => (threshold_s * (1.0 + OVERSHOOT) - backlog_s) / drift,
-        false if drift < 0.0 => (threshold_s * (1.0 - OVERSHOOT) - backlog_s) / drift,
-        _ => f64::INFINITY,
+    let is_below = backlog_s < threshold_s;
+    if is_below && drift > 0.0 {
+        (threshold_s * (1.0 + OVERSHOOT) - backlog_s) / drift
+    } else if !is_below && drift < 0.0 {
+        (threshold_s * (1.0 - OVERSHOOT) - backlog_s) / drift
+    } else {
+        f64::INFINITY
     }
 }
 
@@ -509,11 +512,16 @@ impl<'m> Fluid<'m> {
         let mut nodes = self.backlogs_s.iter().zip(&self.outlook.nodes);
         // Each queue must stay empty, or stay above all thresholds. It drains by at most one second per
         // second, so a margin of one period outlasts the quiet hours.
-        let stays = nodes.all(|(backlog, node)| match *backlog == 0.0 {
-            true => node.highest <= 1.0 || node.limit_s == 0.0,
-            false if is_any_down => false,
-            false if node.lowest >= 1.0 => *backlog >= highest_threshold_s.min(node.limit_s),
-            false => node.mean >= 1.0 && *backlog > period_s + highest_threshold_s,
+        let stays = nodes.all(|(backlog, node)| {
+            if *backlog == 0.0 {
+                node.highest <= 1.0 || node.limit_s == 0.0
+            } else if is_any_down {
+                false
+            } else if node.lowest >= 1.0 {
+                *backlog >= highest_threshold_s.min(node.limit_s)
+            } else {
+                node.mean >= 1.0 && *backlog > period_s + highest_threshold_s
+            }
         });
         let demands = self.demands.iter().zip(&self.outlook.hazards);
         let at_risk = demands.filter(|(_, hazard)| **hazard > 0.0);

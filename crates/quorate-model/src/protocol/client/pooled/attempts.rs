@@ -18,11 +18,13 @@ impl<const W: usize> Client<W> {
         let leg = &self.first;
         let answering = leg.spread(None, entry, step).open - leg.unusable(entry, step);
         let ok = (answering & leg.ok(step)).filter(|server| self.calls_succeed(server, step) > 0.0);
-        match ok.is_empty() {
+        if !ok.is_empty() {
+            ok
+        } else if leg.listed_daemons().is_some() {
             // Without a login, a connection to a hung server succeeds, and its request waits.
-            true if leg.listed_daemons().is_some() => self.unresponsive(entry, step),
-            true => answering & leg.stalling(step),
-            false => ok,
+            self.unresponsive(entry, step)
+        } else {
+            answering & leg.stalling(step)
         }
     }
 
@@ -111,10 +113,12 @@ impl<const W: usize> Client<W> {
         }
         let (server, tier) = server.zip(leg.balancers.as_ref())?;
         let forwarding = &tier.forwarding;
-        let limit = match leg.reached(Some(entry), step).contains(server) {
-            false => forwarding.connect_timeout,
-            true if leg.unusable(entry, step).contains(server) => forwarding.server_timeout,
-            true => return None,
+        let limit = if !leg.reached(Some(entry), step).contains(server) {
+            forwarding.connect_timeout
+        } else if leg.unusable(entry, step).contains(server) {
+            forwarding.server_timeout
+        } else {
+            return None;
         };
         let forwards = leg.forwarding(None, step).contains(entry);
         (forwards && self.is_kept(entry, server, step))

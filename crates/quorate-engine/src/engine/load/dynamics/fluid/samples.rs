@@ -154,13 +154,15 @@ impl Fluid<'_> {
             sample.queue = backlog.max(sample.goodput_per_s * solved.flow.wait_s);
         }
         let deadline_s = demand.stream.patience_s();
-        let delayed = |steady_s: f64| match steady_s.is_finite() {
-            true => {
+        let delayed = |steady_s: f64| {
+            if steady_s.is_finite() {
                 let delayed_s = steady_s + (delay_s - solved.flow.wait_s).max(0.0);
                 delayed_s.min(deadline_s.unwrap_or(f64::INFINITY).max(steady_s))
+            } else if delay_s > 0.0 {
+                delay_s + service_s
+            } else {
+                steady_s
             }
-            false if delay_s > 0.0 => delay_s + service_s,
-            false => steady_s,
         };
         sample.latency_s = Some(Percentiles {
             p50: delayed(percentiles.p50),
