@@ -36,6 +36,15 @@ pub fn group_entry<K: PartialEq, V>(groups: &mut Vec<(K, Vec<V>)>, key: K) -> &m
     &mut groups[index].1
 }
 
+/// The index of an item in a list. A new item is appended.
+pub fn find_or_push<T: PartialEq>(list: &mut Vec<T>, item: T) -> usize {
+    let existing = list.iter().position(|other| *other == item);
+    existing.unwrap_or_else(|| {
+        list.push(item);
+        list.len() - 1
+    })
+}
+
 /// Adds `amount` to the sum with this key. A new key is appended.
 #[inline]
 pub fn add_to_entry<K: PartialEq>(sums: &mut Vec<(K, f64)>, key: K, amount: f64) {

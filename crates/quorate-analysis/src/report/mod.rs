@@ -9,7 +9,6 @@ pub mod document;
 pub mod escape;
 pub mod failovers;
 pub mod files;
-mod grouping;
 pub mod page;
 #[cfg(feature = "pictures")]
 pub mod pictures;

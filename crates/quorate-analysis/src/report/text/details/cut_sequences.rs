@@ -4,9 +4,9 @@ use crate::analysis::explore::Exploration;
 use crate::diagnostic::{Diagnostic, Wording, message};
 use crate::engine::explore::survive::LossOrder;
 use crate::experiment::explore::{CutSequence, Return};
+use crate::grouping::find_or_push;
 use crate::model::measure::Condition;
 use crate::report::document::{Document, cells, headings};
-use crate::report::grouping::find_or_push;
 use crate::sort::Sort;
 
 /// The rows for each service beyond those of a new cluster. They repeat those with small variations.

@@ -7,7 +7,7 @@ use crate::analysis::advise::over_ranges::Helps;
 use crate::analysis::decision::downtime_cost;
 use crate::diagnostic::{Diagnostic, Language, Wording, message};
 use crate::estimate::Estimate;
-use crate::report::grouping::find_or_push;
+use crate::grouping::find_or_push;
 use crate::report::text::advise::over_ranges::{self, when_it_helps};
 use crate::report::text::advise::{AdviceReport, ChangeReport};
 use crate::report::text::forecast;
