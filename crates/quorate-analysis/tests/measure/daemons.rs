@@ -53,7 +53,8 @@ struct Script {
     #[serde(default)]
     later: Vec<String>,
     #[serde(default)]
-    mended: bool,
+    #[serde(rename = "mended")]
+    after_repair: bool,
 }
 
 /// A row of the samples.
@@ -67,7 +68,8 @@ struct Trial {
     write_gap_s: f64,
     ended_by_itself: String,
     leader_changed: String,
-    gap_after_mending_s: Option<f64>,
+    #[serde(rename = "gap_after_mending_s")]
+    gap_after_repair_s: Option<f64>,
     back_to_write_s: Option<f64>,
     lost_writes: Option<u64>,
     copying: String,
@@ -133,8 +135,8 @@ impl Table {
 
     fn measured(&self, trials: &[Trial]) -> Outcome {
         let gap = |trial: &Trial| {
-            if self.script(trial).mended {
-                trial.gap_after_mending_s.expect("measured")
+            if self.script(trial).after_repair {
+                trial.gap_after_repair_s.expect("measured")
             } else {
                 trial.write_gap_s
             }
@@ -218,7 +220,7 @@ impl Table {
         let has_moved = |run: &Timeline<'_>| {
             let changes = run.changes(&system.leader);
             let is_other = |name: &String| *name != nodes[0].name;
-            let during = |at: f64| !script.mended || at < run.fault(script.faults.len());
+            let during = |at: f64| !script.after_repair || at < run.fault(script.faults.len());
             (changes.iter()).any(|(at, names)| during(*at) && names.iter().any(is_other))
         };
         let wanted = chain
