@@ -42,7 +42,9 @@ impl<const W: usize> Alike<W> {
         let mut numbers = BTreeMap::new();
         for (index, class) in self.class_of.iter_mut().enumerate() {
             let next = numbers.len();
-            *class = *(numbers.entry((*class, mark(Node(index as u16))))).or_insert(next);
+            *class = *numbers
+                .entry((*class, mark(Node(index as u16))))
+                .or_insert(next);
         }
     }
 

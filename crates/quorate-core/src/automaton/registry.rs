@@ -539,8 +539,10 @@ impl<const W: usize> Registry<W> {
 
     /// Equal residual distributions are registered once: an empirical one can be large.
     fn residual_of(&mut self, life: &Distribution) -> Option<DistributionId> {
-        let existing =
-            (self.residuals.iter()).find(|id| match &self.distributions[id.0 as usize] {
+        let existing = self
+            .residuals
+            .iter()
+            .find(|id| match &self.distributions[id.0 as usize] {
                 Distribution::Residual(residual) => residual.life() == life,
                 _ => false,
             });

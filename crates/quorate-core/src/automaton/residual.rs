@@ -128,7 +128,8 @@ impl Curve {
                 Curve::Recorded(sorted.clone(), before.collect())
             }
             Distribution::Mixture { parts } => Curve::Parts(
-                (parts.iter())
+                parts
+                    .iter()
                     .map(|(weight, part)| (*weight, Curve::new(part)))
                     .collect(),
             ),

@@ -570,7 +570,7 @@ impl<'a, const W: usize> Step<'a, W> {
 
     /// Chooses `wanted` of `all` indices uniformly at random.
     pub fn choose_some(&mut self, all: usize, wanted: usize) -> Vec<usize> {
-        (self.driver).choose_some(self.choice_stream, all, wanted)
+        self.driver.choose_some(self.choice_stream, all, wanted)
     }
 
     /// True with the given probability (0 to 1).

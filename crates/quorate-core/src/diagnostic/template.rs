@@ -95,7 +95,9 @@ pub(super) fn render_unknown(diagnostic: &Diagnostic, wording: Wording) -> Strin
     if !diagnostic.services.is_empty() {
         text = format!("{}: {text}", diagnostic.services.join(", "));
     }
-    let values: Vec<String> = (diagnostic.values.iter())
+    let values: Vec<String> = diagnostic
+        .values
+        .iter()
         .map(|(name, value)| format!("{name} = {}", plain(value, wording)))
         .collect();
     if !values.is_empty() {

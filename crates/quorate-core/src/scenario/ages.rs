@@ -30,7 +30,10 @@ impl Scenario {
     /// its age follows the maintenance calendar, which starts at time zero.
     pub(super) fn resolve_ages(&mut self) {
         let default = self.ages;
-        let processes: Vec<Ages> = (self.processes.iter().zip(self.renewed_by_plan()))
+        let processes: Vec<Ages> = self
+            .processes
+            .iter()
+            .zip(self.renewed_by_plan())
             .map(|(process, by_plan)| {
                 let renewed = !by_plan && self.starts_again(process);
                 Ages::of(&process.failure, renewed, default)
@@ -56,11 +59,26 @@ impl Scenario {
     /// The parts that fail at constant intervals from a random initial age. Failure biasing has
     /// nothing to act on for them.
     pub fn fails_by_calendar(&self) -> impl Iterator<Item = &str> {
-        let nodes = (self.nodes.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages));
+        let nodes = self
+            .nodes
+            .iter()
+            .map(|spec| (&spec.name, &spec.failure, spec.ages));
         nodes
-            .chain((self.dependencies.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
-            .chain((self.components.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
-            .chain((self.processes.iter()).map(|spec| (&spec.name, &spec.failure, spec.ages)))
+            .chain(
+                self.dependencies
+                    .iter()
+                    .map(|spec| (&spec.name, &spec.failure, spec.ages)),
+            )
+            .chain(
+                self.components
+                    .iter()
+                    .map(|spec| (&spec.name, &spec.failure, spec.ages)),
+            )
+            .chain(
+                self.processes
+                    .iter()
+                    .map(|spec| (&spec.name, &spec.failure, spec.ages)),
+            )
             .filter(|(_, life, ages)| *ages == Some(Ages::Mixed) && life.constant().is_some())
             .map(|(name, ..)| name.as_str())
     }

@@ -129,8 +129,10 @@ impl Restore {
 
     /// The mean age of the backup that is restored: half its interval.
     pub fn mean_loss_s(&self) -> Option<f64> {
-        let ages =
-            (self.attempts.iter()).map(|attempt| attempt.probability * attempt.every_s / 2.0);
+        let ages = self
+            .attempts
+            .iter()
+            .map(|attempt| attempt.probability * attempt.every_s / 2.0);
         (self.permanent < 1.0).then(|| ages.sum::<f64>() / (1.0 - self.permanent))
     }
 
@@ -177,7 +179,9 @@ impl DataSet {
         let (count, copies) = (self.nodes.len(), self.copies);
         let nodes = || self.nodes.iter().map(|node| &scenario.nodes[*node]);
         // The least reliable node stands for all.
-        let life_s = (nodes().map(|node| node.failure.mean())).fold(f64::INFINITY, f64::min);
+        let life_s = nodes()
+            .map(|node| node.failure.mean())
+            .fold(f64::INFINITY, f64::min);
         let repair_s = nodes()
             .map(|node| node.repair.mean())
             .filter(|mean| mean.is_finite());
@@ -210,7 +214,9 @@ impl DataSet {
             };
             pieces(&shock.nodes) * hits_piece / shock.every.mean()
         });
-        let common = (scenario.components.iter())
+        let common = scenario
+            .components
+            .iter()
             .filter(|component| component.name.ends_with(super::read::COMMON_CAUSE))
             .map(|component| pieces(&component.nodes) / component.failure.mean());
         shocks.chain(common).sum()
@@ -222,6 +228,9 @@ impl Scenario {
     #[doc(hidden)]
     pub fn has_recovery_targets(&self) -> bool {
         !self.rpo_targets_s.is_empty()
-            || (self.data_sets.iter()).any(|set| set.rpo_target_s.or(set.rto_target_s).is_some())
+            || self
+                .data_sets
+                .iter()
+                .any(|set| set.rpo_target_s.or(set.rto_target_s).is_some())
     }
 }

@@ -147,7 +147,8 @@ fn collect(
                 source,
                 overridden: false,
                 also: match inner.get("also") {
-                    Some(names) => (reader::texts(names)?.iter())
+                    Some(names) => reader::texts(names)?
+                        .iter()
                         .map(|(name, _)| alias_path(&path, name))
                         .collect(),
                     None => Vec::new(),

@@ -66,7 +66,9 @@ pub(super) const NOW: Distribution = Distribution::Deterministic { value: 0.0 };
 
 /// The distribution under a key; without the key, no delay.
 pub(super) fn or_now(table: &Reader<'_>, key: &str, files: &dyn Files) -> Result<Distribution> {
-    (table.item(key)).map_or(Ok(NOW), |item| distribution(item, files))
+    table
+        .item(key)
+        .map_or(Ok(NOW), |item| distribution(item, files))
 }
 
 fn at_depth(item: &Item, files: &dyn Files, depth: usize) -> Result<Distribution> {

@@ -113,7 +113,8 @@ impl Item {
 
     /// Whether the value at a path is `true`.
     pub(crate) fn is_true(&self, path: &str) -> bool {
-        (self.at(path)).is_some_and(|item| matches!(item.value, Value::Boolean(true)))
+        self.at(path)
+            .is_some_and(|item| matches!(item.value, Value::Boolean(true)))
     }
 
     /// The value as JSON, with each text converted by `text`.

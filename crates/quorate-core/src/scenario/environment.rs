@@ -70,7 +70,9 @@ impl Scenario {
             let mut names = Vec::new();
             set.names(&mut names);
             let signals = self.signals_behind(names);
-            (self.coverages.iter()).all(|coverage| !signals.contains(coverage.name.as_str()))
+            self.coverages
+                .iter()
+                .all(|coverage| !signals.contains(coverage.name.as_str()))
         });
         sets
     }

@@ -87,7 +87,8 @@ pub(super) fn merge_tables(below: &mut Table, over: &Table, files: &dyn Files) {
 /// Whether the item is a complete distribution.
 fn is_distribution(item: &Item, files: &dyn Files) -> bool {
     matches!(&item.value, Value::Table(table) if table.get("dist").is_some())
-        && (shorthand::central(item, files).and_then(|item| delay::distribution(&item, files)))
+        && shorthand::central(item, files)
+            .and_then(|item| delay::distribution(&item, files))
             .is_ok()
 }
 

@@ -12,17 +12,34 @@ use crate::grouping::push_new;
 const MIN_SAMPLES: usize = 30;
 
 pub(super) fn warnings(scenario: &Scenario) -> Vec<Diagnostic> {
-    let nodes =
-        (scenario.nodes.iter()).map(|node| (&scenario.groups[node.group].name, &node.failure));
-    let components = (scenario.components.iter()).map(|spec| (&spec.name, &spec.failure));
-    let processes = (scenario.processes.iter()).map(|spec| (&spec.name, &spec.failure));
+    let nodes = scenario
+        .nodes
+        .iter()
+        .map(|node| (&scenario.groups[node.group].name, &node.failure));
+    let components = scenario
+        .components
+        .iter()
+        .map(|spec| (&spec.name, &spec.failure));
+    let processes = scenario
+        .processes
+        .iter()
+        .map(|spec| (&spec.name, &spec.failure));
     let shocks = scenario
         .shocks
         .iter()
         .map(|shock| (&shock.name, &shock.every));
-    let partitions = (scenario.partitions.iter()).map(|spec| (&spec.name, &spec.every));
-    let dependencies = (scenario.dependencies.iter()).map(|spec| (&spec.name, &spec.failure));
-    let gray = (scenario.gray.occurring()).map(|(fault, arrival)| (&fault.name, &arrival.every));
+    let partitions = scenario
+        .partitions
+        .iter()
+        .map(|spec| (&spec.name, &spec.every));
+    let dependencies = scenario
+        .dependencies
+        .iter()
+        .map(|spec| (&spec.name, &spec.failure));
+    let gray = scenario
+        .gray
+        .occurring()
+        .map(|(fault, arrival)| (&fault.name, &arrival.every));
     let all = nodes.chain(components).chain(processes).chain(dependencies);
     let mut warnings = Vec::new();
     for (name, time) in all.chain(shocks).chain(partitions).chain(gray) {
@@ -40,9 +57,10 @@ fn min_sample_count(time: &Distribution) -> Option<usize> {
     match time {
         Distribution::Empirical { sorted } => Some(sorted.len()),
         Distribution::Scaled { base, .. } => min_sample_count(base),
-        Distribution::Mixture { parts } => {
-            (parts.iter().filter_map(|(_, part)| min_sample_count(part))).min()
-        }
+        Distribution::Mixture { parts } => parts
+            .iter()
+            .filter_map(|(_, part)| min_sample_count(part))
+            .min(),
         _ => None,
     }
 }

@@ -288,7 +288,9 @@ impl Scenario {
     /// The processes that a maintenance stops, in their order: those that it names and all
     /// that require one of them; for a reboot, all that start at boot.
     pub fn stopped_by(&self, maintenance: &MaintenanceSpec) -> Vec<bool> {
-        let mut hit: Vec<bool> = (self.processes.iter())
+        let mut hit: Vec<bool> = self
+            .processes
+            .iter()
             .map(|process| match maintenance.work {
                 Work::Reboot => process.enabled,
                 Work::Restart => maintenance.processes.contains(&process.name),

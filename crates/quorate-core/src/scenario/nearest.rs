@@ -91,7 +91,7 @@ fn nearest<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
 /// The only name that has what was written as a part of it: `drbd` in `pacemaker-drbd`.
 fn containing_word<'a>(written: &str, names: &'a [String]) -> Option<&'a String> {
     let lower = written.to_lowercase();
-    let mut matches = (names.iter()).filter(|name| {
+    let mut matches = names.iter().filter(|name| {
         let mut words = name.split(|c: char| !c.is_alphanumeric());
         words.any(|word| word.to_lowercase() == lower)
     });

@@ -241,7 +241,9 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
             }
         }
         if mean_times::at_path(path).is_some() && value != "never" {
-            (applied.mean_times).push((path.clone(), scenario.at(target).cloned()));
+            applied
+                .mean_times
+                .push((path.clone(), scenario.at(target).cloned()));
         }
         if target == NODES
             && let Some(cluster) = Cluster::find(scenario)
@@ -257,14 +259,18 @@ fn apply_in_order(scenario: &mut Item, overrides: &[(String, String)]) -> Result
         let before = scenario.clone();
         apply(scenario, path, value)?;
         let stated = |path: &str| replacing(path).is_some();
-        (applied.resizes).extend(resize::adapt(&before, scenario, group, &stated)?);
+        applied
+            .resizes
+            .extend(resize::adapt(&before, scenario, group, &stated)?);
     }
     Ok(applied)
 }
 
 /// Whether the path `inner` equals `outer` or lies below it.
 fn contains(outer: &str, inner: &str) -> bool {
-    (inner.strip_prefix(outer)).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+    inner
+        .strip_prefix(outer)
+        .is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
 }
 
 fn argument(path: &str, value: &str) -> Origin {

@@ -22,7 +22,9 @@ pub fn instance_name(service: &str) -> String {
 /// How long the clients with these parameters wait for a request, given the scenario's `client_timeout`.
 pub fn request_timeout(parameters: &Parameters, client_timeout: Nanos) -> Result<Nanos> {
     let timeout = Some(parameters.duration("timeout")?);
-    Ok((timeout.filter(|time| *time > Nanos::ZERO)).unwrap_or(client_timeout))
+    Ok(timeout
+        .filter(|time| *time > Nanos::ZERO)
+        .unwrap_or(client_timeout))
 }
 
 /// The request timeout of a service, with or without a path.

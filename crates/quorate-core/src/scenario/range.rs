@@ -397,7 +397,9 @@ fn draw_at(
         Value::Array(items) => {
             let is_uncertain = |part: &Item| part.child("weight").is_some_and(is_range);
             let uncertain: Vec<bool> = items.iter().map(is_uncertain).collect();
-            (items.iter_mut()).try_for_each(|item| draw_at(item, path, scores, ranges))?;
+            items
+                .iter_mut()
+                .try_for_each(|item| draw_at(item, path, scores, ranges))?;
             if key == "components" && uncertain.contains(&true) {
                 normalise_weights(items, &uncertain)?;
             }

@@ -100,7 +100,10 @@ impl EnvironmentRates {
 
     /// Attributes to a section the causes that a scenario has gained since the last call.
     pub(super) fn note_added(&mut self, scenario: &Scenario, section: &'static str) {
-        let names = (scenario.components.iter().map(|spec| &spec.name))
+        let names = scenario
+            .components
+            .iter()
+            .map(|spec| &spec.name)
             .chain(scenario.shocks.iter().map(|spec| &spec.name))
             .chain(scenario.partitions.iter().map(|spec| &spec.name))
             .chain(scenario.human_errors.iter().map(|spec| &spec.name))

@@ -72,8 +72,11 @@ impl<'a> Reader<'a> {
     /// A missing key is most often there under a misspelling or a synonym.
     fn misspelt(&self, key: &str) -> Option<Box<ScenarioError>> {
         let requested = self.requested.borrow();
-        let mut unread =
-            (self.table.entries.iter()).filter(|entry| !requested.contains(&entry.key));
+        let mut unread = self
+            .table
+            .entries
+            .iter()
+            .filter(|entry| !requested.contains(&entry.key));
         unread.find_map(|entry| {
             let typo = || is_near(&entry.key, key).then(|| format!("did you mean `{key}`?"));
             let help = synonyms::hint(&entry.key, &[key]).or_else(typo)?;

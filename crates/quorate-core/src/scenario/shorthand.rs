@@ -125,10 +125,13 @@ pub(super) fn derive_means(item: &mut Item, files: &dyn Files) -> Result<()> {
         return Ok(());
     }
     match &mut item.value {
-        Value::Table(table) => {
-            (table.entries.iter_mut()).try_for_each(|entry| derive_means(&mut entry.item, files))
-        }
-        Value::Array(items) => (items.iter_mut()).try_for_each(|item| derive_means(item, files)),
+        Value::Table(table) => table
+            .entries
+            .iter_mut()
+            .try_for_each(|entry| derive_means(&mut entry.item, files)),
+        Value::Array(items) => items
+            .iter_mut()
+            .try_for_each(|item| derive_means(item, files)),
         _ => Ok(()),
     }
 }

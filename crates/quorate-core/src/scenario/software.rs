@@ -65,7 +65,10 @@ impl Scenario {
         let mut names = Vec::new();
         service.up.names(&mut names);
         let signals = self.signals_behind(names);
-        let mut routing = (self.protocols.iter()).filter(|spec| operations::of(&spec.kind).routes);
+        let mut routing = self
+            .protocols
+            .iter()
+            .filter(|spec| operations::of(&spec.kind).routes);
         routing.any(|protocol| signals.iter().any(|signal| protocol.owns(signal)))
     }
 
@@ -73,7 +76,9 @@ impl Scenario {
     #[doc(hidden)]
     pub fn clients_of(&self, service: &ServiceSpec) -> Option<&ProtocolSpec> {
         let name = path::instance_name(&service.name);
-        (self.protocols.iter()).find(|spec| spec.name == name && spec.kind == path::KIND)
+        self.protocols
+            .iter()
+            .find(|spec| spec.name == name && spec.kind == path::KIND)
     }
 
     /// The protocol instances that run on nodes: all but the clients.
@@ -106,7 +111,9 @@ impl Scenario {
         let uses = |service: &&ServiceSpec| {
             let mut names = Vec::new();
             service.up.names(&mut names);
-            (self.signals_behind(names).iter()).any(|signal| protocol.owns(signal))
+            self.signals_behind(names)
+                .iter()
+                .any(|signal| protocol.owns(signal))
         };
         let mut users = self.services.iter().filter(uses).peekable();
         users.peek().is_some() && users.all(|spec| self.clients_of(spec).is_some())
@@ -123,7 +130,10 @@ impl Scenario {
                 .signals
                 .iter()
                 .map(|spec| (&spec.name, &spec.expression));
-            let coverages = (self.coverages.iter()).map(|spec| (&spec.name, &spec.of.expression));
+            let coverages = self
+                .coverages
+                .iter()
+                .map(|spec| (&spec.name, &spec.of.expression));
             for (_, set) in signals.chain(coverages).filter(|pair| *pair.0 == name.text) {
                 set.names(&mut names);
             }

@@ -182,7 +182,7 @@ impl Retry {
 
     /// The mean time for which a request outlasts an outage, in seconds.
     pub fn patience_s(&self, timeout_s: f64) -> f64 {
-        let retrying: f64 = (self.intervals(timeout_s).map(|[a, b]| 0.5 * (a + b))).sum();
+        let retrying: f64 = self.intervals(timeout_s).map(|[a, b]| 0.5 * (a + b)).sum();
         let retries = f64::from(self.attempts - 1).max(1.0);
         timeout_s + retrying * (self.budget / retries).min(1.0)
     }

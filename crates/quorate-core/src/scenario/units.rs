@@ -198,7 +198,11 @@ pub fn written(seconds: f64) -> String {
         same.then(|| format!("{number}{name}"))
     };
     let usual = |(name, _): &&(&str, f64)| !matches!(*name, "m" | "w");
-    (UNITS.iter().rev().filter(usual).filter_map(exact))
+    UNITS
+        .iter()
+        .rev()
+        .filter(usual)
+        .filter_map(exact)
         .min_by_key(|text| text.len() + 2 * usize::from(text.contains('.')))
         .unwrap_or_else(|| format!("{seconds}s"))
 }

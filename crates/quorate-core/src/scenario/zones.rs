@@ -21,7 +21,8 @@ pub fn is_witness_name(group: &str) -> bool {
 /// The nodes, groups and processes that a parameter names as witnesses.
 pub fn witnesses_in<'a>(path: &str, text: &'a str) -> impl Iterator<Item = &'a str> + use<'a> {
     let names_them = WITNESS_PARAMETERS.contains(&path.rsplit('.').next().unwrap_or(path));
-    (text.split(['{', '}', ',', ' ', '|'])).filter(move |_| names_them)
+    text.split(['{', '}', ',', ' ', '|'])
+        .filter(move |_| names_them)
 }
 
 /// Where the nodes are. After a group has shrunk, a zone or region may be empty.

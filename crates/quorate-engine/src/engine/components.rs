@@ -95,8 +95,10 @@ impl Components {
                 add(name, Kind::Process, Test::InBoth(up, works, node));
             }
         }
-        let (internal, external): (Vec<_>, Vec<_>) =
-            (scenario.dependencies.iter()).partition(|spec| spec.is_component);
+        let (internal, external): (Vec<_>, Vec<_>) = scenario
+            .dependencies
+            .iter()
+            .partition(|spec| spec.is_component);
         let dependencies = list.len() + internal.len();
         list.extend(internal.into_iter().chain(external).filter_map(|spec| {
             Some(Component {

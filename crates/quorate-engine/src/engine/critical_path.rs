@@ -217,7 +217,9 @@ fn cause<const W: usize>(
 
 /// The last event that brought something back after an operator's previous action.
 fn restored_since_last_try(earlier: &[LogEntry], operator: Timer) -> Option<usize> {
-    let tried = (earlier.iter()).rposition(|other| other.restores && other.timer == operator)?;
+    let tried = earlier
+        .iter()
+        .rposition(|other| other.restores && other.timer == operator)?;
     let back = earlier.iter().rposition(|other| other.restores)?;
     (back > tried).then_some(back)
 }

@@ -26,7 +26,9 @@ pub(super) fn of_dependencies<const W: usize>(
         Action::Heal(nodes) => (nodes, START),
         _ => return Ok(Vec::new()),
     };
-    let named = (names.iter()).map(|(name, origin)| Some((dependency::of_signal(name)?, origin)));
+    let named = names
+        .iter()
+        .map(|(name, origin)| Some((dependency::of_signal(name)?, origin)));
     let named: Vec<(&str, &Origin)> = named.collect::<Option<_>>().unwrap_or_default();
     let command = |(name, origin): (&str, &Origin)| {
         let all = || scenario.dependencies.iter();

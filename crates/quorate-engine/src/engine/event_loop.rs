@@ -272,14 +272,20 @@ impl<'m, const W: usize> EventLoop<'m, W> {
         let Some(tracer) = self.tracer.as_mut().filter(|tracer| tracer.watches(timer)) else {
             return false;
         };
-        let state = (self.steps.as_ref()).map_or(&self.state, |steps| steps.state(self.number));
+        let state = self
+            .steps
+            .as_ref()
+            .map_or(&self.state, |steps| steps.state(self.number));
         tracer.before(timer, self.clock.queue.now(), &self.clock.queue, state);
         true
     }
 
     #[inline(never)]
     fn trace_after(&mut self, timer: Timer, step: &Disturbance) {
-        let state = (self.steps.as_ref()).map_or(&self.state, |steps| steps.state(self.number));
+        let state = self
+            .steps
+            .as_ref()
+            .map_or(&self.state, |steps| steps.state(self.number));
         if let Some(tracer) = &mut self.tracer {
             tracer.after(timer, step, &self.clock.queue, state);
         }

@@ -52,7 +52,11 @@ pub(super) fn ended_by<const W: usize>(
         return Vec::new();
     };
     let is_refusal = |effect: &Effect| matches!(effect, Effect::Process { process, fault: ProcessFault::Refuses, .. } if process == name);
-    (scenario.gray.faults.iter().enumerate())
+    scenario
+        .gray
+        .faults
+        .iter()
+        .enumerate()
         .filter(|(_, fault)| is_refusal(&fault.effect))
         .map(|(index, _)| end(index, *nodes))
         .collect()

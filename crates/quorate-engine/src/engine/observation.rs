@@ -158,14 +158,18 @@ impl WeightedTotals {
         self.totals = Totals {
             replication,
             services: model.services().iter().map(ServiceTotals::of).collect(),
-            tallies: (model.tallies().iter())
+            tallies: model
+                .tallies()
+                .iter()
                 .map(|tally| vec![0.0; tally.limit as usize + 1])
                 .collect(),
             ..Totals::default()
         };
         let mut observation = Observation {
             services: vec![UP; model.services().len()],
-            tallies: (model.tallies().iter())
+            tallies: model
+                .tallies()
+                .iter()
                 .map(|tally| (tally.of.value(state) as usize, Nanos::ZERO))
                 .collect(),
             down: 0,

@@ -207,7 +207,7 @@ impl Recorder {
         end: Nanos,
     ) {
         let model = event_loop.model();
-        let months = (end.since(self.from).0).div_ceil(MONTH_NS).max(1) as usize;
+        let months = end.since(self.from).0.div_ceil(MONTH_NS).max(1) as usize;
         self.record = ReplicationRecord {
             replication,
             events: 0,

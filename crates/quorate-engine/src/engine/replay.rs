@@ -509,7 +509,9 @@ pub fn record<const W: usize>(
         changes: writer.changes,
         incidents,
         losses,
-        load: (event_loop.fluid_mut()).map_or(Vec::new(), |fluid| fluid.take_samples(plan.until)),
+        load: event_loop
+            .fluid_mut()
+            .map_or(Vec::new(), |fluid| fluid.take_samples(plan.until)),
     })
 }
 

@@ -212,7 +212,9 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
         read_flows(self.system, state, self.clients, &mut self.next);
         let merging = self.system.merging(state);
-        let ended = (self.volatile).map_or(NodeSet::EMPTY, |copies| copies.ended(state));
+        let ended = self
+            .volatile
+            .map_or(NodeSet::EMPTY, |copies| copies.ended(state));
         let writers = self
             .next
             .iter()
@@ -325,7 +327,11 @@ impl<'m, const W: usize> LagTracker<'m, W> {
     /// The losses that still count.
     fn losses(&self) -> impl Iterator<Item = DataLoss> {
         let shards = self.system.shards() as u64;
-        let counted = (self.record.losses.iter()).filter(|loss| loss.lost > Nanos::ZERO);
+        let counted = self
+            .record
+            .losses
+            .iter()
+            .filter(|loss| loss.lost > Nanos::ZERO);
         counted.map(move |loss| DataLoss {
             at: loss.at,
             lost: Nanos(loss.lost.0.div_ceil(shards)),
@@ -334,14 +340,16 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Whether a replaced primary is acknowledging writes.
     pub(super) fn is_losing(&self) -> bool {
-        (self.flows.iter()).any(|flow| flow.is_stale && flow.writers.intersects(self.routed))
+        self.flows
+            .iter()
+            .any(|flow| flow.is_stale && flow.writers.intersects(self.routed))
     }
 
     /// The losses so far, including the writes that a replaced primary is acknowledging.
     pub(crate) fn running_loss(&self) -> RunningLoss {
         let shards = self.system.shards();
         let is_stale = |shard: &usize| {
-            (self.flows.iter()).any(|flow| {
+            self.flows.iter().any(|flow| {
                 flow.shard == *shard && flow.is_stale && flow.writers.intersects(self.routed)
             })
         };
@@ -401,7 +409,9 @@ impl<'m, const W: usize> LagTracker<'m, W> {
         let system = self.system;
         let late = |flow: &Flow<W>| match flow.to - flow.synchronous {
             late if late.is_empty() => late,
-            late => (flow.from.iter())
+            late => flow
+                .from
+                .iter()
                 .fold(late, |late, source| late - system.flushed_to(source, state)),
         };
         let all_late = flows

@@ -155,8 +155,10 @@ impl<const W: usize> Units<W> {
 impl<const W: usize> Unit<W> {
     /// Nodes that are up but on which the process is neither running nor about to start.
     fn idle(&self, up: SetId, state: &State<W>) -> NodeSet<W> {
-        let active =
-            (self.coming.iter()).fold(state.set(self.present), |all, set| all | state.set(*set));
+        let active = self
+            .coming
+            .iter()
+            .fold(state.set(self.present), |all, set| all | state.set(*set));
         (self.nodes & state.set(up)) - active - state.set(self.resting)
     }
 }

@@ -167,7 +167,8 @@ impl<const W: usize> RuleFinder<W> {
         };
         let world = match purpose {
             Purpose::Timeline => {
-                (self.units).reasons_unless_restarted(&slice.units, state, &restarted)
+                self.units
+                    .reasons_unless_restarted(&slice.units, state, &restarted)
             }
             Purpose::Attribution => self.units.reasons(&slice.units, state),
         };

@@ -41,7 +41,10 @@ impl Controls {
         let mut residuals: Vec<f64> = values.iter().map(|value| value - mean).collect();
         for (unit, offset) in &self.basis {
             let slope = dot(&residuals, unit);
-            (residuals.iter_mut().zip(unit)).for_each(|(value, unit)| *value -= slope * unit);
+            residuals
+                .iter_mut()
+                .zip(unit)
+                .for_each(|(value, unit)| *value -= slope * unit);
             mean -= slope * offset;
         }
         (residuals, mean)

@@ -184,8 +184,10 @@ impl Part {
                 .map(|n| sign(replicate, *n))
                 .collect()
         });
-        let means =
-            (design.points.iter()).map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
+        let means = design
+            .points
+            .iter()
+            .map(|z| regression::mean(&fit.terms, &fit.coefficients, z));
         Part {
             scale,
             calibration: Calibration::of(means, &design.values),
@@ -198,7 +200,10 @@ impl Part {
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
         let mean = regression::mean(&self.terms, coefficients, scores);
-        let mean = (self.calibration.as_ref()).map_or(mean, |link| link.apply(mean));
+        let mean = self
+            .calibration
+            .as_ref()
+            .map_or(mean, |link| link.apply(mean));
         self.scale * mean
     }
 }
@@ -336,7 +341,9 @@ mod tests {
     fn noise_is_not_mistaken_for_a_response() {
         let mut random = rand_xoshiro::Xoshiro256PlusPlus::seed_from_u64(1);
         let surface = observed(30, false, |z| {
-            let count: f64 = (Poisson::new(10.0 * (0.6 * z[4]).exp()).unwrap()).sample(&mut random);
+            let count: f64 = Poisson::new(10.0 * (0.6 * z[4]).exp())
+                .unwrap()
+                .sample(&mut random);
             let lengths = (0..count as u64).map(|_| -> f64 { Exp1.sample(&mut random) });
             lengths.sum()
         });

@@ -70,5 +70,8 @@ pub(super) fn note<'a>(
     values: impl Iterator<Item = &'a str>,
 ) -> Option<Diagnostic> {
     let note = Diagnostic::note("record-planned-values").value("file", file);
-    (count > 0).then(|| (note.value("count", count)).value("values", read::examples(values)))
+    (count > 0).then(|| {
+        note.value("count", count)
+            .value("values", read::examples(values))
+    })
 }

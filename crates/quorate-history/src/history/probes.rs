@@ -52,9 +52,9 @@ impl ProbeLog {
     pub fn time(&self, option: &str, text: &str, options: &ReadOptions) -> Result<f64, Diagnostic> {
         let (first_s, numeric) = (self.span().0, number::any(text));
         let time_s = match &self.clock {
-            Clock::Elapsed(unit_s) => {
-                (numeric.map(|count| count * unit_s)).or_else(|| duration::seconds(text))
-            }
+            Clock::Elapsed(unit_s) => numeric
+                .map(|count| count * unit_s)
+                .or_else(|| duration::seconds(text)),
             Clock::TimeOfDay => time_of_day_s(text).map(|time_s| nearest_day(time_s, first_s)),
             Clock::Instant(_) if numeric.is_some() => {
                 numeric.and_then(|count| Some(count * options.numbers_in_unit(count, None)?.1))
@@ -69,7 +69,8 @@ impl ProbeLog {
         };
         time_s.ok_or_else(|| {
             let error = Diagnostic::error("probes-option-not-a-time").value("option", option);
-            (error.value("value", excerpt(text)))
+            error
+                .value("value", excerpt(text))
                 .value("file", &self.file)
                 .value("example", self.written(first_s))
         })

@@ -84,7 +84,11 @@ impl ReadOptions {
     pub fn set_period(&mut self, from: Option<&str>, to: Option<&str>) -> Result<(), Diagnostic> {
         self.from_s = from.map(|text| self.date("from", text)).transpose()?;
         self.to_s = to.map(|text| self.date("to", text)).transpose()?;
-        if (self.from_s.zip(self.to_s)).is_some_and(|(from_s, to_s)| from_s >= to_s) {
+        if self
+            .from_s
+            .zip(self.to_s)
+            .is_some_and(|(from_s, to_s)| from_s >= to_s)
+        {
             let error = Diagnostic::error("record-period-empty").value("from", from);
             return Err(error.value("to", to));
         }

@@ -50,7 +50,9 @@ fn matches(pattern: &str, text: &str) -> bool {
         .and_then(|rest| rest.strip_suffix(last));
     let mut parts = middle.split('*');
     inner.is_some_and(|inner| {
-        (parts.try_fold(inner, |rest, part| Some(rest.split_once(part)?.1))).is_some()
+        parts
+            .try_fold(inner, |rest, part| Some(rest.split_once(part)?.1))
+            .is_some()
     })
 }
 

@@ -59,7 +59,9 @@ pub(super) fn depths<const W: usize>(
             *writers = 1 << registry.set_info(SetId(set as u32)).owner.0;
         }
     }
-    let mut upstream: Vec<u128> = (automata.iter().enumerate())
+    let mut upstream: Vec<u128> = automata
+        .iter()
+        .enumerate()
         .map(|(index, automaton)| {
             let reads = automaton.reads().into_iter();
             reads.fold(1 << index, |all, set| all | writers[set.0 as usize])
@@ -169,7 +171,10 @@ impl<const W: usize> Blame<W> {
     pub fn missing(&self, state: &State<W>) -> Vec<SetId> {
         let mut signals = Vec::new();
         match self.culprit(state).map(|(part, _)| (part, &part.rule)) {
-            None => (self.parts.iter()).for_each(|part| part.test.signals(&mut signals)),
+            None => self
+                .parts
+                .iter()
+                .for_each(|part| part.test.signals(&mut signals)),
             Some((part, Rule::Whole(_))) => part.test.signals(&mut signals),
             Some((_, Rule::Meet(operands, needed))) => {
                 let (smallest, blamed) = narrow(operands, *needed, state);

@@ -211,7 +211,9 @@ impl<'a, const W: usize> Builder<'a, W> {
         let mut network = Network::new(&mut self.registry, &wired, connected, partition_sets);
         self.guests =
             (!scenario.vms.is_empty()).then(|| Guests::register(&scenario.vms, &mut self.registry));
-        let listed = (self.guests).map(|guests| network.carry(guests, &mut self.registry));
+        let listed = self
+            .guests
+            .map(|guests| network.carry(guests, &mut self.registry));
         self.add(network);
         if !scenario.components.is_empty() {
             self.claim_owner();

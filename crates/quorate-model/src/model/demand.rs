@@ -35,7 +35,9 @@ pub fn load<const W: usize>(
         };
         let cache = |serving: &Serving| {
             let cache = serving.cold.as_ref().and_then(|cold| cold.cache.as_ref());
-            (cache.map(|set| servers(&set.expression, &set.origin))).transpose()
+            cache
+                .map(|set| servers(&set.expression, &set.origin))
+                .transpose()
         };
         let behaviour = scenario.traffic.demands.get(&spec.name).unwrap_or(&plain);
         let placed = PlacedDemand {

@@ -38,6 +38,7 @@ impl LastWrites {
         state: &State<W>,
     ) -> impl Iterator<Item = Flow<W>> + use<W> {
         let (from, to) = (state.set(self.from) - running, state.set(self.to) & running);
-        (from.iter()).map(move |primary| Flow::of(primary, to, NodeSet::EMPTY))
+        from.iter()
+            .map(move |primary| Flow::of(primary, to, NodeSet::EMPTY))
     }
 }

@@ -61,7 +61,9 @@ impl Persistence {
         if params.flag("appendonly")? {
             return Ok(Persistence::AppendOnly { fsync });
         }
-        let intervals = (points.iter()).map(|[seconds, changes]| seconds.max(changes / rate));
+        let intervals = points
+            .iter()
+            .map(|[seconds, changes]| seconds.max(changes / rate));
         let shortest = intervals.reduce(f64::min);
         Ok(shortest.map_or(Persistence::None, |seconds| {
             let interval = Nanos::from_seconds(seconds.min(MAX_INTERVAL_S));

@@ -87,7 +87,8 @@ impl<const W: usize> Failovers<W> {
             });
         }
         let signal = registry.signal(name, nodes);
-        (self.services).push((signal, (first..self.pools.len()).collect()));
+        self.services
+            .push((signal, (first..self.pools.len()).collect()));
     }
 
     /// One draw decides for all pools, so that services which depend on the same nodes fail together.
@@ -176,7 +177,10 @@ impl<const W: usize> Automaton<W> for Failovers<W> {
     fn react(&self, step: &mut Step<'_, W>) {
         let healthy = step.value(&self.healthy);
         let lost = step.get(self.was_healthy) - healthy;
-        let lost = (self.planned.iter()).fold(lost, |lost, id| lost - step.get(*id));
+        let lost = self
+            .planned
+            .iter()
+            .fold(lost, |lost, id| lost - step.get(*id));
         if !lost.is_empty() {
             self.decide(lost, healthy, step);
         }

@@ -142,10 +142,10 @@ impl<const W: usize> Load<W> {
         let size = |node: usize| traffic.sizes.get(node).copied().unwrap_or(1.0);
         let workload = Workload {
             streams,
-            base: (base
+            base: base
                 .iter()
-                .map(|(set, work)| (number(set.clone(), true), *work)))
-            .collect(),
+                .map(|(set, work)| (number(set.clone(), true), *work))
+                .collect(),
             sizes: (0..registry.nodes()).map(size).collect(),
             settings: settings.clone(),
             peaks: traffic.simulated_peaks(),

@@ -327,8 +327,10 @@ impl<const W: usize> Maintenance<W> {
                     None => self.order[position..end].iter().copied().collect(),
                 };
             position = end;
-            let idle =
-                (self.occupied.as_ref()).map_or(NodeSet::EMPTY, |set| nodes - step.value(set));
+            let idle = self
+                .occupied
+                .as_ref()
+                .map_or(NodeSet::EMPTY, |set| nodes - step.value(set));
             if !idle.is_empty() {
                 self.install(idle, step);
                 nodes -= idle;
@@ -407,7 +409,9 @@ impl<const W: usize> Maintenance<W> {
     }
 
     fn stop(&self, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
-        let guests = (self.guests).map_or(NodeSet::EMPTY, |guests| guests.on(nodes, step));
+        let guests = self
+            .guests
+            .map_or(NodeSet::EMPTY, |guests| guests.on(nodes, step));
         step.put(
             self.own.at_work,
             step.get(self.own.at_work) | nodes | guests,

@@ -234,10 +234,10 @@ impl<const W: usize> Automaton<W> for Network<W> {
         let hosting = self.hosting.iter();
         let of_vms =
             hosting.flat_map(|hosting| hosting.guests.sets().chain([hosting.listed_at_random]));
-        (sides
+        sides
             .chain([self.connected, self.random_client_side])
-            .chain(of_vms))
-        .collect()
+            .chain(of_vms)
+            .collect()
     }
 
     fn writes(&self) -> Vec<SetId> {
@@ -258,7 +258,11 @@ impl<const W: usize> Automaton<W> for Network<W> {
     }
 
     fn react(&self, step: &mut Step<'_, W>) {
-        if !(self.hosting.as_ref()).is_some_and(|hosting| self.stays_whole(hosting, step)) {
+        if !self
+            .hosting
+            .as_ref()
+            .is_some_and(|hosting| self.stays_whole(hosting, step))
+        {
             self.update(step);
         }
     }

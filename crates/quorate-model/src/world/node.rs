@@ -85,7 +85,8 @@ impl<const W: usize> Nodes<W> {
         let boot = (!instant_boot).then(|| registry.timers_per_node("boot", TimerClass::Reaction));
         let streams = ["failure", "repair"].map(|purpose| registry.streams_per_node(purpose));
         let [life_streams, repair_streams] = streams;
-        let lives: Vec<Life> = (nodes.iter())
+        let lives: Vec<Life> = nodes
+            .iter()
             .map(|spec| registry.life(&spec.failure, spec.ages))
             .collect();
         let failure = lives.iter().map(|life| life.next);
@@ -465,7 +466,8 @@ impl<const W: usize> Automaton<W> for Nodes<W> {
             &self.boot_delay,
         ] {
             distinct.clear();
-            let marks: Vec<usize> = (delays.iter())
+            let marks: Vec<usize> = delays
+                .iter()
                 .map(|delay| registry.number_of_equal(*delay, &mut distinct))
                 .collect();
             alike.tell_apart_by(|node| marks[node.index()]);

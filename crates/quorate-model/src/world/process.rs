@@ -352,7 +352,8 @@ impl<const W: usize> Processes<W> {
             Some(booted) => step.remove_private(booted, node),
             None => step.mark(Mark::Return),
         }
-        if (unit.ready.as_ref()).is_none_or(|ready| step.value(ready).contains(node)) {
+        let ready = unit.ready.as_ref();
+        if ready.is_none_or(|ready| step.value(ready).contains(node)) {
             self.become_active(index, node, step);
         }
     }

@@ -85,7 +85,7 @@ pub struct StageRegime {
 impl Stream {
     /// How long a request outlasts an outage, in seconds; `None` if it fails at once.
     pub fn patience_s(&self) -> Option<f64> {
-        let patience_s = (self.clients.retry).patience_s(self.timeout_s.unwrap_or(0.0));
+        let patience_s = self.clients.retry.patience_s(self.timeout_s.unwrap_or(0.0));
         (self.timeout_s.is_some() || patience_s > 0.0).then_some(patience_s)
     }
 
@@ -140,7 +140,11 @@ impl Stage {
         let missing = match self.cache.map(|cache| members[cache].len()) {
             Some(0) => 1.0,
             Some(caches) => regime.cold.iter().map(share).sum::<f64>() / caches as f64,
-            None => (regime.cold.iter().find(|entry| entry.0 == node)).map_or(0.0, share),
+            None => regime
+                .cold
+                .iter()
+                .find(|entry| entry.0 == node)
+                .map_or(0.0, share),
         };
         1.0 + (cold.factor - 1.0) * missing
     }

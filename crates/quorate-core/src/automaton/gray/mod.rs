@@ -97,7 +97,8 @@ pub struct Subscriptions<const W: usize> {
 }
 
 pub fn union<const W: usize>(sets: &[SetId], step: &Step<'_, W>) -> NodeSet<W> {
-    (sets.iter()).fold(NodeSet::EMPTY, |all, set| all | step.get(*set))
+    sets.iter()
+        .fold(NodeSet::EMPTY, |all, set| all | step.get(*set))
 }
 
 impl<const W: usize> Gray<W> {
@@ -151,7 +152,10 @@ impl<const W: usize> Gray<W> {
 
     /// The nodes on which a synchronous write takes longer than `limit`, or never returns.
     pub fn disks_slower_than(&self, limit: Nanos, step: &Step<'_, W>) -> NodeSet<W> {
-        let slow = (self.slow_disks.iter()).filter(|(_, latency)| *latency > limit);
+        let slow = self
+            .slow_disks
+            .iter()
+            .filter(|(_, latency)| *latency > limit);
         slow.fold(self.disks_stalled(step), |all, (nodes, _)| {
             all | step.get(*nodes)
         })

@@ -115,7 +115,8 @@ fn power(base: f64, exponent: u32) -> f64 {
 /// that is then left.
 fn delivery_probability(loss: f64, rto: f64, limit: f64, rest: &dyn Fn(f64) -> f64) -> f64 {
     let times = (0..).zip(attempt_times(rto).map(|time| limit - time));
-    (times.take_while(|(_, left)| *left >= 0.0))
+    times
+        .take_while(|(_, left)| *left >= 0.0)
         .map(|(lost, left)| power(loss, lost) * (1.0 - loss) * rest(left))
         .sum()
 }

@@ -240,7 +240,9 @@ impl DesignFacts {
             crews: lists("crew"),
             coverages: tables("coverage"),
             maintenances: tables("maintenance"),
-            environment: (design.child("environment")).map_or(Json::Object(Map::new()), json),
+            environment: design
+                .child("environment")
+                .map_or(Json::Object(Map::new()), json),
             protocols,
             processes,
         }
@@ -268,7 +270,9 @@ fn mark_serving(processes: &mut [NamedTable], protocols: &[Instance], design: &I
 /// The single-node groups that are witnesses by their name or by a protocol's settings.
 fn witness_groups(servers: &[&NodeGroup], protocols: &[Instance]) -> Vec<String> {
     let mut named = Vec::new();
-    (protocols.iter()).for_each(|protocol| witnesses_in("", &protocol.settings, &mut named));
+    protocols
+        .iter()
+        .for_each(|protocol| witnesses_in("", &protocol.settings, &mut named));
     let only_votes = |group: &&&NodeGroup| {
         let is_named = |name: &String| named.contains(&name.as_str());
         let names = group.nodes.iter().chain([&group.name]);
@@ -321,9 +325,9 @@ fn data_set(name: &str, item: &Item, files: &dyn Files) -> (DataSet, Vec<Backup>
 fn witnesses_in<'a>(key: &str, settings: &'a Json, names: &mut Vec<&'a str>) {
     match settings {
         Json::String(text) => names.extend(zones::witnesses_in(key, text)),
-        Json::Object(table) => {
-            (table.iter()).for_each(|(key, value)| witnesses_in(key, value, names))
-        }
+        Json::Object(table) => table
+            .iter()
+            .for_each(|(key, value)| witnesses_in(key, value, names)),
         _ => {}
     }
 }

@@ -205,7 +205,7 @@ impl<'t> Term<'t> {
             return Some(scaled);
         }
         let value = match setting.count() {
-            Some(count) if count > 0 => ((count as f64 * factor).ceil()).to_string(),
+            Some(count) if count > 0 => (count as f64 * factor).ceil().to_string(),
             _ if !setting.is_continuous() => self.if_unset?.to_owned(),
             _ if self.grows => setting.written(1.0 / factor)?,
             _ => match units::duration_s(&setting.value).map(|seconds| seconds * factor) {
@@ -245,7 +245,8 @@ impl Scope<'_> {
     /// Scales all terms of an entry alike. None if the first one has no value.
     fn scaled_together(&self, entry: &str, factors: &[f64], days: f64) -> Option<Tuning> {
         let terms: Vec<Term<'_>> = entry.split_whitespace().map(Term::parse).collect();
-        let main = (self.find(terms.first()?))
+        let main = self
+            .find(terms.first()?)
             .find(|setting| setting.is_continuous() || setting.count().is_some())?;
         let mut attempts: Vec<Overrides> = Vec::new();
         for factor in factors {

@@ -352,7 +352,9 @@ fn check_designs(statement: &Statement, item: &Item, designs: &[DesignSpec]) -> 
 impl Case {
     /// Where a part of the statement is written.
     pub fn place(&self, span: &Range<usize>) -> Origin {
-        let from = (self.origin.written())
+        let from = self
+            .origin
+            .written()
             .find(&self.text)
             .map_or(0, |quotes| quotes + span.start);
         let start = self.origin.span.start + from;

@@ -45,8 +45,10 @@ impl GrayFailures {
 
     /// The random faults whose rate is above zero.
     pub fn occurring(&self) -> impl Iterator<Item = (&GrayFault, &Arrival)> {
-        let random =
-            (self.faults.iter()).filter_map(|fault| Some((fault, fault.arrival.as_ref()?)));
+        let random = self
+            .faults
+            .iter()
+            .filter_map(|fault| Some((fault, fault.arrival.as_ref()?)));
         random.filter(|(_, arrival)| !arrival.every.is_never())
     }
 

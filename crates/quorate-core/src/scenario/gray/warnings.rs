@@ -48,7 +48,7 @@ impl Scenario {
 
 fn concerns(fault: &GrayFault, spec: &ProtocolSpec) -> bool {
     match fault.effect.process() {
-        Some(process) => (spec.parameters.iter()).any(|(path, _)| {
+        Some(process) => spec.parameters.iter().any(|(path, _)| {
             let text = spec.parameters.text_if_any(path).unwrap_or_default();
             let mut words = text.split(|c: char| !c.is_alphanumeric() && !"_-".contains(c));
             match fault.effect.kind() {
@@ -69,9 +69,14 @@ pub fn unmodelled<'s>(fault: &GrayFault, scenario: &'s Scenario) -> Vec<&'s str>
         return Vec::new();
     };
     let has_rule = |spec: &ProtocolSpec| {
-        (spec.parameters.basis()).is_some_and(|basis| basis.gray.contains(&kind))
+        spec.parameters
+            .basis()
+            .is_some_and(|basis| basis.gray.contains(&kind))
     };
-    let concerned = (scenario.protocols.iter()).filter(|spec| concerns(fault, spec));
+    let concerned = scenario
+        .protocols
+        .iter()
+        .filter(|spec| concerns(fault, spec));
     let lacking = concerned.filter(|spec| !has_rule(spec));
     lacking.map(|spec| spec.name.as_str()).collect()
 }

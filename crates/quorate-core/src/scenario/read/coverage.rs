@@ -20,8 +20,9 @@ pub fn coverages(
 ) -> Result<Vec<CoverageSpec>> {
     let mut specs = Vec::new();
     let environment = reader.item(environment::KEY);
-    let default =
-        (profile.top("coverage")).or(environment.and_then(|env| env.at("failover.works")));
+    let default = profile
+        .top("coverage")
+        .or(environment.and_then(|env| env.at("failover.works")));
     for (name, origin, item) in named_tables(reader, "coverage")? {
         names.claim(name, origin, "a coverage")?;
         let table = Reader::new(item, "a coverage")?;

@@ -83,7 +83,10 @@ fn data_set(name: &str, table: &Reader<'_>, scenario: &Scenario) -> Result<DataS
     let (of_failures, repair_s) = match storage {
         Some(spec) => (destroyed / spec.failure.mean(), spec.repair.mean()),
         None => {
-            let repairs = (data.nodes.iter()).map(|node| scenario.nodes[*node].repair.mean());
+            let repairs = data
+                .nodes
+                .iter()
+                .map(|node| scenario.nodes[*node].repair.mean());
             let rate = data.rate_of_node_failures(scenario, rebuild_s);
             (rate, repairs.fold(f64::INFINITY, f64::min))
         }
@@ -109,7 +112,9 @@ fn data_set(name: &str, table: &Reader<'_>, scenario: &Scenario) -> Result<DataS
 
 /// A storage system on the same nodes says how many copies there are.
 fn copies(table: &Reader<'_>, nodes: usize, pool: Option<&Pool<'_>>) -> Result<usize> {
-    let stated = (table.integer_if_any("copies", 1, nodes as i64)?).map(|count| count as usize);
+    let stated = table
+        .integer_if_any("copies", 1, nodes as i64)?
+        .map(|count| count as usize);
     let Some(pool) = pool else {
         return Ok(stated.unwrap_or(nodes));
     };
@@ -209,7 +214,9 @@ fn backups(
         backup.finish()?;
     }
     backups.order_by(|a, b| {
-        (a.every_s.total_cmp(&b.every_s)).then(a.restore_s.total_cmp(&b.restore_s))
+        a.every_s
+            .total_cmp(&b.every_s)
+            .then(a.restore_s.total_cmp(&b.restore_s))
     });
     Ok(backups)
 }
@@ -233,7 +240,9 @@ fn site_losses(data: &DataSet, rate_per_s: f64, scenario: &Scenario) -> Vec<Haza
     let hazard = |site: Group| {
         let is_inside = |nodes: &[usize]| nodes.iter().all(|node| site.members.contains(node));
         let restore = is_inside(holders).then(|| {
-            let surviving = (data.backups.iter())
+            let surviving = data
+                .backups
+                .iter()
                 .filter(|backup| backup.near.is_empty() || !is_inside(&backup.near));
             // Servers that stand beside the first backup can take over at once.
             let has_servers = surviving

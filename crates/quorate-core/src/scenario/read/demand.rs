@@ -122,13 +122,18 @@ fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) ->
     let weights = [("size", true), ("equal", false)];
     let mut serving = Serving {
         name: name.to_owned(),
-        calls: (table.item("calls")).map_or(Ok(1.0), |item| factor(item, 1e-6..=1000.0))?,
-        workers: (table.integer_if_any("workers", 1, MAX_CORES)?).map(|count| count as f64),
+        calls: table
+            .item("calls")
+            .map_or(Ok(1.0), |item| factor(item, 1e-6..=1000.0))?,
+        workers: table
+            .integer_if_any("workers", 1, MAX_CORES)?
+            .map(|count| count as f64),
         time: ServiceTime::read(table)?,
         writes: table.share_if_any("writes")?.unwrap_or(0.0),
         is_weighted: table.word_if_any("weights", &weights)?.unwrap_or(true),
         cold: table.item("cold").map(overload::cold).transpose()?,
-        autoscale: (table.item("autoscale"))
+        autoscale: table
+            .item("autoscale")
             .map(|item| overload::autoscale(item, load))
             .transpose()?,
     };
@@ -145,7 +150,10 @@ fn tier(table: &Reader<'_>, name: &str, rate_per_s: f64, load: &LoadSettings) ->
     Ok(RawTier {
         on: table.item("on").map(located_set).transpose()?,
         work,
-        each: (table.item("each").map(|item| each(item, calls_per_s))).transpose()?,
+        each: table
+            .item("each")
+            .map(|item| each(item, calls_per_s))
+            .transpose()?,
         places: queue_limit(table)?,
         serving,
     })

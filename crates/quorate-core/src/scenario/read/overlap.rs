@@ -97,7 +97,9 @@ impl Overlaps {
         let mut warnings = Vec::from_iter(silent.into_iter().map(|(sections, tables)| {
             let sections = sections.iter().map(|key| format!("{ENVIRONMENT}.{key}"));
             let warning = Diagnostic::warning("design-replaces-environment");
-            (warning.value("tables", tables)).value("sections", Vec::from_iter(sections))
+            warning
+                .value("tables", tables)
+                .value("sections", Vec::from_iter(sections))
         }));
         let unused =
             local().filter(|table| table.stated == Some(true) && table.replaced.is_empty());

@@ -40,7 +40,10 @@ pub(super) fn clients(
             }
             other => other.map(utilisation).transpose()?,
         },
-        operator: (table.item("operator").map(|item| operator(item, load))).transpose()?,
+        operator: table
+            .item("operator")
+            .map(|item| operator(item, load))
+            .transpose()?,
     })
 }
 
@@ -80,11 +83,15 @@ fn retry(item: &Item) -> Result<Retry> {
     let default = Retry::default();
     let retry = Retry {
         attempts: reader::integer(table.required("attempts")?, 1, MAX_ATTEMPTS)? as u32,
-        backoff_s: (table.item("backoff")).map_or(Ok(default.backoff_s), reader::duration_s)?,
-        multiplier: (table.item("multiplier"))
+        backoff_s: table
+            .item("backoff")
+            .map_or(Ok(default.backoff_s), reader::duration_s)?,
+        multiplier: table
+            .item("multiplier")
             .map_or(Ok(default.multiplier), |item| factor(item, 1.0..=100.0))?,
         jitter: table.item("jitter").map_or(Ok(default.jitter), jitter)?,
-        budget: (table.item("budget"))
+        budget: table
+            .item("budget")
             .map_or(Ok(default.budget), |item| factor(item, 0.0..=100.0))?,
     };
     table.finish()?;

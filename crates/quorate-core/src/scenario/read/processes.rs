@@ -106,7 +106,8 @@ fn process(
             Some(item) => time_limit(item)?,
             None => default_timeout(&start, table.item("ready").is_some()),
         },
-        origin: (table.item("start"))
+        origin: table
+            .item("start")
             .map_or_else(|| table.origin().clone(), |item| item.origin.clone()),
         start,
         stop,

@@ -192,11 +192,13 @@ fn service(
 ) -> Result<ServiceSpec> {
     let table = Reader::new(item, "a service")?;
     let path = table.item(path::KEY);
-    let path = (path.map(|steps| Conditions::read(name, steps, protocols))).transpose()?;
-    let needs = (table
+    let path = path
+        .map(|steps| Conditions::read(name, steps, protocols))
+        .transpose()?;
+    let needs = table
         .item("needs")
-        .map(|item| changing_condition(item, resolver)))
-    .transpose()?;
+        .map(|item| changing_condition(item, resolver))
+        .transpose()?;
     let with_needs = |mut parts: Vec<Condition>| {
         parts.extend(needs.clone());
         single_or(parts, Condition::And)
@@ -236,7 +238,9 @@ fn service(
     if let Some((demand, path)) = demand.as_mut().zip(path) {
         demand.on.get_or_insert_with(|| path.servers());
     }
-    (traffic.demands).extend(behaviour.map(|demand| (name.to_owned(), demand)));
+    traffic
+        .demands
+        .extend(behaviour.map(|demand| (name.to_owned(), demand)));
     let service = ServiceSpec {
         name: name.to_owned(),
         up: with_needs(up),

@@ -121,7 +121,9 @@ impl Setting {
 
     /// Like [`Self::written`] for a value with ranges, which are scaled and keep their draws.
     pub(crate) fn scaled_ranges(&self, factor: f64) -> Option<String> {
-        (self.uncertain.as_ref()).map(|item| ranges::scaled(item, factor))
+        self.uncertain
+            .as_ref()
+            .map(|item| ranges::scaled(item, factor))
     }
 
     /// Its value, if that may be a probability above a half.
@@ -269,7 +271,9 @@ pub fn settings(
     } = merged(name, text, context)?;
     if let Some(Value::Table(sections)) = item.at_mut(environment::KEY).map(|env| &mut env.value) {
         let applied = &scenario.environment.applied;
-        (sections.entries).retain(|entry| applied.contains(&entry.key.as_str()));
+        sections
+            .entries
+            .retain(|entry| applied.contains(&entry.key.as_str()));
     }
     let reader = Reader::new(&item, "a scenario")?;
     let (mut collected, files) = (Settings::default(), context.files);

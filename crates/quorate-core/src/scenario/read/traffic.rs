@@ -147,5 +147,7 @@ pub(super) fn week(item: &Item, day: &[f64]) -> Result<Vec<f64>> {
 
 /// The `size` of the nodes of a `[[node]]` table.
 pub(super) fn size(table: &Reader<'_>) -> Result<f64> {
-    (table.item("size")).map_or(Ok(1.0), |item| factor(item, 0.001..=1000.0))
+    table
+        .item("size")
+        .map_or(Ok(1.0), |item| factor(item, 0.001..=1000.0))
 }

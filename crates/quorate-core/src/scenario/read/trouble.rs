@@ -53,10 +53,11 @@ impl SharedFaults {
             self.prices.extend(price(&table, &name)?);
             match reader::word(table.required("kind")?, &KINDS)? {
                 Some(kind) => {
-                    (self.components).push(component(&table, name, kind, resolver, context)?);
+                    self.components
+                        .push(component(&table, name, kind, resolver, context)?);
                     table.flag_if_any(REPLACES)?;
                 }
-                None => (self.storage).push(storage(&table, name, context)?),
+                None => self.storage.push(storage(&table, name, context)?),
             }
             table.finish()?;
         }

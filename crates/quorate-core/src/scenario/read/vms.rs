@@ -258,7 +258,10 @@ fn manager(item: &Item, hosts: &[usize], scenario: &Scenario) -> Result<(Restart
     let has_value = |(path, value): (&String, &toml::Value)| {
         protocol.parameters.item(path).toml() == value.to_string()
     };
-    let migrates = (rules.migrates.as_ref()).is_some_and(|all| all.iter().all(has_value));
+    let migrates = rules
+        .migrates
+        .as_ref()
+        .is_some_and(|all| all.iter().all(has_value));
     Ok((Restart::Manager(name.to_owned()), migrates))
 }
 
@@ -269,7 +272,8 @@ fn storage_of(item: &Item, scenario: &Scenario) -> Result<LocatedSet> {
     let dependency = scenario.dependencies.iter().find(|spec| spec.name == name);
     let system = scenario.protocols.iter().find(|spec| spec.name == name);
     let of_system = system.and_then(|spec| operations::of(&spec.kind).storage.as_ref());
-    let signal = (dependency.map(|spec| spec.signal()))
+    let signal = dependency
+        .map(|spec| spec.signal())
         .or_else(|| of_system.map(|signal| format!("{name}.{signal}")));
     if let Some(text) = signal {
         let span = 0..name.len();
@@ -299,7 +303,7 @@ fn unused_keys(tables: &[Item], groups: &[Group], vms: &Vms) -> Vec<Diagnostic> 
                 .hosts
                 .iter()
                 .any(|host| limits(guests, *host, resource)),
-            None => (vms.groups.iter()).any(|vm| {
+            None => vms.groups.iter().any(|vm| {
                 let mut hosts = vm.hosts.iter().filter(|host| group.members.contains(host));
                 hosts.any(|host| limits(vm, *host, resource))
             }),

@@ -123,7 +123,8 @@ pub(super) fn adapt(
     let is_stated = |mention: &Mention| {
         stated(&mention.path) || mention.members.iter().any(|member| *member >= from)
     };
-    let stated_domains: Vec<Role> = (mentions.iter())
+    let stated_domains: Vec<Role> = mentions
+        .iter()
         .filter(|mention| is_stated(mention) && matches!(mention.role, Role::Domain(_)))
         .map(|mention| mention.role.clone())
         .collect();

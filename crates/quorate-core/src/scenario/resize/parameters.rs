@@ -19,7 +19,9 @@ pub(in crate::scenario) fn members(scenario: &Item, part: &Item) -> Vec<String> 
         }
     };
     match part.child("on").map(reader::texts) {
-        Some(names) => (names.unwrap_or_default().iter())
+        Some(names) => names
+            .unwrap_or_default()
+            .iter()
             .flat_map(|(name, _)| expand(name))
             .collect(),
         None => tables

@@ -114,7 +114,8 @@ impl Rewriter<'_> {
     /// as the order of a rolling update may, they precede the first.
     fn names<'n>(&self, names: impl Iterator<Item = &'n str>) -> Vec<String> {
         let members = &self.mention.members;
-        let mut added: Vec<usize> = (members.iter())
+        let mut added: Vec<usize> = members
+            .iter()
             .flat_map(|member| self.copies(*member).into_iter().skip(1))
             .collect();
         added.order();
@@ -141,7 +142,9 @@ impl Rewriter<'_> {
         let first = words(text).find(|span| self.resize.index(&text[span.clone()]).is_some());
         let inside = first.map_or(0, |span| span.start);
         let start = text[..inside].rfind('{').map_or(0, |brace| brace + 1);
-        let end = (text[inside..].find('}')).map_or(text.len(), |brace| inside + brace);
+        let end = text[inside..]
+            .find('}')
+            .map_or(text.len(), |brace| inside + brace);
         let names = self.names(text[start..end].split(',').map(str::trim));
         if names.is_empty() {
             return Err(self.removed(self.mention.members[0]));

@@ -148,7 +148,7 @@ fn measured(item: &Item) -> Result<(f64, Shape)> {
     let times = match (percentiles(&table)?.as_slice(), mean.zip(mean_s)) {
         (all @ [_, _, ..], None) => Percentiles(all).lognormal(),
         (all @ [_, _, ..], Some((mean, mean_s))) => {
-            (Percentiles(all).with_mean(mean_s)).map_err(|possible| {
+            Percentiles(all).with_mean(mean_s).map_err(|possible| {
                 let [min, max] = possible.map(|seconds| 1e3 * seconds);
                 let label = format!("they allow {min:.3} ms to {max:.3} ms");
                 mean.error("the mean does not fit the percentiles", label)

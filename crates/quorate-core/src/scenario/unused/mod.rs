@@ -182,7 +182,8 @@ fn parameters(protocol: &ProtocolSpec, read: &BTreeSet<&str>) -> Vec<Diagnostic>
             .parameters
             .iter()
             .filter(|(_, param)| param.overridden);
-        let paths: Vec<&str> = (stated.map(|(path, _)| path))
+        let paths: Vec<&str> = stated
+            .map(|(path, _)| path)
             .filter(|path| covers(rule, path) && !reported.contains(path))
             .collect();
         if paths.is_empty() {
@@ -265,7 +266,10 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
         };
         Some(warning.value("group", &group.name))
     };
-    let physical = (scenario.groups.iter()).filter(|group| !scenario.vms.has_group(&group.name));
+    let physical = scenario
+        .groups
+        .iter()
+        .filter(|group| !scenario.vms.has_group(&group.name));
     physical
         .filter_map(of_group)
         .chain(vms_in_other_sites(scenario))
@@ -273,7 +277,10 @@ fn outside_of_sites(scenario: &Scenario) -> Vec<Diagnostic> {
 }
 
 fn vms_in_other_sites(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
-    let sites = (scenario.components.iter()).filter(|part| part.kind == ComponentKind::Site);
+    let sites = scenario
+        .components
+        .iter()
+        .filter(|part| part.kind == ComponentKind::Site);
     sites.filter_map(|site| {
         let is_apart = |vm: &&usize| {
             **vm >= scenario.machines() && !site.nodes.contains(&scenario.vms.homes[**vm])

@@ -135,8 +135,10 @@ fn servers(scenario: &Scenario, on: Option<&Item>) -> Option<usize> {
     let mut nodes = Vec::from_iter(0..scenario.nodes.len());
     for word in words(text).map(|span| &text[span]) {
         let group = scenario.groups.iter().find(|group| group.name == word);
-        let process =
-            (scenario.processes.iter()).find(|spec| word.strip_prefix("proc.") == Some(&spec.name));
+        let process = scenario
+            .processes
+            .iter()
+            .find(|spec| word.strip_prefix("proc.") == Some(&spec.name));
         match group
             .map(|group| &group.members)
             .or(process.map(|spec| &spec.nodes))

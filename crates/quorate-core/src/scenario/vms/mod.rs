@@ -137,7 +137,10 @@ impl Vms {
             let needed = self.groups.iter().map(of_group).sum::<u64>() as f64;
             let hosts = (0..self.capacity.len()).filter(|node| self.is_host(*node));
             let offered = hosts.map(|host| self.capacity[host].amounts()[resource]);
-            let largest = (offered.clone().max()).filter(|max| *max != Resources::UNLIMITED)?;
+            let largest = offered
+                .clone()
+                .max()
+                .filter(|max| *max != Resources::UNLIMITED)?;
             let all = offered.sum::<u64>();
             (needed > 0.0 && all > largest)
                 .then(|| [all, all - largest].map(|of| needed / of as f64))

@@ -135,7 +135,9 @@ pub fn cuts<const W: usize>(
     };
     let events = search.events;
     Ok(Cuts {
-        cuts: (search.cut_sets.iter())
+        cuts: search
+            .cut_sets
+            .iter()
             .map(|set| set.iter().map(|number| events[*number]).collect())
             .collect(),
         complete_to,
@@ -159,7 +161,7 @@ impl<const W: usize> Search<'_, '_, W> {
             }
         }
         self.events
-            .sort_by(|a, b| (a.mean_s.total_cmp(&b.mean_s)).then(a.timer.cmp(&b.timer)));
+            .sort_by(|a, b| a.mean_s.total_cmp(&b.mean_s).then(a.timer.cmp(&b.timer)));
         Ok(quiescent
             .into_iter()
             .map(|state| self.store(state))
@@ -168,7 +170,9 @@ impl<const W: usize> Search<'_, '_, W> {
 
     fn events_in(&self, situation: &TimedState<W>) -> Vec<Event> {
         let registry = self.generator.model().registry();
-        (situation.pending.iter())
+        situation
+            .pending
+            .iter()
             .filter(|pending| registry.is_random(pending.timer))
             .filter(|pending| pending.pace() > 0.0)
             .filter_map(|pending| Some((pending.timer, self.mean_of(pending.wait)?)))
@@ -285,7 +289,9 @@ impl<const W: usize> Search<'_, '_, W> {
     fn fire(&mut self, index: usize, event: usize) -> Result<Vec<TimedState<W>>, Overflow> {
         let from = &self.states[index];
         let Event { timer, mean_s } = self.events[event];
-        let possible = (from.pending.iter())
+        let possible = from
+            .pending
+            .iter()
             .any(|pending| pending.timer == timer && self.mean_of(pending.wait) == Some(mean_s));
         if !possible {
             return Ok(Vec::new());
@@ -321,7 +327,8 @@ impl<const W: usize> Search<'_, '_, W> {
                     let capacity = MAX_ALTERNATIVES.saturating_sub(open.len() + quiescent.len());
                     let skip = next.len().saturating_sub(capacity.max(1));
                     open.extend(
-                        (next.into_iter().skip(skip))
+                        next.into_iter()
+                            .skip(skip)
                             .map(|next| (next.situation, passed + left, clocks + 1)),
                     );
                 }

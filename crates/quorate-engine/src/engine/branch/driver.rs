@@ -537,7 +537,8 @@ impl<'m, const W: usize> SuccessorGenerator<'m, W> {
         let Fit {
             phases, goes_as, ..
         } = self.waiting.fit(fit);
-        (phases.initial)
+        phases
+            .initial
             .iter()
             .map(|(probability, stage)| {
                 let mut situation = from.clone();

@@ -135,7 +135,9 @@ impl<const W: usize> Symmetry<W> {
         for (length, slots) in &self.alike.queues {
             for index in 0..situation.state.counter(*length) as usize {
                 let node = situation.state.counter(slots.nth(index)) as usize;
-                (situation.state).replace_counter(slots.nth(index), u64::from(renamed[node].0));
+                situation
+                    .state
+                    .replace_counter(slots.nth(index), u64::from(renamed[node].0));
             }
         }
         for pending in &mut situation.pending {

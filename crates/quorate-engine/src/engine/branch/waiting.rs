@@ -236,7 +236,8 @@ impl Waiting {
                 .map(|i| (i as f64 + 0.5) / self.points as f64)
                 .collect()
         };
-        (shares.into_iter())
+        shares
+            .into_iter()
             .map(|u| Nanos::from_seconds(distribution.quantile(u)))
             .collect()
     }

@@ -180,7 +180,9 @@ impl<const W: usize> Sources<W> {
                 continue;
             }
             let class: NodeSet<W> = class.into_iter().collect();
-            let peers = (class.iter()).fold(class, |all, node| all | sources.peers[node.index()]);
+            let peers = class
+                .iter()
+                .fold(class, |all, node| all | sources.peers[node.index()]);
             for entry in &mut sources.timers {
                 if let Some(node) = entry.node.filter(|node| class.contains(*node)) {
                     entry.source = any_node;

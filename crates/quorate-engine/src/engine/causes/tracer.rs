@@ -66,9 +66,12 @@ impl Sums {
         let mut times = CauseTimes::default();
         for (root, mut table) in self.tables.drain(..) {
             for (row, sum) in table.iter_mut().enumerate().filter(|(_, sum)| **sum > 0.0) {
-                let mechanism =
-                    (rows.get(row)).map_or(Mechanism::Unknown, |timer| Mechanism::Timer(*timer));
-                (times.0).push(((root, mechanism), std::mem::take(sum) * 1e-9));
+                let mechanism = rows
+                    .get(row)
+                    .map_or(Mechanism::Unknown, |timer| Mechanism::Timer(*timer));
+                times
+                    .0
+                    .push(((root, mechanism), std::mem::take(sum) * 1e-9));
             }
             self.spare.push(table);
         }
@@ -314,7 +317,10 @@ impl<'m, const W: usize> Tracer<'m, W> {
         let mut walked = None;
         for service in bits(self.down & !down) {
             let open = &self.open[service];
-            let key = (open.accidents.is_empty()).then_some((open.first, open.began));
+            let key = open
+                .accidents
+                .is_empty()
+                .then_some((open.first, open.began));
             if key.is_none() || key != walked {
                 let stalled_on = |event: &LogEntry| {
                     event.accident?;

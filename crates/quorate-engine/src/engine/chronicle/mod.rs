@@ -68,7 +68,9 @@ impl<'m, const W: usize> Ongoing<'m, W> {
     }
 
     fn nodes(&self) -> NodeSet<W> {
-        (self.sides.iter()).fold(NodeSet::EMPTY, |all, side| all | *side)
+        self.sides
+            .iter()
+            .fold(NodeSet::EMPTY, |all, side| all | *side)
     }
 }
 
@@ -295,11 +297,15 @@ impl<'m, const W: usize> Chronicle<'m, W> {
             }
         }
         let is_replicated = |split: &&Ongoing<'m, W>| {
-            (self.writes.iter()).any(|history| history.automaton == split.automaton)
+            self.writes
+                .iter()
+                .any(|history| history.automaton == split.automaton)
         };
         let primaries = Vec::from_iter(splits.iter().filter(is_replicated).map(Ongoing::nodes));
         for (automaton, narrator) in &self.narrators {
-            let remark = (primaries.iter()).find_map(|nodes| narrator.routing(*nodes, state));
+            let remark = primaries
+                .iter()
+                .find_map(|nodes| narrator.routing(*nodes, state));
             splits.extend(
                 remark.map(|remark| Ongoing::of(*automaton, IncidentKind::Routing, remark)),
             );

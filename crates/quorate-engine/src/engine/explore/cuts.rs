@@ -216,7 +216,8 @@ impl<'e, 'm, const W: usize> SequenceSearch<'e, 'm, W> {
             return Ok(None);
         }
         self.cuts.tries += 1;
-        let acts: Vec<Act<W>> = (stages[stages.len() - 1].iter())
+        let acts: Vec<Act<W>> = stages[stages.len() - 1]
+            .iter()
             .map(|number| self.cuts.faults[*number])
             .map(|fault| Act::Happen(fault.timer, fault.wait))
             .collect();

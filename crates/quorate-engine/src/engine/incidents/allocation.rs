@@ -104,7 +104,9 @@ impl Allocation {
 
     fn at_least_one(mut self) -> Allocation {
         let counts = self.counts.values_mut();
-        (counts.chain([&mut self.default_count])).for_each(|count| *count = count.max(1.0));
+        counts
+            .chain([&mut self.default_count])
+            .for_each(|count| *count = count.max(1.0));
         self
     }
 
@@ -316,8 +318,11 @@ impl<'a> Pilot<'a> {
         let long_moment = runs.second_moment(|totals| totals.unseen.squares);
         let unseen = unseen_share * long_moment;
         let (mut total, mut total_unseen, mut loss_variance) = (0.0, 0.0, 0.0);
-        for (index, scale) in
-            (scales.failed_s.iter().enumerate()).filter(|(_, scale)| **scale > 0.0)
+        for (index, scale) in scales
+            .failed_s
+            .iter()
+            .enumerate()
+            .filter(|(_, scale)| **scale > 0.0)
         {
             let seen = runs.variance_of_measure(index, long_moment);
             total += seen / (scale * scale);

@@ -115,7 +115,10 @@ impl Sampling {
 
     fn choose_plainly(&mut self, stream: StreamId, weights: &[f64]) -> usize {
         let chosen = self.streams.choose(stream, weights);
-        if (self.unlikely_branch(stream, weights)).is_some_and(|(index, _)| index == chosen) {
+        if self
+            .unlikely_branch(stream, weights)
+            .is_some_and(|(index, _)| index == chosen)
+        {
             self.unlikely.get_or_insert(stream);
         }
         chosen

@@ -110,7 +110,9 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             let slot = slots.start + pick(&self.hazards, point.decide(Decision::Timer));
             timers.force(background, slot, period, point.decide(Decision::Time));
         }
-        self.began = (trajectory.next_event(self.end)).map_or(self.end, |(time, _)| time);
+        self.began = trajectory
+            .next_event(self.end)
+            .map_or(self.end, |(time, _)| time);
         if let Some(requests) = &mut trajectory.requests {
             requests.start_incident(self.began);
         }
@@ -121,7 +123,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         }
         let trackers = trajectory.current.ledgers.iter();
         self.losses.clear();
-        (self.losses).extend(trackers.map(|tracker| Losses::until(tracker, Nanos::ZERO)));
+        self.losses
+            .extend(trackers.map(|tracker| Losses::until(tracker, Nanos::ZERO)));
     }
 
     /// Simulates the incident with these deviations, each with the random numbers that follow it.
@@ -167,7 +170,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             }
         };
         self.hazards.clear();
-        (self.hazards).extend((0..background.random.len()).map(hazard));
+        self.hazards
+            .extend((0..background.random.len()).map(hazard));
         // Rare sources tend to do more harm, so each is chosen by the square root of its rate.
         self.weights.clear();
         let is_same = |a: &RandomTimer, b: &RandomTimer| a.source == b.source;
@@ -179,7 +183,8 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             } else {
                 1.0
             };
-            (self.weights).extend(hazards.iter().map(|hazard| preference * hazard / root));
+            self.weights
+                .extend(hazards.iter().map(|hazard| preference * hazard / root));
         }
         let total: f64 = self.weights.iter().sum();
         if total <= 0.0 {
@@ -198,7 +203,9 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             *weight += natural * (total * slot_hazard / hazard - *weight);
         }
         let slot = pick(&self.weights, point.decide(Decision::Timer));
-        (current.timers).force(background, slot, period, point.decide(Decision::Time));
+        current
+            .timers
+            .force(background, slot, period, point.decide(Decision::Time));
         self.hazards[slot] * total / self.weights[slot] / period.seconds()
     }
 
@@ -258,11 +265,14 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         let mut touched =
             (step.measures | step.blames & observation.down) & self.trajectory.measured;
         if let Some(served) = self.trajectory.served().filter(|_| touched != 0) {
-            let changed = (self.readings).changed_snapshot(model, &current.state, served);
+            let changed = self
+                .readings
+                .changed_snapshot(model, &current.state, served);
             touched &= changed.map_or(0, |snapshot| observation.differing(&snapshot.services));
         }
         if touched != 0 {
-            (self.measures).update(observation, (model, &current.state), time, touched, 1.0);
+            self.measures
+                .update(observation, (model, &current.state), time, touched, 1.0);
             if let Some(tracer) = &mut self.tracer {
                 tracer.follow(observation.down, time, 1.0);
             }

@@ -120,7 +120,8 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         if !trajectory.is_healthy() {
             return Ok(false);
         }
-        (self.starts).collect(trajectory, &self.sources, self.end, seed)?;
+        self.starts
+            .collect(trajectory, &self.sources, self.end, seed)?;
         Ok(self.starts.healthy.seconds() >= MIN_HEALTHY * self.end.seconds())
     }
 
@@ -231,7 +232,8 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             }
         }
         let model = self.simulator.trajectory.model;
-        let branches = (branches.into_values())
+        let branches = branches
+            .into_values()
             .map(|(stream, opportunities)| (Course::branch(model, stream), opportunities));
         let faults = (!faults.is_empty()).then(|| (Course::SecondFault, faults.into_all()));
         Ok((sums, branches.chain(faults).collect()))

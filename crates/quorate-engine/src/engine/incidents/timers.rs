@@ -102,13 +102,15 @@ impl Timers {
     /// Whether a timer is a random fault: a running time to failure with a hazard function.
     #[inline]
     pub fn is_fault(&self, background: &Background, timer: Timer) -> bool {
-        (background.slot(timer)).is_some_and(|slot| self.lifetimes[slot].is_some())
+        background
+            .slot(timer)
+            .is_some_and(|slot| self.lifetimes[slot].is_some())
     }
 
     /// Whether a timer is a fault of the kind that is forced during an incident.
     #[inline]
     pub fn is_further_fault(&self, background: &Background, timer: Timer) -> bool {
-        (background.slot(timer)).is_some_and(|slot| {
+        background.slot(timer).is_some_and(|slot| {
             self.lifetimes[slot].is_some() && !background.random[slot].is_routine()
         })
     }

@@ -96,7 +96,8 @@ impl Variates {
         };
         self.drawn[purpose] += 1;
         let ordinal = u64::from(self.drawn[purpose]);
-        (self.point).uniform(self.keys[purpose].wrapping_add(ordinal << 32))
+        self.point
+            .uniform(self.keys[purpose].wrapping_add(ordinal << 32))
     }
 }
 

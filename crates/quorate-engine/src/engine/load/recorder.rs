@@ -338,7 +338,8 @@ impl<const W: usize> LoadRecorder<W> {
             self.forget_charts();
         }
         let logs = self.served.iter_mut().zip(&chart.profiles);
-        (self.in_log).push(logs.map(|(log, profile)| log.index_of(profile)).collect());
+        self.in_log
+            .push(logs.map(|(log, profile)| log.index_of(profile)).collect());
         self.chart_indices
             .insert(fingerprint, self.charts.len() as u32);
         self.charts.push(chart);

@@ -192,7 +192,9 @@ impl<'a> Offer<'a, '_> {
     /// Adds a server to the last group or a new one, and returns what its calls experience.
     fn join_group(&self, tier: &mut SteadyTier<'a>, server: &Server) -> Waiting {
         let (stream, stage) = (self.stream, tier.stage);
-        let utilisation = (self.burden).utilisation(server.node, Resource::Cpu, self.factor);
+        let utilisation = self
+            .burden
+            .utilisation(server.node, Resource::Cpu, self.factor);
         let mut queue = Queue {
             workers: server.workers,
             utilisation,
@@ -267,8 +269,10 @@ impl<'a> Offer<'a, '_> {
 
     /// The slowest of the nodes that repeat the work of every call limits the throughput.
     fn limit_by_replicas(&self, stage: &Stage, each: &[usize], flow: &mut Flow) {
-        let slowest =
-            (each.iter().map(|node| self.capacity_per_s(*node, 1.0))).fold(f64::INFINITY, f64::min);
+        let slowest = each
+            .iter()
+            .map(|node| self.capacity_per_s(*node, 1.0))
+            .fold(f64::INFINITY, f64::min);
         flow.capacity_per_s = flow.capacity_per_s.min(slowest);
         if !exceeds(flow.arrivals_per_s, slowest) {
             return;

@@ -318,7 +318,9 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
     }
 
     fn row(&self, state: u32) -> &Row {
-        (self.rows[state as usize].as_ref()).expect("a state is expanded before it is read")
+        self.rows[state as usize]
+            .as_ref()
+            .expect("a state is expanded before it is read")
     }
 
     fn intern(&mut self, situation: TimedState<W>) -> Result<u32, NotBiased> {
@@ -367,7 +369,7 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
             total += rate;
             let is_failure = self.failures.contains(&(timer, fit));
             let mut next = Vec::new();
-            for successor in (self.generator).end_stage(&situation, timer, Nanos::ZERO)? {
+            for successor in self.generator.end_stage(&situation, timer, Nanos::ZERO)? {
                 self.skip_vanishing(successor.situation, successor.probability, &mut next)?;
             }
             for (situation, probability) in next {
@@ -444,10 +446,13 @@ impl<'m, const W: usize> ImportanceSampler<'m, W> {
 
 /// Timer, fit and phase of each phase-type delay in a timed state.
 fn stages<const W: usize>(situation: &TimedState<W>) -> impl Iterator<Item = (Timer, u32, u16)> {
-    (situation.pending.iter()).filter_map(|pending| match pending.wait {
-        Wait::Stage(fit, stage) => Some((pending.timer, fit, stage)),
-        _ => None,
-    })
+    situation
+        .pending
+        .iter()
+        .filter_map(|pending| match pending.wait {
+            Wait::Stage(fit, stage) => Some((pending.timer, fit, stage)),
+            _ => None,
+        })
 }
 
 /// Computes the true and biased probability of each transition. If repairs are possible, no failure

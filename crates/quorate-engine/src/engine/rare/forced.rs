@@ -56,7 +56,8 @@ impl Window {
 
     /// Earliest scheduled expiry of a candidate, if it is before `end`.
     pub fn first(&self, timers: &Timers, end: Nanos) -> Option<Nanos> {
-        (self.candidates.iter())
+        self.candidates
+            .iter()
             .filter_map(|candidate| timers.queue.time_of(candidate.timer))
             .min()
             .filter(|time| *time < end)

@@ -47,8 +47,10 @@ impl Transient {
         }
         let deadline = self.deadline;
         let is_due = |timer: &Timer| queue.time_of(*timer).is_some_and(|at| at <= deadline);
-        self.pending =
-            (self.pending.filter(is_due)).or_else(|| reactions.iter().copied().find(is_due));
+        self.pending = self
+            .pending
+            .filter(is_due)
+            .or_else(|| reactions.iter().copied().find(is_due));
         self.recovering = match self.pending {
             Some(_) => self.recovering | repaired,
             None => 0,

@@ -485,7 +485,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
             let now = trajectory.timers.now();
             match frame.on_return {
                 OnReturn::Ends => {
-                    (self.accumulator).close(&trajectory.observation, now, trajectory.weight);
+                    self.accumulator
+                        .close(&trajectory.observation, now, trajectory.weight);
                     return Continuation::Ends;
                 }
                 OnReturn::RegainsWeight(weight) => {
@@ -568,7 +569,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
             None => trajectory.timers.open_window(end),
             Some(first) => {
                 // The clones represent this case.
-                (self.accumulator).close(&trajectory.observation, now, trajectory.weight);
+                self.accumulator
+                    .close(&trajectory.observation, now, trajectory.weight);
                 trajectory.frames.push(Frame {
                     distance,
                     on_return: OnReturn::RegainsWeight(trajectory.weight),
@@ -631,7 +633,9 @@ impl<'m, const W: usize> Splitter<'m, W> {
 
     fn make_clones(&mut self, trajectory: &Trajectory<W>, probability: f64) {
         let is_recovering = trajectory.transient.recovering != 0;
-        let factor = (self.levels).factor(trajectory.distance, probability, is_recovering);
+        let factor = self
+            .levels
+            .factor(trajectory.distance, probability, is_recovering);
         // Random rounding keeps the expected total weight of the clones exact.
         let clones = (probability / factor + self.variates.uniform()) as u64;
         if let Some(pilot) = &mut self.pilot {
@@ -644,7 +648,10 @@ impl<'m, const W: usize> Splitter<'m, W> {
             }
             let mut clone = self.spare.pop().unwrap_or_else(|| trajectory.clone());
             clone.copy_from(trajectory);
-            clone.origin = (self.tracer.as_ref()).map_or(Origin::START, |tracer| tracer.origin());
+            clone.origin = self
+                .tracer
+                .as_ref()
+                .map_or(Origin::START, |tracer| tracer.origin());
             clone.weight = trajectory.weight * factor;
             clone.observation.restart(trajectory.timers.now());
             clone.frames.push(Frame {

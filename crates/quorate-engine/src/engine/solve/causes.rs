@@ -123,12 +123,17 @@ impl<L: Ord + Copy> LabelDistributions<L> {
         labels.dedup();
         labels.insert(0, unknown);
         let mut of_states = vec![0.0; states * labels.len()];
-        (of_states.iter_mut().step_by(labels.len())).for_each(|share| *share = 1.0);
+        of_states
+            .iter_mut()
+            .step_by(labels.len())
+            .for_each(|share| *share = 1.0);
         LabelDistributions { labels, of_states }
     }
 
     fn index(&self, label: L) -> usize {
-        (self.labels[1..].binary_search(&label)).map_or(0, |position| position + 1)
+        self.labels[1..]
+            .binary_search(&label)
+            .map_or(0, |position| position + 1)
     }
 
     fn of(&self, state: usize) -> &[f64] {
@@ -289,7 +294,9 @@ impl<const W: usize> Trace<W> {
             for (from, flow, root) in &inflows[state] {
                 match root {
                     Some(root) => weights[roots.index(*root)] += flow,
-                    None => (weights.iter_mut().zip(roots.of(*from)))
+                    None => weights
+                        .iter_mut()
+                        .zip(roots.of(*from))
                         .for_each(|(weight, share)| *weight += flow * share),
                 }
             }

@@ -165,8 +165,10 @@ impl Chain {
 
     /// Appends the service readings and tally values of a state of another chain.
     pub(super) fn push_rewards_of(&mut self, other: &Chain, state: usize) {
-        (self.looks).extend_from_slice(&other.looks[state * other.services..][..other.services]);
-        (self.levels).extend_from_slice(&other.levels[state * other.tallies..][..other.tallies]);
+        self.looks
+            .extend_from_slice(&other.looks[state * other.services..][..other.services]);
+        self.levels
+            .extend_from_slice(&other.levels[state * other.tallies..][..other.tallies]);
     }
 
     /// Appends a state with an exponential sojourn time.

@@ -373,7 +373,10 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         }
         let state = self.timed_states.len() as u32;
         let next_class = self.class_weights.len() as u32;
-        let class = *(self.class_indices.entry(situation.kind())).or_insert(next_class);
+        let class = *self
+            .class_indices
+            .entry(situation.kind())
+            .or_insert(next_class);
         if class == next_class {
             self.class_weights.push(0.0);
         }
@@ -463,7 +466,9 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         }
         let weight = self.weights[from as usize] * probability;
         let before = &self.timed_states[from as usize];
-        let edge = (self.trace.as_ref())
+        let edge = self
+            .trace
+            .as_ref()
             .map(|trace| Edge::new(&trace.sources, before, timer, &successor, probability));
         let to = self.intern(successor.situation, weight);
         if let (Some(trace), Some(mut edge)) = (&mut self.trace, edge) {

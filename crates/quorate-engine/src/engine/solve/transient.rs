@@ -52,7 +52,9 @@ pub fn span_cancellable(
     stop: &AtomicBool,
 ) -> Result<Option<Span>, Stopped> {
     let tangible = TangibleChain::of(chain, stop)?;
-    let steady: Vec<f64> = (tangible.states.iter())
+    let steady: Vec<f64> = tangible
+        .states
+        .iter()
         .map(|state| run.share[*state as usize])
         .collect();
     let mut at = tangible.start.clone();
@@ -71,7 +73,9 @@ pub fn span_cancellable(
         }
         tangible.evolve(at, time_s, wanted, stop)
     };
-    let is_mixed = (mixing.as_ref()).is_some_and(|mixing| mixing.may_forget(length_s));
+    let is_mixed = mixing
+        .as_ref()
+        .is_some_and(|mixing| mixing.may_forget(length_s));
     if !is_mixed && !tangible.is_affordable(length_s) {
         return Ok(None);
     }
@@ -241,7 +245,8 @@ impl TangibleChain {
             return Ok(Some(self.scale_and_square(from, time_s, largest, wanted)));
         }
         if self.is_affordable(time_s) {
-            (self.uniformise(from, time_s, largest, wanted, stop)).map(Some)
+            self.uniformise(from, time_s, largest, wanted, stop)
+                .map(Some)
         } else {
             Ok(None)
         }
@@ -337,11 +342,17 @@ impl TangibleChain {
             factor * (pieces * log).exp_m1() / log.exp_m1()
         };
         let time = time.iter().zip(last).map(|(sum, last)| sum + last * all);
-        let lost: f64 = (self.rates.iter().zip(&at))
+        let lost: f64 = self
+            .rates
+            .iter()
+            .zip(&at)
             .filter(|(row, _)| !row.is_empty())
             .map(|(_, p)| p * -(pieces * log).exp_m1())
             .sum();
-        let ended: f64 = (self.rates.iter().zip(&at))
+        let ended: f64 = self
+            .rates
+            .iter()
+            .zip(&at)
             .filter(|(row, _)| row.is_empty())
             .map(|(_, p)| p)
             .sum();

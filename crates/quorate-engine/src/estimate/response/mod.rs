@@ -84,7 +84,9 @@ impl<'a> Queue<'a> {
         }
         Queue {
             workers: self.pool_workers(),
-            places: (self.places).map(|places| (f64::from(places) * self.peers).round() as u32),
+            places: self
+                .places
+                .map(|places| (f64::from(places) * self.peers).round() as u32),
             peers: 1.0,
             ..*self
         }

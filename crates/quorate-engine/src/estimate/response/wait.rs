@@ -150,7 +150,10 @@ impl Wait {
 
     /// The largest of the terms' exponents, at least zero. Subtracting it keeps `exp` finite.
     fn overflow_shift(&self, log: impl Fn(f64) -> f64) -> f64 {
-        (self.terms.iter().map(|term| log(term.rate))).fold(0.0, f64::max)
+        self.terms
+            .iter()
+            .map(|term| log(term.rate))
+            .fold(0.0, f64::max)
     }
 
     /// The share of lost calls, from the share that would exceed the limit if there were none.
@@ -276,7 +279,11 @@ impl Delayed {
         let others = SCATTER * f64::from(queue.workers - 1);
         let scv = ((2.0 * self.height - 1.0) * places + others) / (places + others);
         let scv = scv.max(0.01);
-        let rate = (self.terms.iter().map(|term| term.rate)).fold(f64::INFINITY, f64::min);
+        let rate = self
+            .terms
+            .iter()
+            .map(|term| term.rate)
+            .fold(f64::INFINITY, f64::min);
         let scale = if rate > 0.0 {
             expm1((scv * log1p(rate / self.load)).min(50.0)) / rate
         } else {

@@ -256,7 +256,9 @@ impl<'a> Cleaner<'a> {
         let length_s = |outage: &Outage| outage.end_s - outage.start_s;
         let is_open = |outage: &&Outage| outage.is_open && outage.end_s == history.to_s;
         let open = history.outages.iter().filter(is_open);
-        let Some(longest) = (open.clone()).max_by(|a, b| length_s(a).total_cmp(&length_s(b)))
+        let Some(longest) = open
+            .clone()
+            .max_by(|a, b| length_s(a).total_cmp(&length_s(b)))
         else {
             return;
         };
@@ -348,7 +350,8 @@ impl<'a> Cleaner<'a> {
 /// The order is total, so that the order of rows and files has no effect.
 fn sort_by_node(outages: &mut [Outage]) {
     outages.sort_unstable_by(|a, b| {
-        (a.node.cmp(&b.node))
+        a.node
+            .cmp(&b.node)
             .then(a.start_s.total_cmp(&b.start_s))
             .then(a.end_s.total_cmp(&b.end_s))
             .then(a.cause.cmp(&b.cause))

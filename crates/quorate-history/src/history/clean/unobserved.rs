@@ -39,7 +39,8 @@ pub(super) fn gaps(history: &History, mut observed: Vec<Vec<Span>>) -> Vec<Unobs
     let period = [(history.from_s, history.to_s)];
     let of_node = |(node, covered)| {
         let gaps = spans::without(&period, &spans::union(covered));
-        (gaps.into_iter()).map(move |(from_s, to_s)| Unobserved { node, from_s, to_s })
+        gaps.into_iter()
+            .map(move |(from_s, to_s)| Unobserved { node, from_s, to_s })
     };
     (0..).zip(observed).flat_map(of_node).collect()
 }

@@ -24,10 +24,16 @@ fn without_common_words(mut name: &str) -> &str {
     let is_suffix = |rest: &str, word: &str| {
         is_common(word) && (word.len() > 2 || rest.to_lowercase().ends_with("last"))
     };
-    while let Some((rest, _)) = (name.rsplit_once(SEPARATORS)).filter(|(a, b)| is_suffix(a, b)) {
+    while let Some((rest, _)) = name
+        .rsplit_once(SEPARATORS)
+        .filter(|(a, b)| is_suffix(a, b))
+    {
         name = rest;
     }
-    while let Some((_, rest)) = (name.split_once(SEPARATORS)).filter(|(word, _)| is_common(word)) {
+    while let Some((_, rest)) = name
+        .split_once(SEPARATORS)
+        .filter(|(word, _)| is_common(word))
+    {
         name = rest;
     }
     if name.len() > 2 && is_common(name) {

@@ -35,7 +35,8 @@ struct Datapoint {
 }
 
 pub(super) fn is_reply(json: Json<'_>, at: usize) -> bool {
-    (json.members(at)).any(|(key, _)| key == "MetricDataResults" || key == "Datapoints")
+    json.members(at)
+        .any(|(key, _)| key == "MetricDataResults" || key == "Datapoints")
 }
 
 impl Reply {

@@ -120,7 +120,10 @@ impl Sample {
 
     /// The keys that have a value in some object.
     fn filled(&self) -> impl Iterator<Item = (&Key, &Vec<String>)> {
-        (self.keys.iter().zip(&self.values)).filter(|(_, values)| !values.is_empty())
+        self.keys
+            .iter()
+            .zip(&self.values)
+            .filter(|(_, values)| !values.is_empty())
     }
 
     /// Names each key by the part of its path that says what it holds: `labels.instance` is
@@ -128,8 +131,9 @@ impl Sample {
     pub fn name_columns(&mut self) {
         let has_role = |name: &str| {
             let header = Header::new(name);
-            let mut roles =
-                (Role::ALL.iter()).filter(|role| !matches!(role, Role::OneCause | Role::State));
+            let mut roles = Role::ALL
+                .iter()
+                .filter(|role| !matches!(role, Role::OneCause | Role::State));
             roles.any(|role| header.rank(*role).is_some())
         };
         let mut names: Vec<String> = self.keys.iter().map(Key::name).collect();
@@ -247,7 +251,9 @@ impl Sample {
                 .iter()
                 .find(|key| key.0[0].eq_ignore_ascii_case(option))
         };
-        (whole.or_else(|| self.keys.iter().find(|key| key.is(option)))).or_else(within)
+        whole
+            .or_else(|| self.keys.iter().find(|key| key.is(option)))
+            .or_else(within)
     }
 }
 
@@ -266,7 +272,7 @@ impl EventKeys {
                 .any(|(rank, _)| rank < PLAIN_TIME);
         let is_given = columns.end.is_some() || columns.duration.is_some();
         let has_end = is_given || has_length || sample.best(Role::End).is_some();
-        let named_kind = (columns.state.as_ref()).and_then(|name| sample.given(name));
+        let named_kind = columns.state.as_ref().and_then(|name| sample.given(name));
         let Some(kind) = named_kind.or(sample.kind()).filter(|_| !has_end) else {
             return Ok(None);
         };
@@ -305,7 +311,9 @@ impl EventKeys {
                 .cloned(),
             planned: key("planned_column", &columns.planned, planned)?,
             kind: kind.clone(),
-            kind_values: (sample.filled().find(|(key, _)| *key == kind))
+            kind_values: sample
+                .filled()
+                .find(|(key, _)| *key == kind)
                 .map_or(Vec::new(), |(_, values)| values.clone()),
             node,
             time,

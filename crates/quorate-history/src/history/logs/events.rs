@@ -41,10 +41,15 @@ pub(super) fn read(
     let mut kinds: BTreeMap<String, Option<(Kind, bool)>> = BTreeMap::new();
     let mut events = Vec::new();
     let mut ignored = 0;
-    for (list, at) in (lists.iter()).flat_map(|list| list.starts.iter().map(move |at| (list, *at)))
+    for (list, at) in lists
+        .iter()
+        .flat_map(|list| list.starts.iter().map(move |at| (list, *at)))
     {
         let object = object(json, at)?;
-        if !(keys.selection).keeps(|key| key.text(&object).unwrap_or_default()) {
+        if !keys
+            .selection
+            .keeps(|key| key.text(&object).unwrap_or_default())
+        {
             continue;
         }
         let text = |key: &Option<Key>| key.as_ref()?.text(&object);
@@ -209,8 +214,9 @@ fn to_seconds(
     };
     let unknown = || about(Diagnostic::error("json-time-unit"));
     let stated_s = Header::new(&key.name()).unit_s;
-    let times =
-        (options.numbers_as_times(largest)).or_else(|| options.numbers_in_unit(largest, stated_s));
+    let times = options
+        .numbers_as_times(largest)
+        .or_else(|| options.numbers_in_unit(largest, stated_s));
     let (origin_s, unit_s) = times.ok_or_else(unknown)?;
     for event in events.iter_mut().filter(|event| event.is_number) {
         event.time = origin_s + event.time * unit_s;

@@ -121,6 +121,8 @@ pub(super) fn record(file: &str, mut list: Vec<Boot>) -> Result<Record, Diagnost
         (unknown > 0).then(|| Diagnostic::warning("journal-clock-wrong").value("count", unknown)),
     ];
     let notes = notes.into_iter().flatten();
-    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
+    record
+        .diagnostics
+        .extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }

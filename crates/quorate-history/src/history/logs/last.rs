@@ -132,12 +132,19 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
             warning.value("at_most", at_most_s)
         }),
         (reboots > 0).then(|| Diagnostic::note("last-shutdowns").value("count", reboots)),
-        (boots.is_empty()).then(|| Diagnostic::warning("last-no-reboots")),
+        boots
+            .is_empty()
+            .then(|| Diagnostic::warning("last-no-reboots")),
         is_cut.then(|| Diagnostic::warning("last-cut").value("from", options.zone.date(from_s))),
-        (options.to_s.is_none()).then(|| Diagnostic::warning("last-end-unknown")),
+        options
+            .to_s
+            .is_none()
+            .then(|| Diagnostic::warning("last-end-unknown")),
     ];
     let notes = notes.into_iter().flatten();
-    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
+    record
+        .diagnostics
+        .extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }
 
@@ -206,7 +213,9 @@ fn entries(
         });
     }
     let corrected = correct_boots(&mut entries);
-    let unset_clocks = (entries.extract_if(.., |entry| entry.start_s < UNSET_CLOCK_S)).count();
+    let unset_clocks = entries
+        .extract_if(.., |entry| entry.start_s < UNSET_CLOCK_S)
+        .count();
     if corrected > 0 {
         let warning = Diagnostic::warning("last-clock-wrong").value("file", file);
         diagnostics.push(warning.value("count", corrected));
@@ -354,12 +363,16 @@ impl Yearless {
     /// A longer silence is likelier a wrong clock, which would shift all later years.
     fn following(self, previous_s: f64) -> Option<f64> {
         let plausible = previous_s - YEAR_S..previous_s + 3.0 * YEAR_S;
-        (self.candidates(previous_s)).find(|wall_s| plausible.contains(wall_s))
+        self.candidates(previous_s)
+            .find(|wall_s| plausible.contains(wall_s))
     }
 
     fn near_period(self, options: &ReadOptions) -> Option<f64> {
-        let near_s = (options.from_s).or(options.to_s.map(|to_s| to_s - 2.0 * YEAR_S))?;
+        let near_s = options
+            .from_s
+            .or(options.to_s.map(|to_s| to_s - 2.0 * YEAR_S))?;
         let distance = |wall_s: &f64| (wall_s - near_s).abs();
-        (self.candidates(near_s)).min_by(|a, b| distance(a).total_cmp(&distance(b)))
+        self.candidates(near_s)
+            .min_by(|a, b| distance(a).total_cmp(&distance(b)))
     }
 }

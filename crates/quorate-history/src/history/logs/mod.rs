@@ -55,7 +55,9 @@ fn finished(file: &str, mut record: Record, options: &ReadOptions, used: &[&str]
     let given = Role::ALL.iter().map(|role| role.option(options));
     let given = given.chain([("select", options.select.first().map(|rule| &*rule.column))]);
     let unused = given.filter(|(option, name)| name.is_some() && !used.contains(option));
-    (record.diagnostics).extend(unused.map(|(option, _)| read::unused(file, option)));
+    record
+        .diagnostics
+        .extend(unused.map(|(option, _)| read::unused(file, option)));
     record
 }
 

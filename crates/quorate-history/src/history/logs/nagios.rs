@@ -86,7 +86,10 @@ fn hosts(text: &str) -> BTreeSet<&str> {
 }
 
 pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Record, Diagnostic> {
-    let has_hosts = (text.lines().filter_map(entry)).any(|(_, kind, _)| OF_HOSTS.contains(&kind));
+    let has_hosts = text
+        .lines()
+        .filter_map(entry)
+        .any(|(_, kind, _)| OF_HOSTS.contains(&kind));
     let mut columns = options.select.iter().map(|condition| &condition.column);
     let reads_services = !has_hosts || columns.any(|name| name.eq_ignore_ascii_case("service"));
     let (kinds, downtime) = if reads_services {
@@ -138,10 +141,14 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let mut record = table::read_text(file, &csv, options)?;
     let note = Diagnostic::note("nagios-read").value("file", file);
     record.diagnostics.retain(|note| !note.is("record-columns"));
-    (record.diagnostics).insert(0, note.value("services", reads_services));
+    record
+        .diagnostics
+        .insert(0, note.value("services", reads_services));
     if let Some(first) = removed.first() {
         let warning = Diagnostic::warning("nagios-removed").value("file", file);
-        (record.diagnostics).push(warning.value("name", *first).value("count", removed.len()));
+        record
+            .diagnostics
+            .push(warning.value("name", *first).value("count", removed.len()));
     }
     Ok(record)
 }

@@ -23,7 +23,8 @@ pub(in crate::history) fn read_probes(
         super::probe_tools::read(file, text)?
     };
     Some(log.map(|mut log| {
-        (log.diagnostics).extend(unused_options(file, options, "success_column"));
+        log.diagnostics
+            .extend(unused_options(file, options, "success_column"));
         log
     }))
 }

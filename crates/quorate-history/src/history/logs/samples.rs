@@ -55,7 +55,7 @@ pub(super) fn unused_options(
 
 fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic> {
     let (file, documents) = (json.file, json.documents()?);
-    let unselected = (options.read.select.first()).map(|_| unused(file, "select"));
+    let unselected = options.read.select.first().map(|_| unused(file, "select"));
     if cloudwatch::is_reply(json, documents[0]) {
         let mut measured = cloudwatch::read(json, &documents, options)?;
         measured.diagnostics.extend(unselected);
@@ -111,7 +111,9 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
         let labels = Vec::from_iter(labels.map(|(key, value)| format!("{key}={value}")));
         let is_counter = name.ends_with("_total") || name.ends_with("_count");
         measured.series.push(Samples {
-            measure: (is_counter.then_some(Measure::Counter)).or(Measure::in_name(&name)),
+            measure: is_counter
+                .then_some(Measure::Counter)
+                .or(Measure::in_name(&name)),
             name: format!("{name}{{{}}}", labels.join(",")),
             points,
         });
@@ -125,6 +127,8 @@ fn query(json: Json<'_>, options: &SampleOptions) -> Result<Measured, Diagnostic
     if measured.series.iter().all(|series| series.points.len() < 2) {
         return Err(refusal(Diagnostic::note("prometheus-empty")));
     }
-    (measured.diagnostics).extend(unused_options(file, options, "value_column"));
+    measured
+        .diagnostics
+        .extend(unused_options(file, options, "value_column"));
     Ok(measured)
 }

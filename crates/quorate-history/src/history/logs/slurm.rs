@@ -180,7 +180,9 @@ fn meaning(state: &str) -> Meaning {
 fn names_fault(reason: &str) -> bool {
     let reason = reason.to_lowercase();
     let begins_word = |(at, _): (usize, &str)| !reason[..at].ends_with(char::is_alphabetic);
-    (FAULTS.iter()).any(|fault| reason.match_indices(fault).any(begins_word))
+    FAULTS
+        .iter()
+        .any(|fault| reason.match_indices(fault).any(begins_word))
 }
 
 pub(super) fn read(
@@ -269,7 +271,9 @@ pub(super) fn read(
             let note = Diagnostic::note("slurm-drained").value("count", drained);
             note.value("faulty", faulty)
         }),
-        (state_at.is_none()).then(|| Diagnostic::warning("slurm-without-state")),
+        state_at
+            .is_none()
+            .then(|| Diagnostic::warning("slurm-without-state")),
         (!ignored.is_empty()).then(|| {
             let states = examples(ignored.iter().map(String::as_str));
             Diagnostic::note("slurm-states-ignored").value("states", states)
@@ -277,7 +281,9 @@ pub(super) fn read(
         is_recent_only(&record, options).then(|| Diagnostic::warning("slurm-recent-only")),
     ];
     let notes = notes.into_iter().flatten();
-    (record.diagnostics).extend(notes.map(|note| note.value("file", file)));
+    record
+        .diagnostics
+        .extend(notes.map(|note| note.value("file", file)));
     Ok(record)
 }
 
@@ -289,10 +295,17 @@ fn length_s(text: &str) -> Option<f64> {
 
 /// Whether it looks like the default query, which lists the events that lasted until yesterday.
 fn is_recent_only(record: &Record, options: &ReadOptions) -> bool {
-    let ends =
-        || (record.outages.iter().map(|outage| outage.end_s)).filter(|end_s| end_s.is_finite());
+    let ends = || {
+        record
+            .outages
+            .iter()
+            .map(|outage| outage.end_s)
+            .filter(|end_s| end_s.is_finite())
+    };
     let first_s = ends().fold(f64::INFINITY, f64::min);
-    let last_s = (options.to_s).unwrap_or_else(|| ends().fold(0.0, f64::max));
-    let is_long = (options.from_s).is_some_and(|from_s| first_s - from_s > 7.0 * DAY_S);
+    let last_s = options.to_s.unwrap_or_else(|| ends().fold(0.0, f64::max));
+    let is_long = options
+        .from_s
+        .is_some_and(|from_s| first_s - from_s > 7.0 * DAY_S);
     is_long && last_s - first_s < 3.0 * DAY_S
 }

@@ -47,7 +47,11 @@ pub(super) fn of_classes(table: &Table, layout: &Layout, rows: &[usize]) -> Vec<
             *counts.entry(column.cell(*row)).or_default() += 1;
         }
         // A row without a service is about its host.
-        let values = || (counts.keys()).filter(|cell| is_service || !words::is_missing(cell));
+        let values = || {
+            counts
+                .keys()
+                .filter(|cell| is_service || !words::is_missing(cell))
+        };
         let warning = match values().count() {
             0 | 1 => return None,
             _ if is_service => Diagnostic::warning("record-several-services"),
@@ -104,7 +108,7 @@ pub(super) fn of_times(
         let warning = table.about(Diagnostic::warning("record-other-time"));
         let warning = warning.value("column", excerpt(&other.header.name));
         let warning = warning.value("option", role.option(options).0);
-        (factor.is_finite()).then(|| {
+        factor.is_finite().then(|| {
             warning
                 .value("factor", factor)
                 .value("is_start", role == Role::Start)

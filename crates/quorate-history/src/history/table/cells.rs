@@ -361,7 +361,8 @@ impl<'a> Table<'a> {
 
     /// Adds the file, the line, the column and the text of a cell.
     pub fn at(&self, diagnostic: Diagnostic, column: &Column, row: usize) -> Diagnostic {
-        (self.about(diagnostic).value("line", self.lines[row]))
+        self.about(diagnostic)
+            .value("line", self.lines[row])
             .value("column", read::excerpt(&column.header.name))
             .value("text", read::excerpt(column.cell(row)))
     }

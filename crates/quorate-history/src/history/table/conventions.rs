@@ -97,7 +97,9 @@ impl Conventions {
     }
 
     pub fn number(&self, cell: &str) -> Option<f64> {
-        (self.mark.parse(cell)).or_else(|| self.mark.other().parse(cell))
+        self.mark
+            .parse(cell)
+            .or_else(|| self.mark.other().parse(cell))
     }
 
     pub fn duration_s(&self, cell: &str) -> Option<f64> {

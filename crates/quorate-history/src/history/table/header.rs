@@ -230,7 +230,9 @@ impl Header {
                         && self.is_made_of(0..at, qualifiers)
                         && self.is_made_of(end..key.len(), qualifiers)
                 };
-                (names.split_whitespace()).any(|name| key.match_indices(name).any(fits))
+                names
+                    .split_whitespace()
+                    .any(|name| key.match_indices(name).any(fits))
             };
             // `Outage start` comes before `Start`.
             let is_of_outage = || is_time && tier == 0 && !is_among(plain);

@@ -105,7 +105,9 @@ impl<'a> Layout<'a> {
         let node = finder.node()?;
         let has = |role| !finder.best(role, |_| true).is_empty();
         let looks_like_service = severity.is_some() || state.is_some() || has(Role::Service);
-        let is_single = (options.nodes).is_none_or(|nodes| nodes == 1 && state.is_none());
+        let is_single = options
+            .nodes
+            .is_none_or(|nodes| nodes == 1 && state.is_none());
         let is_service = options.is_service || (node.is_none() && is_single && looks_like_service);
         if node.is_none() && !is_service && options.nodes != Some(1) && !table.lines.is_empty() {
             return Err(table.listing(Diagnostic::error("record-no-node-column")));
@@ -151,7 +153,8 @@ impl<'a> Layout<'a> {
 
     /// The column of states, if each row is an event.
     pub fn events(&self) -> Option<&'a Column> {
-        (self.state).filter(|_| self.end.is_none() && self.duration.is_none())
+        self.state
+            .filter(|_| self.end.is_none() && self.duration.is_none())
     }
 
     /// Says which columns are read.

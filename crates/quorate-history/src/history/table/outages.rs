@@ -68,7 +68,10 @@ pub(super) fn record(
     let mut record = reader.read()?;
     let is_named = options.columns.severity.is_some();
     // First among the warnings: a summary has room for few.
-    let unread = (reader.severities.report(table, is_named)?.into_iter())
+    let unread = reader
+        .severities
+        .report(table, is_named)?
+        .into_iter()
         .chain(cautions::of_classes(table, layout, &reader.counted))
         .chain(cautions::of_times(table, layout, conventions, options));
     diagnostics.splice(1..1, unread);
@@ -289,7 +292,7 @@ impl<'a> Reader<'a> {
         let diagnostics = [
             is_guessed.then(|| table.about(Diagnostic::note("record-of-service"))),
             is_unweighted.then(|| table.about(Diagnostic::note("record-no-severity"))),
-            (self.has_impact_words)
+            self.has_impact_words
                 .then(|| table.about(Diagnostic::warning("record-impact-words"))),
             planned::note(table.file, self.planned_rows, values),
         ];

@@ -66,7 +66,8 @@ fn read(table: &Table, options: &SampleOptions, timeout_s: f64) -> Result<ProbeL
         Some(name) => named(table, name, "success_column")?[0],
         None => find_success(table, time)?,
     };
-    let note = (table.about(Diagnostic::note("probes-columns")))
+    let note = table
+        .about(Diagnostic::note("probes-columns"))
         .value("time", excerpt(&time.header.name))
         .value("success", excerpt(&success.header.name));
     let mut diagnostics = vec![note];
@@ -196,7 +197,11 @@ fn times(
         let has_comma = data(table, time).any(|(_, cell)| cell.contains(','));
         options.read.decimal = has_comma.then_some(DecimalMark::Comma);
         let first = data(table, time).find_map(|(_, cell)| number::any(cell));
-        let unit_s = (options.read.time_unit_s.or(time.header.unit_s)).unwrap_or(1.0);
+        let unit_s = options
+            .read
+            .time_unit_s
+            .or(time.header.unit_s)
+            .unwrap_or(1.0);
         elapsed = first
             .filter(|first| first * unit_s < UNIX_FROM_S)
             .map(|_| unit_s);

@@ -132,7 +132,8 @@ impl<'a> SampleColumns<'a> {
     pub fn note(&self, table: &Table) -> Diagnostic {
         let time = Vec::from_iter([self.time].into_iter().chain(self.clock));
         let note = table.about(Diagnostic::note("series-columns"));
-        (note.value("time", names(&time))).value("values", names(&self.values))
+        note.value("time", names(&time))
+            .value("values", names(&self.values))
     }
 }
 
@@ -149,10 +150,12 @@ pub(super) fn named<'a>(
             .find(|column| column.header.is_named(name))
     };
     let exact = find(name).map(|column| vec![column]);
-    (exact.or_else(|| name.split('+').map(find).collect())).ok_or_else(|| {
-        let error = Diagnostic::error("record-no-such-column").value("name", excerpt(name));
-        table.listing(error.value("option", option))
-    })
+    exact
+        .or_else(|| name.split('+').map(find).collect())
+        .ok_or_else(|| {
+            let error = Diagnostic::error("record-no-such-column").value("name", excerpt(name));
+            table.listing(error.value("option", option))
+        })
 }
 
 /// Numbers are times by their column's name, or by their size in the first column.
@@ -167,7 +170,10 @@ fn is_numeric_time(table: &Table, column: &Column) -> bool {
     let first = || first_cells(table, column).find_map(number::any);
     let is_first = column.index == 0 && (header.name == "t" || first().is_some_and(is_instant));
     let has_dates = || {
-        (table.columns.iter()).any(|column| matches!(column.kind, Kind::Date | Kind::DateAndTime))
+        table
+            .columns
+            .iter()
+            .any(|column| matches!(column.kind, Kind::Date | Kind::DateAndTime))
     };
     column.kind == Kind::Number && (is_named || is_unit || (is_first && !has_dates()))
 }
@@ -184,7 +190,9 @@ pub(super) fn time_columns<'a>(
             .find(|column| is_numeric_time(table, column))
     };
     let whole = of_kind(Kind::DateAndTime).map(|time| (time, None));
-    (whole.or_else(dated).or_else(|| Some((numeric()?, None))))
+    whole
+        .or_else(dated)
+        .or_else(|| Some((numeric()?, None)))
         .ok_or_else(|| table.listing(Diagnostic::error("series-no-time-column")))
 }
 
@@ -229,11 +237,16 @@ fn are_parts(columns: &[&Column]) -> bool {
     }
     let is_label_set = |name: &String| name.ends_with('}');
     let metric = |name: &String| name.split('{').next().map(str::to_owned);
-    if (names.iter()).all(|name| is_label_set(name) && metric(name) == metric(first)) {
+    if names
+        .iter()
+        .all(|name| is_label_set(name) && metric(name) == metric(first))
+    {
         return true;
     }
     let prefix = |name: &String| Some(name.split_once('-')?.0.to_owned());
     let is_part = |name: &String| !has_word(name, STATISTICS) && !has_word(name, SECONDARY);
     prefix(first).is_some()
-        && (names.iter()).all(|name| prefix(name) == prefix(first) && is_part(name))
+        && names
+            .iter()
+            .all(|name| prefix(name) == prefix(first) && is_part(name))
 }

@@ -151,7 +151,9 @@ fn read(
             let note = table
                 .about(Diagnostic::note("series-multiplied"))
                 .value("factor", scale);
-            (measured.diagnostics).push(note.value("column", excerpt(&column.header.name)));
+            measured
+                .diagnostics
+                .push(note.value("column", excerpt(&column.header.name)));
         }
         for (row, time_s) in times.iter().enumerate() {
             let (Some(time_s), cell) = (*time_s, column.cell(row)) else {
@@ -198,7 +200,10 @@ pub(super) fn instants(
     let mark = read.decimal.unwrap_or(DecimalMark::Point);
     let diagnostics = &mut measured.diagnostics;
     let conventions = Conventions::of_times(table, &[column], mark, read, diagnostics)?;
-    let stated = (column.header.zone.as_ref())
+    let stated = column
+        .header
+        .zone
+        .as_ref()
         .or(columns.clock.and_then(|clock| clock.header.zone.as_ref()));
     measured.zone = stated.cloned();
     let local = stated.unwrap_or(&read.zone);

@@ -46,7 +46,8 @@ impl<'a> Severities<'a> {
             (_, 1) => Diagnostic::warning("record-severities-left-out"),
             _ => Diagnostic::warning("record-severities-left-out-and-count"),
         };
-        let diagnostic = (table.about(diagnostic))
+        let diagnostic = table
+            .about(diagnostic)
             .value("count", self.left_out.values().sum::<usize>())
             .value("left_out", listed(&self.left_out))
             .value("kept", listed(&self.kept));

@@ -139,7 +139,9 @@ impl<'a> Log<'a> {
         if 2 * pairs.lone_ends > pairs.outages.len() + 1 {
             return Err(table.listing(Diagnostic::error("record-no-end-column")));
         }
-        (record.diagnostics).extend(pairs.warnings().map(|note| table.about(note)));
+        record
+            .diagnostics
+            .extend(pairs.warnings().map(|note| table.about(note)));
         record.outages = pairs.outages;
         for outage in &mut record.outages {
             let source = outage.node as usize;

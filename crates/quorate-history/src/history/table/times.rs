@@ -208,7 +208,10 @@ impl<'a> Times<'a> {
                 table.at(Diagnostic::error("record-not-a-date"), column, row)
             }
         };
-        let header_zone = (column.header.zone.as_ref())
+        let header_zone = column
+            .header
+            .zone
+            .as_ref()
             .or(when.clock.and_then(|clock| clock.header.zone.as_ref()));
         let local = header_zone.unwrap_or(&self.options.zone);
         let joined;
@@ -228,7 +231,9 @@ impl<'a> Times<'a> {
             let moment = self.conventions.of_number(column, row, local);
             let moment =
                 moment.filter(|(wall_s, _)| when.clock.is_none() && PLAUSIBLE_S.contains(wall_s));
-            return (moment.map(|(wall_s, zone)| Moment { wall_s, zone })).ok_or_else(unreadable);
+            return moment
+                .map(|(wall_s, zone)| Moment { wall_s, zone })
+                .ok_or_else(unreadable);
         };
         let moment = self.conventions.of_stamp(&stamp, local);
         let (wall_s, zone) = moment.map_err(|error| table.at(error, column, row))?;
@@ -292,7 +297,8 @@ impl<'a> Times<'a> {
             (self.has_short_clocks && layout.end.is_none())
                 .then(|| table.about(Diagnostic::note("record-hours-and-minutes"))),
             is_unit_unused.then(|| read::unused(table.file, "duration_unit")),
-            (self.at_clock_change).report(table, Diagnostic::note("record-clock-change")),
+            self.at_clock_change
+                .report(table, Diagnostic::note("record-clock-change")),
             self.ended_by_duration.report(table, by_duration),
             self.unlike_duration
                 .report(table, unlike)

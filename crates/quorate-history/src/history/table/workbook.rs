@@ -74,10 +74,14 @@ pub(crate) fn read_workbook(
         return Err(nearest.map_or_else(|| no_such_sheet(file, &workbook), |(_, error)| error));
     };
     if used.len() > 1 {
-        (first.diagnostics).push(about(Diagnostic::warning("record-sheets-merged"), &used));
+        first
+            .diagnostics
+            .push(about(Diagnostic::warning("record-sheets-merged"), &used));
     }
     if !skipped.is_empty() {
-        (first.diagnostics).push(about(Diagnostic::note("record-sheets-skipped"), &skipped));
+        first
+            .diagnostics
+            .push(about(Diagnostic::note("record-sheets-skipped"), &skipped));
     }
     Ok(records)
 }
@@ -208,7 +212,7 @@ impl Rows for Sheet<'_> {
     fn next_row(&mut self, row: &mut StringRecord) -> Result<Option<u32>, Diagnostic> {
         row.clear();
         let mut current = None;
-        while let Some(cell) = (self.ahead.take().map(Ok)).or_else(|| self.cells.next()) {
+        while let Some(cell) = self.ahead.take().map(Ok).or_else(|| self.cells.next()) {
             let (number, column, value) = cell?;
             if value == Data::Empty {
                 continue;

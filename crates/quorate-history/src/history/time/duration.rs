@@ -26,7 +26,9 @@ pub(crate) fn unit_s(word: &str) -> Option<f64> {
     };
     match word {
         "" | "a" | "A" => None,
-        _ => (units::unit_s(word).ok()).or_else(|| foreign().map(|(_, seconds)| *seconds)),
+        _ => units::unit_s(word)
+            .ok()
+            .or_else(|| foreign().map(|(_, seconds)| *seconds)),
     }
 }
 
@@ -92,7 +94,10 @@ fn with_colons(text: &str) -> Option<f64> {
     };
     let (minutes, seconds) = rest.split_once(':').unwrap_or((rest, "0"));
     let minutes = whole(minutes).filter(|minutes| *minutes < 60.0)?;
-    let seconds = (seconds.parse().ok()).or_else(|| DecimalMark::Comma.parse(seconds));
+    let seconds = seconds
+        .parse()
+        .ok()
+        .or_else(|| DecimalMark::Comma.parse(seconds));
     let seconds = seconds.filter(|seconds| (0.0..60.0).contains(seconds))?;
     Some(whole(days)? * DAY_S + whole(hours)? * 3600.0 + minutes * 60.0 + seconds)
 }

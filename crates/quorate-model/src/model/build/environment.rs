@@ -94,7 +94,7 @@ impl<const W: usize> Builder<'_, W> {
         let restarted = all.filter(|spec| task.processes.contains(&spec.name));
         let nodes = |spec: &ProcessSpec| {
             let part = self.registry.signal_named(&spec.name);
-            (part.filter(|_| spec.is_hosted()))
+            part.filter(|_| spec.is_hosted())
                 .map_or(Set::Fixed(NodeSet::of_indices(&spec.nodes)), Set::Signal)
         };
         let varies = task.work == Work::Restart && restarted.clone().any(ProcessSpec::is_hosted);

@@ -27,8 +27,9 @@ impl<const W: usize> Builder<'_, W> {
         }
         let is_followed = scenario.follows_queues();
         let services = scenario.services.iter();
-        for (index, spec) in
-            (services.filter(|spec| is_followed && spec.demand.is_some())).enumerate()
+        for (index, spec) in services
+            .filter(|spec| is_followed && spec.demand.is_some())
+            .enumerate()
         {
             signals.push((Meaning::Failing(index), failing(spec)));
             let behaviour = scenario.traffic.demands.get(&spec.name);
@@ -47,7 +48,8 @@ impl<const W: usize> Builder<'_, W> {
         }
         let all = self.registry.all_nodes();
         for (meaning, name) in signals {
-            (self.load_signals).push((meaning, self.registry.signal(&name, all)));
+            self.load_signals
+                .push((meaning, self.registry.signal(&name, all)));
         }
     }
 
@@ -91,7 +93,9 @@ impl<const W: usize> Builder<'_, W> {
         let services: Vec<Service<W>> = self.services(false)?;
         let mut inputs = vec![self.signals.running];
         load.signals(&mut inputs);
-        (load.demands.iter()).for_each(|demand| services[demand.service].signals(&mut inputs));
+        load.demands
+            .iter()
+            .for_each(|demand| services[demand.service].signals(&mut inputs));
         let demands = 0..load.demands.len();
         let servers = demands
             .map(|demand| load.servers(demand, &self.registry))

@@ -231,7 +231,10 @@ impl<const W: usize> Builder<'_, W> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
         let all = self.registry.all_nodes();
         // An outage of a dependency, or a gray failure, is like a process missing on every node.
-        let dependencies = (self.scenario.dependencies.iter())
+        let dependencies = self
+            .scenario
+            .dependencies
+            .iter()
             .filter_map(|spec| Some((all, self.registry.signal_named(&spec.signal())?)));
         Some(FaultSigns {
             all,
@@ -253,7 +256,8 @@ impl<const W: usize> Builder<'_, W> {
     /// For each process, whether a maintenance stops it and waits for its return.
     fn is_affected(&self, spec: &MaintenanceSpec) -> Vec<bool> {
         let processes = self.scenario.processes.iter();
-        (processes.zip(self.scenario.stopped_by(spec)))
+        processes
+            .zip(self.scenario.stopped_by(spec))
             .map(|(process, hit)| hit && (spec.work == Work::Restart || !self.is_unused(process)))
             .collect()
     }
@@ -261,7 +265,8 @@ impl<const W: usize> Builder<'_, W> {
     /// The processes that a maintenance stops, with their nodes and where they are active.
     fn affected(&self, spec: &MaintenanceSpec) -> Vec<(String, NodeSet<W>, SetId)> {
         let specs = self.scenario.processes.iter().zip(&self.process_signals);
-        (specs.zip(self.is_affected(spec)))
+        specs
+            .zip(self.is_affected(spec))
             .filter(|(_, is_affected)| *is_affected)
             .map(|((process, signals), _)| {
                 (

@@ -176,7 +176,8 @@ impl<const W: usize> Ceph<W> {
             min_in_ratio: params.share("mon_osd_min_in_ratio")?,
             times: Times {
                 election: ctx.delay("election", registry)?,
-                grace: (ctx.delay("report", registry)?)
+                grace: ctx
+                    .delay("report", registry)?
                     .plus(params.positive_duration("osd_heartbeat_grace")?),
                 beacon: Delay::after(report_timeout.since(beacon_interval), beacon_interval),
                 peering: ctx.delay("peering", registry)?,
@@ -231,7 +232,9 @@ impl<const W: usize> Ceph<W> {
     fn follow_data(&self, step: &mut Step<'_, W>) {
         let (vars, down) = (&self.vars, self.down(step));
         let has_source = self.has_latest_writes(step);
-        let target = (self.new_layout(step)).filter(|to| has_source && !self.pool.overfills(*to));
+        let target = self
+            .new_layout(step)
+            .filter(|to| has_source && !self.pool.overfills(*to));
         if target.unwrap_or_default() != step.get(self.signals.backfilling) {
             step.put(self.signals.backfilling, target.unwrap_or_default());
             match target {

@@ -11,8 +11,10 @@ impl<const W: usize> Ceph<W> {
     /// The working monitors that reach each other, if they are a majority.
     pub(super) fn majority(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let monitors = &self.monitors;
-        let mut sides =
-            (monitors.live(step).iter()).map(|monitor| monitors.answering(monitor, step));
+        let mut sides = monitors
+            .live(step)
+            .iter()
+            .map(|monitor| monitors.answering(monitor, step));
         let majority = sides.find(|side| 2 * side.len() > monitors.members.len());
         majority.unwrap_or_default()
     }
@@ -74,9 +76,11 @@ impl<const W: usize> Ceph<W> {
 
         let silent = step.get(self.signals.up) - healthy - step.get(vars.reported);
         let is_watched = reporters.len() >= self.min_down_reporters;
-        (vars.grace).keep(silent.when(is_watched), self.times.grace, step);
+        vars.grace
+            .keep(silent.when(is_watched), self.times.grace, step);
         let is_left_to_monitors = !is_watched && !self.majority(step).is_empty();
-        (vars.beacon).keep(silent.when(is_left_to_monitors), self.times.beacon, step);
+        vars.beacon
+            .keep(silent.when(is_left_to_monitors), self.times.beacon, step);
     }
 
     /// Marks OSDs out that have been down for long enough.
@@ -112,12 +116,16 @@ impl<const W: usize> Ceph<W> {
         step.remove_all(vars.overdue, step.get(self.signals.out));
         let down = down - step.get(self.signals.out);
         let waiting = (down - step.get(vars.overdue)).when(interval > Nanos::ZERO);
-        (vars.down_out).keep(waiting, Delay::after(interval, MONITOR_TICK), step);
+        vars.down_out
+            .keep(waiting, Delay::after(interval, MONITOR_TICK), step);
     }
 
     pub(super) fn map_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        if let Some(host) = (vars.grace.over(timer, step)).or_else(|| vars.beacon.over(timer, step))
+        if let Some(host) = vars
+            .grace
+            .over(timer, step)
+            .or_else(|| vars.beacon.over(timer, step))
         {
             step.insert_private(vars.reported, host);
         } else if let Some(host) = vars.down_out.over(timer, step) {

@@ -53,14 +53,14 @@ impl<const W: usize> Pool<W> {
             }
         };
         let rate = params.text("recovery_rate")?;
-        let bytes_per_s = (rate
+        let bytes_per_s = rate
             .strip_suffix("/s")
-            .and_then(|amount| units::bytes(amount).ok()))
-        .filter(|bytes| *bytes > 0.0)
-        .ok_or_else(|| {
-            let error = params.error("recovery_rate", format!("`{rate}` is not a data rate"));
-            error.help("write e.g. \"200MiB/s\"")
-        })?;
+            .and_then(|amount| units::bytes(amount).ok())
+            .filter(|bytes| *bytes > 0.0)
+            .ok_or_else(|| {
+                let error = params.error("recovery_rate", format!("`{rate}` is not a data rate"));
+                error.help("write e.g. \"200MiB/s\"")
+            })?;
         let pool = Pool {
             size,
             min_size: match params.integer("min_size", 0, size as i64)? {
@@ -130,7 +130,8 @@ impl<const W: usize> Pool<W> {
 
     /// The fewest copies that a placement group has left of data that was spread over `holders`.
     pub fn copies_left(&self, holders: NodeSet<W>, missing: NodeSet<W>) -> usize {
-        (self.copies(holders)).saturating_sub(self.copies(holders & missing))
+        self.copies(holders)
+            .saturating_sub(self.copies(holders & missing))
     }
 
     /// The bytes on each of these hosts, if the data is spread over them.

@@ -220,7 +220,9 @@ impl<const W: usize> Leg<W> {
 
     /// The process that a caller connects to.
     pub fn front(&self) -> Option<ProcessSignals> {
-        (self.balancers.as_ref()).map_or(self.listener, |tier| tier.forwarding.process)
+        self.balancers
+            .as_ref()
+            .map_or(self.listener, |tier| tier.forwarding.process)
     }
 
     /// The nodes to which a caller has a path, running or not.
@@ -274,8 +276,10 @@ impl<const W: usize> Leg<W> {
         let Some(tier) = &self.balancers else {
             return NodeSet::EMPTY;
         };
-        let works =
-            (tier.forwarding.process).map_or(tier.members, |process| step.get(process.works));
+        let works = tier
+            .forwarding
+            .process
+            .map_or(tier.members, |process| step.get(process.works));
         let refusing = self.balancer_refusals.nodes(step);
         (tier.members & works & self.reached(caller, step)) - refusing
     }
@@ -352,7 +356,10 @@ impl<const W: usize> Leg<W> {
 
     /// The probability that a new connection's request meets `timeout` despite packet loss.
     pub fn in_time(&self, from: Caller, to: Node, timeout: Nanos, step: &Step<'_, W>) -> f64 {
-        let path = (self.gray.as_ref()).map(|gray| gray.path(from, Some(to), step));
+        let path = self
+            .gray
+            .as_ref()
+            .map(|gray| gray.path(from, Some(to), step));
         let lossy = path.filter(|path| !path.is_healthy());
         lossy.map_or(1.0, |path| path.connects_within(timeout.seconds()))
     }

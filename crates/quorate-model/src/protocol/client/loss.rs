@@ -59,7 +59,10 @@ impl<const W: usize> Loss<W> {
     }
 
     fn is_unimpaired(&self, step: &Step<'_, W>) -> bool {
-        (self.gray.impairments.iter()).all(|impairment| step.get(impairment.nodes).is_empty())
+        self.gray
+            .impairments
+            .iter()
+            .all(|impairment| step.get(impairment.nodes).is_empty())
     }
 
     pub fn forget(&self, step: &mut Step<'_, W>) {
@@ -70,7 +73,9 @@ impl<const W: usize> Loss<W> {
 
 impl<const W: usize> Client<W> {
     pub(super) fn is_losing(&self, step: &Step<'_, W>) -> bool {
-        (self.loss.as_ref()).is_some_and(|loss| !step.get(loss.vars.losing).is_empty())
+        self.loss
+            .as_ref()
+            .is_some_and(|loss| !step.get(loss.vars.losing).is_empty())
     }
 
     pub(super) fn watch_loss(&self, step: &mut Step<'_, W>) {
@@ -80,7 +85,9 @@ impl<const W: usize> Client<W> {
         }
         let is_losing = self.is_losing(step);
         let (entry, server) = self.ends(step);
-        let ends = (entry.zip(server)).filter(|_| is_losing || self.phase(step) == Phase::Open);
+        let ends = entry
+            .zip(server)
+            .filter(|_| is_losing || self.phase(step) == Phase::Open);
         match ends.and_then(|ends| loss.detector.silences(&loss.worse_hop(ends, step))) {
             None => loss.forget(step),
             Some(_) if is_losing => {}

@@ -173,7 +173,9 @@ impl<const W: usize> Client<W> {
             registry.set_domain(signals.hanging, balancers.members);
         }
         let settings = Settings::read(ctx, registry)?;
-        let loss = (settings.is_pooled).then(|| Loss::new(name, settings.timeout, registry));
+        let loss = settings
+            .is_pooled
+            .then(|| Loss::new(name, settings.timeout, registry));
         let fronts = first
             .balancers
             .as_ref()
@@ -311,7 +313,9 @@ impl<const W: usize> Automaton<W> for Client<W> {
     }
 
     fn hears(&self, command: &Command<W>) -> bool {
-        (command.action_for(&self.name)).is_some_and(|(action, _)| ACTIONS.contains(&action))
+        command
+            .action_for(&self.name)
+            .is_some_and(|(action, _)| ACTIONS.contains(&action))
     }
 
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {

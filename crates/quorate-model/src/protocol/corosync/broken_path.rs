@@ -136,5 +136,7 @@ pub fn passes_token<const W: usize>(
     passing: impl Fn(Node) -> NodeSet<W>,
 ) -> bool {
     let next = ring.iter().skip(1).chain(ring.first());
-    (ring.iter().zip(next)).all(|(node, next)| passing(node).contains(next))
+    ring.iter()
+        .zip(next)
+        .all(|(node, next)| passing(node).contains(next))
 }

@@ -155,7 +155,10 @@ impl Totem {
         context: &Context<'_, W>,
         step: &Step<'_, W>,
     ) -> Option<Cycle> {
-        (context.timing.broken_path).cycle(group, step.get(self.answering), context.reach, step)
+        context
+            .timing
+            .broken_path
+            .cycle(group, step.get(self.answering), context.reach, step)
     }
 
     /// Finds who shares a ring and who could form one.
@@ -224,10 +227,15 @@ impl Totem {
                 ring
             } else {
                 let before = step.get(self.left_out);
-                (context.timing.broken_path).survivors(peers, before, passing, step)
+                context
+                    .timing
+                    .broken_path
+                    .survivors(peers, before, passing, step)
             };
             *left_out |= peers - unit;
-            all_reach = (unit.iter()).fold(answering, |all, node| all & passing(node, step));
+            all_reach = unit
+                .iter()
+                .fold(answering, |all, node| all & passing(node, step));
         }
         Group {
             members: unit,

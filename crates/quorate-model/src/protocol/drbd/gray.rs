@@ -59,7 +59,9 @@ impl<const W: usize> Drbd<W> {
 
     pub(super) fn follow_slow_disks(&self, step: &mut Step<'_, W>) {
         let Some(slow) = &self.slow_disks else { return };
-        let overdue = (self.stuck(step)).filter(|peer| !self.writing_to(peer, step).is_empty());
+        let overdue = self
+            .stuck(step)
+            .filter(|peer| !self.writing_to(peer, step).is_empty());
         slow.overdue.keep(overdue, Delay::Fixed(slow.limit), step);
     }
 

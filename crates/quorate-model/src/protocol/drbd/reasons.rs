@@ -13,7 +13,9 @@ impl<const W: usize> Drbd<W> {
             .wait
             .is_some_and(|(normal, degraded)| normal.min(degraded).0 == 0);
         let waiting = (up & step.get(self.vars.waiting)).when(waits);
-        let awaited = (step.get(self.signals.primary).iter())
+        let awaited = step
+            .get(self.signals.primary)
+            .iter()
             .flat_map(|primary| self.awaited_disks(primary, step));
         let reasons = [
             Reason::keyed("drbd.slow_disk", awaited.collect()),

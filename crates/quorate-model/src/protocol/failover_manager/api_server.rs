@@ -102,7 +102,9 @@ impl<const W: usize> FailoverManager<W> {
     }
 
     pub(super) fn starting(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.api.as_ref()).map_or(NodeSet::EMPTY, |api| step.get(api.vars.starting))
+        self.api
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |api| step.get(api.vars.starting))
     }
 
     /// Starts instances that reach an API server: as replicas, unless the Cluster names them as

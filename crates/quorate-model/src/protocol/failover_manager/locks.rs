@@ -130,8 +130,9 @@ impl<const W: usize> FailoverManager<W> {
         locks
             .acquire_locks
             .keep(contenders, Delay::phase(self.settings.interval), step);
-        let silent =
-            (self.all_nodes).filter(|node| !self.silent_locks(locks, node, step).is_empty());
+        let silent = self
+            .all_nodes
+            .filter(|node| !self.silent_locks(locks, node, step).is_empty());
         locks
             .lock_timeout
             .keep(silent, Delay::Fixed(locks.timeout), step);

@@ -179,7 +179,9 @@ impl<const W: usize> FailoverManager<W> {
         let primary = self.view(manager, step);
         // Pods replicate from a Service, so one that has missed a failover is a replica like the others.
         let replicas = if self.api.is_some() && !step.has(self.vars.unaware, manager) {
-            (db.servers.members).filter(|node| db.source(node, step).is_some())
+            db.servers
+                .members
+                .filter(|node| db.source(node, step).is_some())
         } else {
             db.followers(primary, step)
         };

@@ -130,7 +130,9 @@ impl<const W: usize> Galera<W> {
         let vars = &self.vars;
         let sources = nodes & self.data & step.get(vars.complete);
         let current = vars.sequence.newest(sources, step);
-        let last = (current.first()).map_or(NodeSet::EMPTY, |head| self.last_primary(head, step));
+        let last = current
+            .first()
+            .map_or(NodeSet::EMPTY, |head| self.last_primary(head, step));
         for node in (last & self.data) - nodes {
             self.begins_absence(node, step);
         }

@@ -34,6 +34,8 @@ impl<const W: usize> Gluster<W> {
     }
 
     pub(super) fn slow_bricks(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.slow_disks.as_ref()).map_or(NodeSet::EMPTY, |slow| step.get(slow.bricks))
+        self.slow_disks
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |slow| step.get(slow.bricks))
     }
 }

@@ -50,7 +50,8 @@ impl<const W: usize> Impaired<W> {
 impl<const W: usize> Haproxy<W> {
     fn path(&self, view: usize, server: Node, step: &Step<'_, W>) -> Path {
         self.impaired.as_ref().map_or(Path::default(), |net| {
-            (net.gray).path(Some(self.views[view].node), Some(server), step)
+            net.gray
+                .path(Some(self.views[view].node), Some(server), step)
         })
     }
 
@@ -76,7 +77,8 @@ impl<const W: usize> Haproxy<W> {
         let reachable = (self.all_servers & wired & step.get(self.world.running))
             .filter(|server| self.path(view, server, step).round_trip().loss < 1.0);
         let actual = self.behind.actual(self.all_servers, reachable, step);
-        let late = (actual.answers)
+        let late = actual
+            .answers
             .filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
         ServerStates {
             answers: actual.answers - late,

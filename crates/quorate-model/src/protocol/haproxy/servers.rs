@@ -93,9 +93,11 @@ impl<const W: usize> Servers<W> {
 
     /// Servers that refuse new connections, but still answer on the open ones.
     pub fn only_refusing(&self, actual: ServerStates<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.refusing.zip(self.front)).map_or(NodeSet::EMPTY, |(refusing, front)| {
-            (step.get(refusing) & step.get(front.works)) - actual.vanished
-        })
+        self.refusing
+            .zip(self.front)
+            .map_or(NodeSet::EMPTY, |(refusing, front)| {
+                (step.get(refusing) & step.get(front.works)) - actual.vanished
+            })
     }
 
     /// `reachable`: the servers of `all` that run and can be reached.

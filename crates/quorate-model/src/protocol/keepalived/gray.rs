@@ -129,7 +129,8 @@ impl<const W: usize> Keepalived<W> {
         };
         let (mut noticed, mut unnoticed) = (NodeSet::EMPTY, NodeSet::EMPTY);
         for holder in self.advertising(step) {
-            let listening = (self.better_holders(holder, step))
+            let listening = self
+                .better_holders(holder, step)
                 .filter(|better| net.loss(holder, better, step) < 1.0);
             let Some(best) = listening.iter().max_by_key(|node| self.rank(*node, step)) else {
                 continue;

@@ -1,7 +1,7 @@
 //! Explains why no node, or a useless one, holds the address.
 
 use super::Keepalived;
-use crate::automaton::{NodeSet, Reason, Step};
+use crate::automaton::{Node, NodeSet, Reason, Step};
 
 impl<const W: usize> Keepalived<W> {
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {

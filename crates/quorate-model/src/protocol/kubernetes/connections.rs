@@ -54,8 +54,9 @@ impl<const W: usize> Connections<W> {
             interval,
             timeout: params.positive_duration("node_monitor_grace_period")?,
         };
-        let is_old =
-            (params.release()).is_some_and(|release| matches!(release.order().1, [1, 0..=10, ..]));
+        let is_old = params
+            .release()
+            .is_some_and(|release| matches!(release.order().1, [1, 0..=10, ..]));
         Ok(Some(Connections {
             gray: registry.gray.clone(),
             kubelets,
@@ -80,7 +81,9 @@ impl<const W: usize> Connections<W> {
 
     /// The kubelets that wait on a dead connection.
     pub fn hanging(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.kept.as_ref()).map_or(NodeSet::EMPTY, |kept| kept.dead_connection.nodes(step))
+        self.kept
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |kept| kept.dead_connection.nodes(step))
     }
 
     /// The nodes whose heartbeats would reach one of `servers`.
@@ -110,7 +113,8 @@ impl<const W: usize> Connections<W> {
             let server = self.choose(node, usable, step);
             step.set_node(kept.server.at(node), server);
         }
-        (kept.dead_connection).keep(hanging, Delay::Fixed(TCP_TIMEOUT), step);
+        kept.dead_connection
+            .keep(hanging, Delay::Fixed(TCP_TIMEOUT), step);
     }
 
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {

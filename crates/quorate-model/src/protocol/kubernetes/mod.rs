@@ -389,7 +389,12 @@ impl<const W: usize> Automaton<W> for Kubernetes<W> {
     }
 
     fn commands(&self) -> Vec<&str> {
-        Vec::from_iter((self.workloads.iter().any(Workload::has_software)).then_some("proc"))
+        Vec::from_iter(
+            self.workloads
+                .iter()
+                .any(Workload::has_software)
+                .then_some("proc"),
+        )
     }
 
     fn begin(&self, step: &mut Step<'_, W>) {

@@ -41,12 +41,13 @@ impl Pressure {
     /// `kubelets` are those that work.
     pub fn reconcile<const W: usize>(&self, kubelets: NodeSet<W>, step: &mut Step<'_, W>) {
         let (vars, full, pressured) = (&self.vars, union(&self.full_disks, step), self.nodes(step));
-        (vars.disk_check).keep(
+        vars.disk_check.keep(
             (full & kubelets) - pressured,
             Delay::phase(CHECK_PERIOD),
             step,
         );
-        (vars.pressure_transition).keep(pressured - full, Delay::Fixed(TRANSITION), step);
+        vars.pressure_transition
+            .keep(pressured - full, Delay::Fixed(TRANSITION), step);
     }
 
     pub fn fire<const W: usize>(&self, timer: Timer, step: &mut Step<'_, W>) {

@@ -54,7 +54,10 @@ impl<const W: usize> Mongodb<W> {
         let (newest, live) = (self.db.newest(step), self.daemons.live(step));
         let leads =
             step.has(self.db.signals.primary, newest) && !step.has(self.vars.dropped, newest);
-        let holder = (step.get(self.vars.elected).first()).or(leads.then_some(newest));
+        let holder = step
+            .get(self.vars.elected)
+            .first()
+            .or(leads.then_some(newest));
         let hearing = holder.map_or(NodeSet::EMPTY, |holder| {
             (live & self.daemons.reach(holder, step)) | step.get(self.vars.indirect)
         });
@@ -108,7 +111,9 @@ impl<const W: usize> Mongodb<W> {
         self.send_heartbeats(elected, step);
         let catching_up = elected & waits.heartbeat.nodes(step);
         if let Some(limit) = settings.catch_up_timeout {
-            (waits.catch_up_timeout).keep(catching_up, Delay::Fixed(limit), step);
+            waits
+                .catch_up_timeout
+                .keep(catching_up, Delay::Fixed(limit), step);
         }
         waits
             .promote
@@ -151,7 +156,8 @@ impl<const W: usize> Mongodb<W> {
         let (settings, waits, newest) = (&self.settings, &self.waits, self.db.newest(step));
         let elected = step.get(self.vars.elected);
         let close = eligible & self.db.replicas(newest, step) & self.daemons.reach(newest, step);
-        let rivals = (close.when(leadership.holder == Some(newest) && elected.is_empty()))
+        let rivals = close
+            .when(leadership.holder == Some(newest) && elected.is_empty())
             .filter(|node| settings.outranks(node, newest) && self.can_lead(node, step));
         let by_rank = |node, _: &Step<'_, W>| {
             let above = settings
@@ -178,11 +184,9 @@ impl<const W: usize> Mongodb<W> {
         let sent = (waits.heartbeat.nodes(step) & waiting) | (unheard - missed);
         let first = Delay::after(settings.heartbeat_timeout, settings.heartbeat_interval);
         waits.heartbeat.keep(sent, first, step);
-        (waits.heartbeat_interval).keep(
-            waits.heartbeat_interval.nodes(step) & unheard,
-            first,
-            step,
-        );
+        waits
+            .heartbeat_interval
+            .keep(waits.heartbeat_interval.nodes(step) & unheard, first, step);
     }
 
     pub(super) fn misses_a_member(&self, node: Node, step: &Step<'_, W>) -> bool {
@@ -285,11 +289,9 @@ impl<const W: usize> Mongodb<W> {
             let may_yet_win = waits.election.nodes(step) - step.get(self.vars.missed);
             let pausing =
                 waits.heartbeat_interval.nodes(step) | (may_yet_win & NodeSet::single(node));
-            (waits.heartbeat_interval).keep(
-                pausing,
-                Delay::Fixed(settings.heartbeat_interval),
-                step,
-            );
+            waits
+                .heartbeat_interval
+                .keep(pausing, Delay::Fixed(settings.heartbeat_interval), step);
             step.insert_private(self.vars.missed, node);
         } else {
             return false;

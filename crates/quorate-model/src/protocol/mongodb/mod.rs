@@ -240,13 +240,19 @@ impl<const W: usize> Mongodb<W> {
         db.acknowledge(&|primary, step| self.quorum(primary, step), step);
         let primaries = step.get(db.signals.primary);
         let alone = primaries.filter(|node| !self.has_majority(node, step));
-        (waits.step_down).keep(alone, Delay::Fixed(settings.election_timeout), step);
+        waits
+            .step_down
+            .keep(alone, Delay::Fixed(settings.election_timeout), step);
         let informed = self.daemons.reach(newest, step) | step.get(self.vars.indirect);
         let astray = (db.astray(step) & serving & informed).when(primaries.contains(newest));
-        (waits.follow).keep(astray, Delay::phase(settings.heartbeat_interval), step);
+        waits
+            .follow
+            .keep(astray, Delay::phase(settings.heartbeat_interval), step);
         // A restart forgets the period in which it may not stand.
         let resting = waits.rest.nodes(step) - self.daemons.ended(step);
-        (waits.rest).keep(resting, Delay::Fixed(settings.step_down_period), step);
+        waits
+            .rest
+            .keep(resting, Delay::Fixed(settings.step_down_period), step);
         self.campaign(step);
     }
 

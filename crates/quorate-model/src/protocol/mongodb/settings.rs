@@ -136,7 +136,8 @@ impl<const W: usize> Settings<W> {
             is_self_blocks: params.share("is_self_blocks")?,
             chaining_allowed,
             chained: if chaining_allowed { chained } else { 0.0 },
-            sync_source: (ctx.delay("link_timeout", registry)?)
+            sync_source: ctx
+                .delay("link_timeout", registry)?
                 .plus(params.duration("link_retry")?),
         })
     }
@@ -148,7 +149,7 @@ impl<const W: usize> Settings<W> {
     /// The first of those with the highest priority.
     pub fn preferred(&self, among: NodeSet<W>) -> Option<Node> {
         let listed = self.order.iter().filter(|node| among.contains(**node));
-        (listed.copied()).reduce(|best, node| {
+        listed.copied().reduce(|best, node| {
             if self.outranks(node, best) {
                 node
             } else {

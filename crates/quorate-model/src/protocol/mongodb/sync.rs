@@ -117,7 +117,7 @@ impl<const W: usize> Mongodb<W> {
         // The end of a chain has the new primary as its source already.
         let settled = step.get(self.vars.chained).with(primary);
         step.put_private(self.vars.chained, NodeSet::EMPTY);
-        (waits.sync_source).keep(
+        waits.sync_source.keep(
             waits.sync_source.nodes(step) - settled,
             settings.sync_source,
             step,

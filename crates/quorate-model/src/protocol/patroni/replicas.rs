@@ -116,7 +116,9 @@ impl<const W: usize> Patroni<W> {
             let peers = self.peers(leader);
             step.remove_all(self.signals.lagging, caught_up & peers);
             let is_idle = !relaying.contains(leader)
-                && (self.requests.as_ref())
+                && self
+                    .requests
+                    .as_ref()
                     .is_some_and(|requests| requests.has_lost_clients(leader, step));
             let publishes =
                 advancing.contains(leader) && !is_idle && step.has(self.vars.connected, leader);

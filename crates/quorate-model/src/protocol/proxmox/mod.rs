@@ -283,7 +283,9 @@ impl<const W: usize> Proxmox<W> {
 
 impl<const W: usize> Protocol<W> for Proxmox<W> {
     fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
-        (self.guests.iter_mut()).try_for_each(|guest| guest.hosted.needs.link(resolve))
+        self.guests
+            .iter_mut()
+            .try_for_each(|guest| guest.hosted.needs.link(resolve))
     }
 }
 

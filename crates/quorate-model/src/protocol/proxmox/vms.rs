@@ -8,7 +8,8 @@ use crate::world::step::StepExt;
 
 impl<const W: usize> Proxmox<W> {
     pub(super) fn with_vms(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.vms).map_or(NodeSet::EMPTY, |vms| step.get(vms.occupied))
+        self.vms
+            .map_or(NodeSet::EMPTY, |vms| step.get(vms.occupied))
     }
 
     /// Nodes with VMs that are not frozen.
@@ -18,7 +19,7 @@ impl<const W: usize> Proxmox<W> {
 
     /// Nodes whose LRM has VMs to start.
     pub(super) fn with_waiting_vms(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let waiting = (self.vms).map_or(NodeSet::EMPTY, |vms| step.get(vms.waiting));
+        let waiting = self.vms.map_or(NodeSet::EMPTY, |vms| step.get(vms.waiting));
         waiting - step.get(self.vars.frozen_vms)
     }
 

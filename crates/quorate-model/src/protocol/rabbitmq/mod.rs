@@ -236,7 +236,8 @@ impl<const W: usize> Rabbitmq<W> {
             if self.has_khepri {
                 self.reaches_quorum(node, step)
             } else {
-                (step.get(vars.peers.at(node))).is_subset(self.nodes.answering(node, step))
+                step.get(vars.peers.at(node))
+                    .is_subset(self.nodes.answering(node, step))
             }
         });
         step.put(signals.metadata_writable, writable);

@@ -26,7 +26,9 @@ impl<const W: usize> Rabbitmq<W> {
         }
         for node in live {
             // A connection that the other end has given up is reset when the two meet again.
-            let kept = (self.nodes.answering(node, step))
+            let kept = self
+                .nodes
+                .answering(node, step)
                 .filter(|other| step.has(vars.linked.at(other), node));
             let closed = step.get(vars.linked.at(node)) - kept - self.silent(node, step);
             self.lose(node, closed, step);

@@ -134,7 +134,9 @@ impl<const W: usize> Raft<W> {
 
     /// The servers that cannot save a term or a vote.
     pub(super) fn stalled(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.impairments.as_ref()).map_or(NodeSet::EMPTY, |faults| faults.gray.disks_stalled(step))
+        self.impairments
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |faults| faults.gray.disks_stalled(step))
     }
 
     /// Whether an etcd member is too slow for its heartbeats, while faster ones can elect a leader.

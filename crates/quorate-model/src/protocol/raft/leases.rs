@@ -58,7 +58,10 @@ impl<const W: usize> Leases<W> {
         };
         (gray.has_signals || !gray.disk_reads().is_empty()).then(|| Leases {
             gray,
-            revokes: (ctx.parameters.release()).is_some_and(|release| has_bug(release.order().1)),
+            revokes: ctx
+                .parameters
+                .release()
+                .is_some_and(|release| has_bug(release.order().1)),
             signals: Signals::register(ctx.name, ctx.members(), registry),
             vars: Variables::register(ctx.name, registry),
         })
@@ -115,7 +118,8 @@ impl<const W: usize> Raft<W> {
         };
         let unrenewed = (voters - writable - expired).when(!lessor.is_empty());
         vars.lease_expiry.keep(unrenewed, expiry, step);
-        (vars.lease_grant).keep(expired & writable, Delay::Fixed(renewal), step);
+        vars.lease_grant
+            .keep(expired & writable, Delay::Fixed(renewal), step);
         step.put(leases.signals.leases, voters - expired);
     }
 }

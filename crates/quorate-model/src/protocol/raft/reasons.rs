@@ -33,7 +33,10 @@ impl<const W: usize> Raft<W> {
         }
         let removed = live & (step.get(self.signals.pending) - step.get(self.vars.abandoned));
         let reachable_voters = sides().map(|side| side.len()).max().unwrap_or(0);
-        let is_cleaned = (self.autopilot.as_ref()).is_some_and(|pilot| pilot.cleanup_dead_servers);
+        let is_cleaned = self
+            .autopilot
+            .as_ref()
+            .is_some_and(|pilot| pilot.cleanup_dead_servers);
         let without_vote = live - voters;
         let reason = if is_cleaned && !removed.is_empty() {
             Reason::keyed("raft.removed_by_autopilot", removed)

@@ -80,7 +80,8 @@ impl<const W: usize> Volatile<W> for RedisCluster<W> {
 
     fn save_interval(&self, copy: Node, state: &State<W>) -> Option<Nanos> {
         let instance = &self.layout.instances[copy.index()];
-        (self.persistence).save_interval(instance.node, &instance.process, self.up, state)
+        self.persistence
+            .save_interval(instance.node, &instance.process, self.up, state)
     }
 
     fn longest_save_interval(&self) -> Nanos {

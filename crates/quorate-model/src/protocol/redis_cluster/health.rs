@@ -35,7 +35,9 @@ impl<const W: usize> RedisCluster<W> {
     /// The other instances of its shard.
     pub(super) fn siblings(&self, i: Instance, step: &Step<'_, W>) -> NodeSet<W> {
         let shard = self.shard_of(i, step);
-        (self.all.without(i)).filter(|x| self.shard_of(x, step) == shard)
+        self.all
+            .without(i)
+            .filter(|x| self.shard_of(x, step) == shard)
     }
 
     pub(super) fn reset_replicas(&self, i: Instance, to: NodeSet<W>, step: &mut Step<'_, W>) {
@@ -64,7 +66,9 @@ impl<const W: usize> RedisCluster<W> {
     #[inline]
     fn read_only(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let refusing = step.get(self.vars.refusing);
-        (self.full_disks.seen).map_or(refusing, |full| refusing | self.on(step.get(full)))
+        self.full_disks
+            .seen
+            .map_or(refusing, |full| refusing | self.on(step.get(full)))
     }
 
     /// Whether `i` accepts writes for this shard.
@@ -82,7 +86,9 @@ impl<const W: usize> RedisCluster<W> {
         let (vars, signals) = (&self.vars, &self.signals);
         let alive = step.get(vars.alive);
         // Usually all running instances agree, which saves `knows_owners` for each.
-        let agree = (alive.first()).is_some_and(|first| self.all_agree(first, alive, step));
+        let agree = alive
+            .first()
+            .is_some_and(|first| self.all_agree(first, alive, step));
         self.publish_owners(step);
         let not_ok = self.nodes_of(alive - step.get(vars.ok));
         step.put(signals.ok, self.nodes_of(alive) - not_ok);

@@ -58,8 +58,10 @@ impl Layout {
                 shard,
             });
         }
-        let in_order =
-            (instances.iter().enumerate()).all(|(index, instance)| instance.node.index() == index);
+        let in_order = instances
+            .iter()
+            .enumerate()
+            .all(|(index, instance)| instance.node.index() == index);
         Ok(Layout {
             instances,
             shards,

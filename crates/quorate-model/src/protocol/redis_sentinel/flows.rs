@@ -59,7 +59,8 @@ impl<const W: usize> Volatile<W> for RedisSentinel<W> {
     }
 
     fn save_interval(&self, copy: Node, state: &State<W>) -> Option<Nanos> {
-        (self.persistence).save_interval(copy, &self.redis, self.up, state)
+        self.persistence
+            .save_interval(copy, &self.redis, self.up, state)
     }
 
     fn longest_save_interval(&self) -> Nanos {

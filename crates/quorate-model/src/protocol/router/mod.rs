@@ -414,8 +414,10 @@ impl<const W: usize> Automaton<W> for Router<W> {
         } else if let Some(node) = vars.tcp_user_timeout.over(timer, step) {
             let stalled = self.dead(node, step) | self.unacknowledged(node, step);
             step.remove_all(vars.servers.at(node), stalled);
-        } else if let Some(node) =
-            (vars.silent_timeout.over(timer, step)).or_else(|| vars.query_timeout.over(timer, step))
+        } else if let Some(node) = vars
+            .silent_timeout
+            .over(timer, step)
+            .or_else(|| vars.query_timeout.over(timer, step))
         {
             let usable = self.primaries(node, step) - self.unacknowledged(node, step);
             step.retain(vars.servers.at(node), usable);

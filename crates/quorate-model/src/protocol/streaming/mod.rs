@@ -153,17 +153,23 @@ impl<const W: usize> Streaming<W> {
 
     /// The servers that cannot flush their log before a client gives up.
     pub(crate) fn not_flushing(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_failing(step))
+        self.disks
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |disks| disks.disks_failing(step))
     }
 
     /// The servers whose disk writes never return.
     pub(crate) fn stalled(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_stalled(step))
+        self.disks
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |disks| disks.disks_stalled(step))
     }
 
     /// The servers without disk space.
     pub(crate) fn full(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.disks.as_ref()).map_or(NodeSet::EMPTY, |disks| disks.disks_full(step))
+        self.disks
+            .as_ref()
+            .map_or(NodeSet::EMPTY, |disks| disks.disks_full(step))
     }
 
     pub fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {

@@ -276,7 +276,9 @@ impl<const W: usize> Wsfc<W> {
 impl<const W: usize> Protocol<W> for Wsfc<W> {
     fn link(&mut self, resolve: &Resolver<'_, W>) -> Result<()> {
         self.witness_reach.link(resolve)?;
-        (self.roles.iter_mut()).try_for_each(|role| role.hosted.needs.link(resolve))
+        self.roles
+            .iter_mut()
+            .try_for_each(|role| role.hosted.needs.link(resolve))
     }
 }
 
@@ -354,7 +356,9 @@ impl<const W: usize> Automaton<W> for Wsfc<W> {
     fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         match self.quorum_reason(step) {
             Some(reason) => vec![reason],
-            None => (self.roles.iter())
+            None => self
+                .roles
+                .iter()
                 .filter_map(|role| self.role_reason(role, step))
                 .collect(),
         }

@@ -121,7 +121,10 @@ impl<const W: usize> Role<W> {
     /// The most preferred of these nodes that may run it.
     fn preferred_among(&self, nodes: NodeSet<W>) -> Option<Node> {
         let nodes = nodes & self.possible;
-        (self.preferred.iter().copied()).find(|node| nodes.contains(*node))
+        self.preferred
+            .iter()
+            .copied()
+            .find(|node| nodes.contains(*node))
     }
 
     /// An operator starts it, if it has failed: it gets all its attempts again.

@@ -325,7 +325,10 @@ impl<const W: usize> Automaton<W> for Faults<W> {
                 new.begin(0, step);
             }
             Some((fault, nodes)) => fault.end(nodes, step),
-            None => (self.list.iter()).for_each(|fault| fault.end(fault.healed_by(command), step)),
+            None => self
+                .list
+                .iter()
+                .for_each(|fault| fault.end(fault.healed_by(command), step)),
         }
         self.update_calm(step);
     }

@@ -167,7 +167,8 @@ impl Affected {
         let fixed = wanted - unstartable - present;
         self.order(ProcessCommand::Start, fixed, step);
         let waiting = (vars.start_limit.nodes(step) | fixed) - present;
-        (vars.start_limit).keep(waiting, Delay::Fixed(self.start_limit_interval), step);
+        vars.start_limit
+            .keep(waiting, Delay::Fixed(self.start_limit_interval), step);
     }
 }
 

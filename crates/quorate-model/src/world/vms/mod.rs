@@ -53,7 +53,8 @@ impl<const W: usize> Guests<W> {
 
     /// The hosts in `among` that have any of `vms`.
     fn hosts_of(&self, vms: NodeSet<W>, among: NodeSet<W>, state: &State<W>) -> NodeSet<W> {
-        (among.when(!vms.is_empty()))
+        among
+            .when(!vms.is_empty())
             .filter(|host| state.set(self.of_host.at(host)).intersects(vms))
     }
 
@@ -182,7 +183,7 @@ impl<const W: usize> Group<W> {
 
     /// Its hosts on which its storage does not work.
     fn without_storage(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        (self.storage.as_ref()).map_or(NodeSet::EMPTY, |storage| {
+        self.storage.as_ref().map_or(NodeSet::EMPTY, |storage| {
             self.hosts - step.value(&storage.works)
         })
     }
@@ -284,10 +285,14 @@ impl<const W: usize> VirtualMachines<W> {
     /// Whether anything has changed on which the placement depends.
     fn is_outdated(&self, step: &Step<'_, W>) -> bool {
         let has_other_storage = |group: &Group<W>| {
-            (group.storage.as_ref())
+            group
+                .storage
+                .as_ref()
                 .is_some_and(|storage| group.without_storage(step) != step.get(storage.seen))
         };
-        (self.inputs.iter()).any(|input| input.value(step) != step.get(input.seen))
+        self.inputs
+            .iter()
+            .any(|input| input.value(step) != step.get(input.seen))
             || self.groups.iter().any(has_other_storage)
     }
 
@@ -337,7 +342,11 @@ impl<const W: usize> VirtualMachines<W> {
 
     fn start(&self, step: &mut Step<'_, W>) {
         let stopped = self.stopped(step);
-        for group in (self.groups.iter()).filter(|group| group.nodes.intersects(stopped)) {
+        for group in self
+            .groups
+            .iter()
+            .filter(|group| group.nodes.intersects(stopped))
+        {
             let mut hosts = self.usable_hosts(group, step);
             if let Some(manager) = group.manager {
                 hosts &= step.get(manager.starting) - step.get(manager.stopping);
@@ -374,7 +383,7 @@ impl<const W: usize> VirtualMachines<W> {
                 && let Some(timeout) = storage.timeout
             {
                 let hanging = hosts_of(group.nodes & started, group.without_storage(step), step);
-                (storage.lacking).keep(hanging, Delay::Fixed(timeout), step);
+                storage.lacking.keep(hanging, Delay::Fixed(timeout), step);
             }
             if let Some((waits, delay)) = group.restart {
                 // Without a working host, nothing could notice or act.
@@ -414,7 +423,10 @@ impl<const W: usize> VirtualMachines<W> {
                     .hosts_of(*vms & started & migrating, occupied, step.state()),
             );
             let mut waiting = NodeSet::EMPTY;
-            for group in (self.groups.iter()).filter(|group| group.nodes.intersects(*vms & stopped))
+            for group in self
+                .groups
+                .iter()
+                .filter(|group| group.nodes.intersects(*vms & stopped))
             {
                 let hosts = self.usable_hosts(group, step);
                 waiting |= self
@@ -553,7 +565,11 @@ impl<const W: usize> Automaton<W> for VirtualMachines<W> {
             step.act_by_itself();
             step.order(Command::Nodes(NodeCommand::Start, vms));
         }
-        if (self.failures.as_ref()).is_some_and(|failures| failures.intervention == timer) {
+        if self
+            .failures
+            .as_ref()
+            .is_some_and(|failures| failures.intervention == timer)
+        {
             step.mark(Mark::Return);
             step.put_private(self.vars.abandoned, NodeSet::EMPTY);
         }

@@ -49,7 +49,9 @@ impl<const W: usize> VirtualMachines<W> {
     }
 
     fn host_of(&self, vm: Node, among: NodeSet<W>, step: &Step<'_, W>) -> Option<Node> {
-        (among.iter()).find(|host| step.has(self.guests.of_host.at(*host), vm))
+        among
+            .iter()
+            .find(|host| step.has(self.guests.of_host.at(*host), vm))
     }
 
     /// Moves a VM that is listed under one of the hosts `from`.

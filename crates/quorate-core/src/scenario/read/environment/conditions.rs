@@ -47,7 +47,8 @@ pub(super) fn reachable(scenario: &Scenario, nodes: &[usize]) -> SetExpression {
 
 /// A condition of a system's `operations.toml`, for one instance.
 pub(super) fn of_instance(text: &str, protocol: &ProtocolSpec, each: &str) -> Result<Condition> {
-    let pieces: Vec<String> = (text.split("NAME"))
+    let pieces: Vec<String> = text
+        .split("NAME")
         .map(|piece| piece.replace("EACH", each))
         .collect();
     parse_condition(&pieces.join(&protocol.name)).map_err(|error| {
@@ -90,7 +91,10 @@ pub(super) fn healthy(
             parts.push(nearly_all(set, process.nodes.len()));
         }
     }
-    let used = (scenario.protocols.iter()).filter(|spec| usage.protocols.contains(&spec.name));
+    let used = scenario
+        .protocols
+        .iter()
+        .filter(|spec| usage.protocols.contains(&spec.name));
     for protocol in used.filter(|spec| is_touched(&spec.nodes)) {
         if let Some(text) = &operations::of(&protocol.kind).healthy {
             parts.push(of_instance(text, protocol, "")?);

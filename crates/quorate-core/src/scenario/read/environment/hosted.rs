@@ -75,7 +75,10 @@ fn process(
     let has_value = |(key, value): (&String, &toml::Value)| {
         parameters.item(&format!("{prefix}{key}")).toml() == value.to_string()
     };
-    let is_in_place = (hosts.in_place.as_ref()).is_some_and(|all| all.iter().all(has_value));
+    let is_in_place = hosts
+        .in_place
+        .as_ref()
+        .is_some_and(|all| all.iter().all(has_value));
     let start = parameters.distribution(&format!("{prefix}start"), files)?;
     let start_s = Some(start.mean()).filter(|mean| mean.is_finite());
     let start_s = start_s.unwrap_or(0.0);

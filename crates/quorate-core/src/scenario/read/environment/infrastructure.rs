@@ -55,7 +55,9 @@ pub(super) fn region(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bool
     if env.layout.is_declared() {
         let name = || {
             let name = free_name("region", |name| env.names.is_taken(name));
-            (env.names.claim(&name, table.origin(), "a region")).map(|()| name)
+            env.names
+                .claim(&name, table.origin(), "a region")
+                .map(|()| name)
         };
         return env
             .layout
@@ -125,7 +127,9 @@ pub(super) fn correlated_failures(env: &mut Expansion<'_>, table: &Reader<'_>) -
     let stated = env.scenario.shocks.iter().map(|spec| &spec.name);
     if nodes.len() < 2
         || env.scenario.components.iter().any(is_common_cause)
-        || (env.overlaps).any_replaces("shock", stated, "correlated_failures")
+        || env
+            .overlaps
+            .any_replaces("shock", stated, "correlated_failures")
     {
         return Ok(false);
     }
@@ -197,7 +201,9 @@ impl Expansion<'_> {
             };
             let is_covered = stated.nodes.iter().any(|node| self.covers(*node));
             if is_covered
-                && (self.overlaps).replaces(("component", &stated.name), section, by_default)
+                && self
+                    .overlaps
+                    .replaces(("component", &stated.name), section, by_default)
             {
                 component.nodes.retain(|node| !stated.nodes.contains(node));
             }

@@ -137,12 +137,16 @@ impl Pending {
         let environment = &mut scenario.environment;
         // In a design with one node to each zone, no burst is left.
         if scenario.shocks.is_empty() {
-            (environment.applied).retain(|key| *key != "correlated_failures");
+            environment
+                .applied
+                .retain(|key| *key != "correlated_failures");
         }
         let is_applied = |section: &str| environment.applied.contains(&section);
         let is_given = |section: &str| self.ranges.iter().any(|(key, _)| key == section);
         let sections = SECTIONS.into_iter().map(|(key, _)| key);
-        environment.skipped = (sections.filter(|key| is_given(key) && !is_applied(key))).collect();
+        environment.skipped = sections
+            .filter(|key| is_given(key) && !is_applied(key))
+            .collect();
         let used = self.ranges.into_iter().filter(|(key, _)| is_applied(key));
         for range in used.flat_map(|(_, drawn)| drawn) {
             match ranges.iter_mut().find(|seen| seen.name == range.name) {
@@ -170,9 +174,12 @@ pub(super) fn keep_inherited(stated: &mut Table, below: &Table) {
     let Some(inherited) = below.get(KEY) else {
         return;
     };
-    (stated.entries).retain(|entry| entry.key != KEY || !is_flag(entry, true));
+    stated
+        .entries
+        .retain(|entry| entry.key != KEY || !is_flag(entry, true));
     if let Some(Value::Table(sections)) = stated.get_mut(KEY).map(|item| &mut item.value) {
-        (sections.entries)
+        sections
+            .entries
             .retain(|entry| !is_flag(entry, true) || inherited.child(&entry.key).is_none());
     }
 }
@@ -251,7 +258,8 @@ pub(super) fn expand(
     let zones = expansion.layout.rated_zones().map(|zone| zone.name.clone());
     let own_coverages = coverages.iter().filter(|(.., item)| has(item, "works"));
     let mut rates = EnvironmentRates {
-        with_stated_rate: (zones.chain(own_coverages.map(|(name, ..)| (*name).to_owned())))
+        with_stated_rate: zones
+            .chain(own_coverages.map(|(name, ..)| (*name).to_owned()))
             .chain(expansion.with_own_crashes.iter().cloned())
             .collect(),
         ..EnvironmentRates::default()
@@ -330,7 +338,8 @@ impl Expansion<'_> {
     /// Takes a name in the namespace of expressions and random streams.
     fn claim(&mut self, wanted: &str, table: &Reader<'_>) -> Result<String> {
         let name = free_name(wanted, |name| self.names.is_taken(name));
-        (self.names).claim(&name, table.origin(), "a part of the environment")?;
+        self.names
+            .claim(&name, table.origin(), "a part of the environment")?;
         Ok(name)
     }
 }

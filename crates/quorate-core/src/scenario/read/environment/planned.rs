@@ -24,7 +24,11 @@ pub(super) fn patching(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bo
     for task in &env.scenario.maintenances[..env.own_maintenances] {
         let overlaps =
             task.work == Work::Reboot && task.nodes.iter().any(|node| nodes.contains(node));
-        if overlaps && (env.overlaps).replaces(("maintenance", &task.name), "patching", true) {
+        if overlaps
+            && env
+                .overlaps
+                .replaces(("maintenance", &task.name), "patching", true)
+        {
             nodes.retain(|node| !task.nodes.contains(node));
         }
     }

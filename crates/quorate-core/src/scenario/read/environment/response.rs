@@ -86,8 +86,10 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
             let is_stated =
                 |spec: &OperatorSpec| spec.target == target && spec.action == recovery.action;
             let once = [String::new()];
-            let each =
-                (recovery.each.as_ref()).map_or(&once[..], |of| protocol.parameters.names(of));
+            let each = recovery
+                .each
+                .as_ref()
+                .map_or(&once[..], |of| protocol.parameters.names(of));
             let has = |(path, value): (&String, &String)| {
                 protocol.parameters.text_if_any(path) == Some(value)
             };
@@ -95,8 +97,9 @@ fn protocol_duties(scenario: &Scenario) -> Result<Vec<Duty>> {
             if !applies || scenario.operators.iter().any(is_stated) {
                 continue;
             }
-            let symptoms =
-                (each.iter()).map(|member| of_instance(&recovery.when, protocol, member));
+            let symptoms = each
+                .iter()
+                .map(|member| of_instance(&recovery.when, protocol, member));
             duties.push(Duty {
                 target,
                 action: recovery.action.clone(),
@@ -147,7 +150,9 @@ pub(super) fn operator_error(env: &mut Expansion<'_>, table: &Reader<'_>) -> Res
     };
     let stated = env.scenario.human_errors.iter().map(|spec| &spec.name);
     let is_applied = error.nodes.len() > 1
-        && !(env.overlaps).any_replaces("human_error", stated, "operator_error");
+        && !env
+            .overlaps
+            .any_replaces("human_error", stated, "operator_error");
     if is_applied {
         env.scenario.human_errors.push(error);
     }

@@ -46,7 +46,10 @@ impl Usage {
         }
         let mut usage = search.usage;
         for daemon in scenario.protocols.iter().flat_map(ProtocolSpec::daemons) {
-            (usage.software.entry(daemon.to_owned())).and_modify(|role| *role = Role::Platform);
+            usage
+                .software
+                .entry(daemon.to_owned())
+                .and_modify(|role| *role = Role::Platform);
         }
         usage.state_roles(scenario, document)?;
         Ok(usage)
@@ -78,7 +81,8 @@ impl Usage {
         for (section, role) in [("upgrades", Role::Platform), ("deploys", Role::Application)] {
             if let Some(item) = document.at(&format!("{KEY}.{section}.processes")) {
                 let named = reader::texts(item)?.into_iter();
-                (self.software).extend(named.map(|(name, _)| (name.to_owned(), role)));
+                self.software
+                    .extend(named.map(|(name, _)| (name.to_owned(), role)));
             }
         }
         Ok(())

@@ -50,7 +50,9 @@ impl Expansion<'_> {
     /// The processes that a section names, if it does.
     pub(super) fn named_processes(&self, table: &Reader<'_>) -> Result<Option<Vec<String>>> {
         let named = table.item("processes");
-        (named.map(|item| known_processes(item, &self.scenario.processes))).transpose()
+        named
+            .map(|item| known_processes(item, &self.scenario.processes))
+            .transpose()
     }
 }
 

@@ -31,7 +31,10 @@ fn round_ranges(item: &mut Item, key: &str) {
         }
         Value::Array(items) => items.iter_mut().for_each(|item| round_ranges(item, key)),
         Value::Table(table) => {
-            (table.entries.iter_mut()).for_each(|entry| round_ranges(&mut entry.item, &entry.key));
+            table
+                .entries
+                .iter_mut()
+                .for_each(|entry| round_ranges(&mut entry.item, &entry.key));
         }
         _ => {}
     }

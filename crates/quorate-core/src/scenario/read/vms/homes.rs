@@ -81,7 +81,10 @@ fn capacity_refusal(vms: &Vms, group: &VmGroup) -> Option<Refusal> {
     (0..KEYS.len()).find_map(|resource| {
         let of_group = |other: &VmGroup| other.size.amounts()[resource] * other.nodes.len() as u64;
         let needed: u64 = confined().map(of_group).sum();
-        let of_hosts = (group.hosts.iter()).map(|host| vms.capacity[*host].amounts()[resource]);
+        let of_hosts = group
+            .hosts
+            .iter()
+            .map(|host| vms.capacity[*host].amounts()[resource]);
         let offered = of_hosts.fold(0, u64::saturating_add);
         let (key, hosts) = (KEYS[resource], group.hosts.len());
         let message = format!(
@@ -158,7 +161,13 @@ fn left_down(vms: &Vms, lost: usize) -> Vec<&VmGroup> {
     };
     let mut down = Vec::new();
     for group in vms.groups.iter().filter(can_move) {
-        down.extend((group.nodes.iter().filter(|node| homes[**node] == lost)).map(|_| group));
+        down.extend(
+            group
+                .nodes
+                .iter()
+                .filter(|node| homes[**node] == lost)
+                .map(|_| group),
+        );
     }
     down
 }
@@ -169,7 +178,10 @@ fn after_loss(vms: &Vms, lost: usize) -> Vec<usize> {
     let (mut allocation, mut homes) = (Allocation::empty(vms), vms.homes.clone());
     let groups = || vms.groups.iter().enumerate();
     for (index, group) in groups() {
-        (group.nodes.iter()).for_each(|node| allocation.add(index, vms.homes[*node]));
+        group
+            .nodes
+            .iter()
+            .for_each(|node| allocation.add(index, vms.homes[*node]));
     }
     for (index, group) in groups().filter(|(_, group)| !group.is_pinned()) {
         for node in group.nodes.iter().filter(|node| vms.homes[**node] == lost) {

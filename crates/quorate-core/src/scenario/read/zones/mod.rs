@@ -222,7 +222,7 @@ impl Layout {
                     .to_owned()
             };
             let is_numbered = stem(name).ends_with(key)
-                && (areas.iter()).any(|area| stem(&area.set.name) == stem(name));
+                && areas.iter().any(|area| stem(&area.set.name) == stem(name));
             match find(areas, name) {
                 Some(area) => {
                     (area.has_own_rate, area.origin) = (failure.is_some(), origin.clone());
@@ -247,7 +247,10 @@ impl Layout {
 
     /// The zones and regions, for looking up names.
     pub fn node_sets(&self) -> impl Iterator<Item = Group> {
-        (self.zones.iter().chain(&self.regions)).map(|area| area.set.clone())
+        self.zones
+            .iter()
+            .chain(&self.regions)
+            .map(|area| area.set.clone())
     }
 
     /// The declared places between which traffic crosses a wide-area link: regions, or else zones.

@@ -8,7 +8,9 @@ use crate::scenario::{Component, Group, Scenario};
 
 impl Layout {
     pub(super) fn warnings(&self, scenario: &Scenario) -> Vec<Diagnostic> {
-        let failing: Vec<&Component> = (scenario.components.iter())
+        let failing: Vec<&Component> = scenario
+            .components
+            .iter()
             .filter(|part| !part.failure.is_never() && !part.name.ends_with(COMMON_CAUSE))
             .collect();
         // A power feed or a switch for exactly its nodes is an outage of the place too.

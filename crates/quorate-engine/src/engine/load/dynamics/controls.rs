@@ -74,7 +74,9 @@ impl<'m> Controls<'m> {
             (self.missing[node] * f64::from(COLD_STEPS) - STEP_TOLERANCE).ceil() as u8
         };
         let caching = members[self.stage.caching()].iter();
-        let cold = (caching.map(|node| (*node, steps(*node)))).filter(|(_, steps)| *steps > 0);
+        let cold = caching
+            .map(|node| (*node, steps(*node)))
+            .filter(|(_, steps)| *steps > 0);
         super::fluid::replace_if_new(&mut regime.cold, cold)
     }
 

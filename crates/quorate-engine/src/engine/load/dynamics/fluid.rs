@@ -103,7 +103,11 @@ impl<'m> Fluid<'m> {
         let demand = |stream: &'m Stream| Demand {
             stream,
             retries: Retries::new(stream),
-            tiers: (stream.stages.iter().map(|tier| Controls::new(tier, nodes))).collect(),
+            tiers: stream
+                .stages
+                .iter()
+                .map(|tier| Controls::new(tier, nodes))
+                .collect(),
             attempts: 1.0,
             hazard: 0.0,
             hazard_budget: 0.0,
@@ -282,7 +286,8 @@ impl<'m> Fluid<'m> {
         let departed = |set: usize, is_pool: bool| {
             let has_left = move |node: &&usize| now.members[set].binary_search(node).is_err();
             let left = before.members[set].iter().filter(has_left);
-            (left.filter(move |node| !(is_pool && unresponsive.contains(node)))).chain(&now.stopped)
+            left.filter(move |node| !(is_pool && unresponsive.contains(node)))
+                .chain(&now.stopped)
         };
         let stages = || {
             self.workload
@@ -449,11 +454,13 @@ impl<'m> Fluid<'m> {
                 demand.down_since.get_or_insert(now);
             }
             demand.retries.fail(now, pressure.attempt_failure);
-            let step =
-                (demand.retries.next_step(now, only_mean_matters)).filter(|_| retries_matter);
+            let step = demand
+                .retries
+                .next_step(now, only_mean_matters)
+                .filter(|_| retries_matter);
             is_settled &= step.is_none();
             demand.attempts = demand.retries.mean_attempts(now, step.unwrap_or(now));
-            due = (step.into_iter().chain(demand.paged)).fold(due, Nanos::min);
+            due = step.into_iter().chain(demand.paged).fold(due, Nanos::min);
             let regimes = &self.regime.streams[index].stages;
             for (tier, regime) in demand.tiers.iter_mut().zip(regimes) {
                 tier.warm_at(if demand.down_since.is_some() {
@@ -567,10 +574,13 @@ impl<'m> Fluid<'m> {
             }
         };
         let stalls = self.outlook.stalls.iter().flatten();
-        let mut soonest =
-            (stalls.map(|stall| until(stall.node, stall.delay_s))).fold(f64::INFINITY, f64::min);
+        let mut soonest = stalls
+            .map(|stall| until(stall.node, stall.delay_s))
+            .fold(f64::INFINITY, f64::min);
         let tiers = self.demands.iter().flat_map(|demand| &demand.tiers);
-        soonest = (tiers.map(|tier| tier.next_stall_s(&self.drifts))).fold(soonest, f64::min);
+        soonest = tiers
+            .map(|tier| tier.next_stall_s(&self.drifts))
+            .fold(soonest, f64::min);
         let checks = self
             .workload
             .unresponsive_s

@@ -103,7 +103,8 @@ impl<'m, const W: usize> Dynamics<'m, W> {
 
     fn placement(&mut self, state: &State<W>) -> Arc<Placement> {
         let services: &[Service<W>] = &self.followed.services;
-        (self.work).read(self.load, state, |service| services[service].read(state));
+        self.work
+            .read(self.load, state, |service| services[service].read(state));
         let stopped = self.load.bearers() - state.set(self.followed.running);
         let fingerprint = digest(&(self.work.fingerprint, stopped));
         let new = || Placement {
@@ -133,7 +134,9 @@ impl<'m, const W: usize> Dynamics<'m, W> {
 
     /// The timer that stands for the demand, if the current backlog began with a change of it.
     fn demand_timer(&self) -> Option<Timer> {
-        (self.fluid.follows_demand()).then_some(self.followed.feedback.demand)
+        self.fluid
+            .follows_demand()
+            .then_some(self.followed.feedback.demand)
     }
 
     /// Whether a timer stands for the queues or the demand.

@@ -129,7 +129,9 @@ impl Outlook {
             nodes: (0..workload.sizes.len()).map(node).collect(),
             loads: demands().map(cpu).collect(),
             stalls: demands().map(|demand| stalls(&network, demand)).collect(),
-            hazards: (demands().map(|index| mean(&|hour| hour.demands[index].hazard))).collect(),
+            hazards: demands()
+                .map(|index| mean(&|hour| hour.demands[index].hazard))
+                .collect(),
             is_uniform: levels.iter().all(|hour| hour.verdict == levels[0].verdict),
             is_harmless: levels.iter().all(|hour| is_harmless(&network, hour)),
             levels,
@@ -150,7 +152,11 @@ fn hour(network: &Network<'_>, factor: f64) -> Hour {
         admissible: demand.admissible,
         hazard: hazard(demand, reading.success),
     };
-    let cpu = |node| (steady.burden).utilisation(node, Resource::Cpu, steady.factor);
+    let cpu = |node| {
+        steady
+            .burden
+            .utilisation(node, Resource::Cpu, steady.factor)
+    };
     Hour {
         factor: steady.factor,
         demands: network
@@ -217,7 +223,9 @@ fn wanted(network: &Network<'_>, steady: &Steady<'_>, index: usize) -> Vec<u32> 
         let size: f64 = nodes.iter().map(|node| network.workload.sizes[*node]).sum();
         let mut busy = 0.0;
         for server in servers {
-            let cpu = (steady.burden).utilisation(server.node, Resource::Cpu, steady.factor);
+            let cpu = steady
+                .burden
+                .utilisation(server.node, Resource::Cpu, steady.factor);
             busy += server.share * if server.is_stalled { 1.0 } else { cpu.min(1.0) };
         }
         let needed = (size + f64::from(state.added)) * busy / autoscale.target;

@@ -298,7 +298,9 @@ impl<const W: usize> Actions<W> {
     /// Interns the action that ends a call. Most new calls end with a known action.
     pub fn ending(&mut self, call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> u32 {
         let key = digest(call);
-        (self.numbers.get(key)).unwrap_or_else(|| self.add(key, Action::of(call, views, model)))
+        self.numbers
+            .get(key)
+            .unwrap_or_else(|| self.add(key, Action::of(call, views, model)))
     }
 
     /// Interns an action that ends with a random choice.

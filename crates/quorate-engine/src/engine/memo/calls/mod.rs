@@ -210,7 +210,8 @@ impl<const W: usize> CallCache<W> {
         for order in orders.drain(..) {
             let delayed = context.model.delayed(&order.command, context.state);
             for &automaton in &order.subscribers {
-                let specific = (delayed.as_ref())
+                let specific = delayed
+                    .as_ref()
                     .map(|each| SharedCommand::new(each[automaton].clone(), context.model));
                 let order = specific.as_ref().unwrap_or(&order);
                 self.call(

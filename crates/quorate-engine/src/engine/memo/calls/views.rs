@@ -134,8 +134,10 @@ impl Views {
     ) {
         flips.clear();
         let (written, [sets, counters]) = (&self.written[automaton], &self.before);
-        (written.sets).compare(state.sets(), sets, |set| set.words()[0], Word::Set, flips);
-        (written.counters).compare(
+        written
+            .sets
+            .compare(state.sets(), sets, |set| set.words()[0], Word::Set, flips);
+        written.counters.compare(
             state.counters(),
             counters,
             |count| count,

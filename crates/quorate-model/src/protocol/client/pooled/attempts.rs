@@ -131,7 +131,11 @@ impl<const W: usize> Client<W> {
         server: Node,
         step: &Step<'_, W>,
     ) -> bool {
-        let route = (self.first.balancers.as_ref()).and_then(|tier| tier.route(entry));
+        let route = self
+            .first
+            .balancers
+            .as_ref()
+            .and_then(|tier| tier.route(entry));
         route.is_none_or(|route| step.value(&route.kept).contains(server))
     }
 

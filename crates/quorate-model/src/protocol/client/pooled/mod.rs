@@ -204,7 +204,10 @@ impl<const W: usize> Client<W> {
             self.has_ended(entry, server, step)
                 || self.stalls(entry, server, step)
                 || self.outcome_of_open(server, step).served.is_empty()
-                || (self.loss.as_ref()).is_some_and(|loss| loss.impairs(entry, server, step))
+                || self
+                    .loss
+                    .as_ref()
+                    .is_some_and(|loss| loss.impairs(entry, server, step))
         });
         if !troubled.is_empty() {
             let mut weights = vec![1.0; troubled.len()];
