@@ -209,7 +209,7 @@ fn entrance(
         Some(entrance) if index == 0 => return Ok(entrance),
         Some(_) => {
             let message = format!("`{text}` can only be the first step of a path");
-            return Err(ScenarioError::at(&step.origin, message, "here").help(
+            return Err(step.error(message, "here").help(
                 "for a server's own host list or DNS name, name a protocol of the kind `router`",
             ));
         }

@@ -101,7 +101,8 @@ fn expand_availability(table: &mut Table, files: &dyn Files) -> Result<()> {
 /// The error for an `availability` beside a `failure`.
 pub(super) fn set_twice(availability: &Item) -> Box<ScenarioError> {
     let message = "`failure` and `availability` both set the time between failures";
-    ScenarioError::at(&availability.origin, message, "set a second time")
+    availability
+        .error(message, "set a second time")
         .help("keep one of them; the MTBF is derived from `availability` and the repair time")
 }
 
@@ -148,7 +149,7 @@ pub fn between_failures(availability: &Item, down_s: f64) -> Result<Distribution
     let share = reader::share(availability)?;
     let refused = |message: &str, help: &str| {
         let label = "cannot derive an MTBF";
-        Err(ScenarioError::at(&availability.origin, message, label).help(help))
+        Err(availability.error(message, label).help(help))
     };
     if share >= 1.0 {
         return Ok(Distribution::Never);

@@ -61,11 +61,7 @@ pub(super) fn protocols(
         let mut catalogue = context.catalogue.iter();
         let Some((_, defaults)) = catalogue.find(|(kind, _)| *kind == path::KIND) else {
             let message = format!("a path needs the protocol `{}`", path::KIND);
-            return Err(ScenarioError::at(
-                &merged.origin,
-                message,
-                "not in the catalogue",
-            ));
+            return Err(merged.error(message, "not in the catalogue"));
         };
         let name = path::instance_name(service);
         names.claim(&name, origin, "the clients of a service")?;

@@ -149,7 +149,8 @@ fn holders(on: &Item, resolver: &NodeNames<'_>, scenario: &Scenario) -> Result<V
     let mut groups = nodes.iter().filter_map(|node| scenario.vms.group_of(*node));
     if let Some(group) = groups.find(|group| group.storage.is_some() || !group.is_pinned()) {
         let message = format!("the disks of `{}` are on shared storage", group.name);
-        return Err(ScenarioError::at(&on.origin, message, "holds no replica")
+        return Err(on
+            .error(message, "holds no replica")
             .help("name the storage component, or the nodes of the storage system and `copies`"));
     }
     let mut machines = Vec::from_iter(nodes.iter().map(|node| scenario.machine_of(*node)));

@@ -102,12 +102,12 @@ impl RawTier {
 /// `rate`, or what follows from `peak`: the rate of the busiest hour.
 fn mean_rate(table: &Reader<'_>, load: &LoadSettings) -> Result<f64> {
     match (table.item("rate"), table.item("peak")) {
-        (Some(_), Some(peak)) => Err(ScenarioError::at(
-            &peak.origin,
-            "a demand takes `rate` (the mean) or `peak`, not both",
-            "remove one of the two",
-        )
-        .help("their ratio belongs in [load], e.g. day = { shape = \"wave\", peak = 1.6, at = \"14h\" }")),
+        (Some(_), Some(peak)) => {
+            let message = "a demand takes `rate` (the mean) or `peak`, not both";
+            let help = "their ratio belongs in [load], \
+                        e.g. day = { shape = \"wave\", peak = 1.6, at = \"14h\" }";
+            Err(peak.error(message, "remove one of the two").help(help))
+        }
         (None, Some(peak)) => Ok(reader::rate(peak)? / load.peak_factor()),
         _ => reader::rate(table.required("rate")?),
     }
@@ -207,7 +207,7 @@ fn workers_of_throughput(per_server: &Item, serving: &Serving) -> Result<Option<
 fn refuse_busy(table: &Reader<'_>, other: &str, help: &str) -> Result<()> {
     table.item("busy").map_or(Ok(()), |busy| {
         let message = format!("a demand takes `busy` or `{other}`, not both");
-        Err(ScenarioError::at(&busy.origin, message, "remove one of the two").help(help))
+        Err(busy.error(message, "remove one of the two").help(help))
     })
 }
 

@@ -106,11 +106,7 @@ fn factors(item: &Item) -> Result<Vec<f64>> {
         .position(|factor| !(0.0..=1e6).contains(factor))
     {
         let message = format!("{} is not a valid hourly demand factor", factors[odd]);
-        return Err(ScenarioError::at(
-            &items[odd].origin,
-            message,
-            "must be between 0 and 1e6",
-        ));
+        return Err(items[odd].error(message, "must be between 0 and 1e6"));
     }
     if factors.len() != HOURS || factors.iter().all(|factor| *factor == 0.0) {
         let message =
@@ -165,11 +161,11 @@ fn wave(hour: usize, at: f64, peak: f64) -> f64 {
     1.0 + (peak - 1.0) * (integral(hour as f64 + 1.0) - integral(hour as f64))
 }
 
-fn busy_hours(from: f64, to: f64, origin: &Item) -> Result<Vec<bool>> {
+fn busy_hours(from: f64, to: f64, item: &Item) -> Result<Vec<bool>> {
     let is_empty = from == to || from - to == HOURS as f64;
     if from.fract() != 0.0 || to.fract() != 0.0 || is_empty {
         let message = "busy hours must start and end on the hour, at different times";
-        return Err(ScenarioError::at(&origin.origin, message, "invalid hours"));
+        return Err(item.error(message, "invalid hours"));
     }
     let (from, to) = (from as usize, to as usize);
     let inside = |hour: usize| {

@@ -33,7 +33,7 @@ pub(super) mod zones;
 
 use super::document::{self, Item};
 use super::environment::Environment;
-use super::error::{Result, ScenarioError};
+use super::error::Result;
 use super::gray;
 use super::maintenance::MaintenanceSpec;
 use super::overrides::{self, Applied};
@@ -468,10 +468,9 @@ fn check_schema(reader: &Reader<'_>) -> Result<()> {
         return Ok(());
     }
     let message = "this version of the scenario format is not supported";
-    Err(
-        ScenarioError::at(&schema.origin, message, "unknown version")
-            .help(format!("this program reads schema = {SCHEMA}")),
-    )
+    Err(schema
+        .error(message, "unknown version")
+        .help(format!("this program reads schema = {SCHEMA}")))
 }
 
 /// Refuses a claims file, which a shell glob over a folder of scenarios also matches.
@@ -481,12 +480,12 @@ fn check_kind(item: &Item, name: &str) -> Result<()> {
         item.child("claim"),
         item.child("node"),
     ) {
-        (Some(design), Some(_), None) => Err(ScenarioError::at(
-            &design.origin,
-            format!("{name} is a claims file, not a scenario"),
-            "the designs that the claims refer to",
-        )
-        .help(format!("quorate claims {name}"))),
+        (Some(design), Some(_), None) => Err(design
+            .error(
+                format!("{name} is a claims file, not a scenario"),
+                "the designs that the claims refer to",
+            )
+            .help(format!("quorate claims {name}"))),
         _ => Ok(()),
     }
 }

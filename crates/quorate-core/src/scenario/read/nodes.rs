@@ -104,7 +104,7 @@ pub fn nodes(
     }
     if tables.is_empty() {
         let message = "a scenario needs at least one node";
-        return Err(ScenarioError::at(&list.origin, message, "empty"));
+        return Err(list.error(message, "empty"));
     }
     let (nodes, groups, causes) = assemble(tables);
     claim_causes(&causes, list, names)?;

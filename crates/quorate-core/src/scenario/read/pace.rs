@@ -1,7 +1,7 @@
 //! `failure_pace`, `repair_pace` and the `pace` of transitions.
 
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::expression;
 use crate::scenario::maintenance::LocatedCondition;
 use crate::scenario::pace::{Applies, FactorSpec, PaceRule};
@@ -36,10 +36,9 @@ fn rule(item: &Item) -> Result<PaceRule> {
         (None, None) => Applies::Always,
         (Some(_), Some(test)) => {
             let message = "a rate multiplier takes `in` (which nodes) or `if` (when), not both";
-            return Err(
-                ScenarioError::at(&test.origin, message, "remove one of the two")
-                    .help("write two rules: the factors of all rules that apply are multiplied"),
-            );
+            return Err(test
+                .error(message, "remove one of the two")
+                .help("write two rules: the factors of all rules that apply are multiplied"));
         }
     };
     let rule = PaceRule {

@@ -340,10 +340,9 @@ fn load(
     };
     if depth == MAX_CHAIN {
         let message = format!("more than {MAX_CHAIN} profiles extend each other");
-        return Err(
-            ScenarioError::at(&base.origin, message, "the chain is too long")
-                .help("check `extends` for a cycle"),
-        );
+        return Err(base
+            .error(message, "the chain is too long")
+            .help("check `extends` for a cycle"));
     }
     let written = reader::text(&base)?;
     let beside = std::path::Path::new(name).with_file_name(written);

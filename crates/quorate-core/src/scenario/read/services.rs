@@ -207,7 +207,8 @@ fn service(
         (Some(path), None) => (path.up(), path.origin.clone()),
         (Some(_), Some(up)) => {
             let message = "`path` and `up` both say when the service is available";
-            return Err(ScenarioError::at(&up.origin, message, "set a second time")
+            return Err(up
+                .error(message, "set a second time")
                 .help("keep one of them; further conditions of a path belong in `needs`"));
         }
         (None, _) => {

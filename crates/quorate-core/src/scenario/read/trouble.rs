@@ -7,7 +7,7 @@ use super::{MAX_ENTRIES, ReadContext, ages};
 use crate::automaton::{Distribution, MAX_NODES, Nanos};
 use crate::scenario::dependency::Dependency;
 use crate::scenario::document::{Item, Value};
-use crate::scenario::error::{Result, ScenarioError};
+use crate::scenario::error::Result;
 use crate::scenario::mean_times::{MTBF, MTTR};
 use crate::scenario::reader::{self, Reader};
 use crate::scenario::{
@@ -268,7 +268,7 @@ fn split(table: &Reader<'_>, resolver: &NodeNames<'_>) -> Result<Split> {
         {
             let name = &resolver.nodes[*twice].name;
             let message = format!("`{name}` is in two groups");
-            return Err(ScenarioError::at(&group.origin, message, "duplicate"));
+            return Err(group.error(message, "duplicate"));
         }
         sides.push(members);
     }

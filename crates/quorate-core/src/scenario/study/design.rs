@@ -107,7 +107,7 @@ fn spread(item: &Item) -> Result<Spread> {
         _ => {
             let label = "`to` and `from` are different kinds of value";
             let message = "both ends need the same kind of unit";
-            return Err(ScenarioError::at(&to.origin, message, label));
+            return Err(to.error(message, label));
         }
     };
     let is_log = reader.word_if_any("scale", &[("linear", false), ("log", true)])?;
@@ -118,7 +118,7 @@ fn spread(item: &Item) -> Result<Spread> {
         } else {
             "a logarithmic scale needs values greater than 0"
         };
-        return Err(ScenarioError::at(&from.origin, message, "here"));
+        return Err(from.error(message, "here"));
     }
     let steps = reader.integer_if_any("steps", 2, MAX_POINTS as i64)?;
     let steps = steps.unwrap_or(match unit {
