@@ -208,7 +208,8 @@ impl WeightedTotals {
     pub fn update<const W: usize>(
         &mut self,
         observation: &mut Observation,
-        (model, state): (&Model<W>, &State<W>),
+        model: &Model<W>,
+        state: &State<W>,
         now: Nanos,
         touched: u64,
         weight: f64,

@@ -82,17 +82,17 @@ impl<const W: usize> Transitions<W> {
         }
     }
 
-    fn after(&self, (index, by): (usize, i64), step: &Step<'_, W>) -> Option<u64> {
-        let place = self.counters[index];
-        let value = step.level(place.level).checked_add_signed(by)?;
-        (value <= place.limit).then_some(value)
+    fn after(&self, index: usize, by: i64, step: &Step<'_, W>) -> Option<u64> {
+        let counter = self.counters[index];
+        let value = step.level(counter.level).checked_add_signed(by)?;
+        (value <= counter.limit).then_some(value)
     }
 
     /// The rate multiplier of a transition; 0 while it is disabled.
     fn pace(&self, transition: &Transition<W>, step: &Step<'_, W>) -> f64 {
         let allowed = transition.when.as_ref().is_none_or(|test| step.holds(test));
         let mut changes = transition.changes.iter().flatten();
-        if !allowed || !changes.all(|change| self.after(*change, step).is_some()) {
+        if !allowed || !changes.all(|&(index, by)| self.after(index, by, step).is_some()) {
             return 0.0;
         }
         let pace = transition.pace.as_ref();
@@ -173,7 +173,7 @@ impl<const W: usize> Automaton<W> for Transitions<W> {
                 _ => step.choose(&transition.weights),
             };
             for (index, by) in &transition.changes[outcome] {
-                if let Some(value) = self.after((*index, *by), step) {
+                if let Some(value) = self.after(*index, *by, step) {
                     step.put_level(self.counters[*index].level, value);
                 }
             }

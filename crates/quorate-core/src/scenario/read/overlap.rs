@@ -60,7 +60,8 @@ impl Overlaps {
     /// it does not say.
     pub fn replaces(
         &mut self,
-        (kind, name): (&str, &str),
+        kind: &str,
+        name: &str,
         section: &'static str,
         by_default: bool,
     ) -> bool {
@@ -83,7 +84,7 @@ impl Overlaps {
         section: &'static str,
     ) -> bool {
         // Not `any`: each call records a replacement.
-        let replacing = names.filter(|name| self.replaces((kind, name), section, true));
+        let replacing = names.filter(|name| self.replaces(kind, name, section, true));
         replacing.count() > 0
     }
 

@@ -191,7 +191,7 @@ impl Scheduler for IncidentDriver<'_> {
                 }
             }),
         };
-        self.timers.start(background, timer, (delay, stream), drawn)
+        self.timers.start(background, timer, delay, stream, drawn)
     }
 }
 

@@ -272,7 +272,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         }
         if touched != 0 {
             self.measures
-                .update(observation, (model, &current.state), time, touched, 1.0);
+                .update(observation, model, &current.state, time, touched, 1.0);
             if let Some(tracer) = &mut self.tracer {
                 tracer.follow(observation.down, time, 1.0);
             }

@@ -67,7 +67,8 @@ impl Timers {
         &mut self,
         background: &Background,
         timer: Timer,
-        (delay, stream): (Delay, StreamId),
+        delay: Delay,
+        stream: StreamId,
         drawn: Nanos,
     ) -> bool {
         self.forget(background, timer);

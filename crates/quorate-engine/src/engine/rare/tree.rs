@@ -419,7 +419,8 @@ impl<'m, const W: usize> Splitter<'m, W> {
         if touched != 0 {
             self.accumulator.update(
                 &mut trajectory.observation,
-                (self.model, &trajectory.state),
+                self.model,
+                &trajectory.state,
                 time,
                 touched,
                 trajectory.weight,

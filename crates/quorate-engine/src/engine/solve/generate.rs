@@ -435,7 +435,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         if let Some((_, first)) = situation.next_clock() {
             for successor in self.generator.run_clock(&situation)? {
                 let probability = race.clock_first * successor.probability;
-                self.step_to(successor, probability, (state, first.timer), &mut next);
+                self.step_to(successor, probability, state, first.timer, &mut next);
             }
             self.interrupted_clocks |= !rates.is_empty();
         }
@@ -443,7 +443,7 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
             let share = race.stage_first * rate / total;
             for successor in self.generator.end_stage(&situation, timer, race.passed)? {
                 let probability = share * successor.probability;
-                self.step_to(successor, probability, (state, timer), &mut next);
+                self.step_to(successor, probability, state, timer, &mut next);
             }
         }
         let (sojourn_s, next) = without_self_loop(state, race.sojourn_s, next);
@@ -458,7 +458,8 @@ impl<'m, const W: usize> ChainBuilder<'m, W> {
         &mut self,
         successor: Successor<W>,
         probability: f64,
-        (from, timer): (u32, Timer),
+        from: u32,
+        timer: Timer,
         next: &mut Vec<(u32, f64)>,
     ) {
         if probability == 0.0 {

@@ -166,7 +166,7 @@ impl<const W: usize> Builder<'_, W> {
             self.registry.set_owner(owner);
             let unplugged =
                 self.in_effect(|effect| matches!(effect, Effect::Flap { carrier: false, .. }));
-            let paths = Paths::new((wired, self.signals), unplugged, &mut self.registry);
+            let paths = Paths::new(wired, self.signals, unplugged, &mut self.registry);
             self.automata[owner.0 as usize] = Box::new(paths);
         }
         if let Some(owner) = self.gray.symptoms {

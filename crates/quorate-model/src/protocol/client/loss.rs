@@ -43,7 +43,7 @@ impl<const W: usize> Loss<W> {
     }
 
     /// The lossier of the paths before and behind the entry.
-    fn worse_hop(&self, (entry, server): (Node, Node), step: &Step<'_, W>) -> Path {
+    fn worse_hop(&self, entry: Node, server: Node, step: &Step<'_, W>) -> Path {
         let [before, behind] = [(None, entry), (Some(entry), server)]
             .map(|(from, to)| self.gray.path(from, Some(to), step));
         if behind.round_trip().loss > before.round_trip().loss {
@@ -88,7 +88,9 @@ impl<const W: usize> Client<W> {
         let ends = entry
             .zip(server)
             .filter(|_| is_losing || self.phase(step) == Phase::Open);
-        match ends.and_then(|ends| loss.detector.silences(&loss.worse_hop(ends, step))) {
+        let silences =
+            |(entry, server)| loss.detector.silences(&loss.worse_hop(entry, server, step));
+        match ends.and_then(silences) {
             None => loss.forget(step),
             Some(_) if is_losing => {}
             Some(stalls) => {
@@ -107,9 +109,7 @@ impl<const W: usize> Client<W> {
             loss.forget(step);
             step.mark(Mark::Return);
         } else if let (Some(entry), Some(server)) = self.ends(step)
-            && let Some(stalls) = loss
-                .detector
-                .silences(&loss.worse_hop((entry, server), step))
+            && let Some(stalls) = loss.detector.silences(&loss.worse_hop(entry, server, step))
         {
             let length = Nanos::from_seconds(stalls.draw(step)) - loss.detector.interval;
             step.insert_private(loss.vars.losing, entry);

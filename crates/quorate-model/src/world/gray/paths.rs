@@ -103,7 +103,8 @@ impl<const W: usize> Watched<W> {
 impl<const W: usize> Paths<W> {
     /// Takes over the channels that protocols have registered.
     pub fn new(
-        (wired, world): (WorldSignals, WorldSignals),
+        wired: WorldSignals,
+        world: WorldSignals,
         unplugged: Vec<SetId>,
         registry: &mut Registry<W>,
     ) -> Self {

@@ -107,7 +107,7 @@ pub(in crate::scenario::read) fn resolve_overlaps(
         };
         for other in stated.iter().filter(is_same_class) {
             let is_shared = other.nodes.iter().any(|node| fault.nodes.contains(node));
-            if is_shared && overlaps.replaces(("gray_failure", &other.name), section, true) {
+            if is_shared && overlaps.replaces("gray_failure", &other.name, section, true) {
                 fault.nodes.retain(|node| !other.nodes.contains(node));
             }
         }

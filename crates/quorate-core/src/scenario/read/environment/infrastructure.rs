@@ -203,7 +203,7 @@ impl Expansion<'_> {
             if is_covered
                 && self
                     .overlaps
-                    .replaces(("component", &stated.name), section, by_default)
+                    .replaces("component", &stated.name, section, by_default)
             {
                 component.nodes.retain(|node| !stated.nodes.contains(node));
             }
@@ -220,7 +220,7 @@ impl Expansion<'_> {
         section.clone_into(&mut all.name);
         self.remove_replaced(&mut all, section);
         for zone in self.layout.rated_zones() {
-            if self.overlaps.replaces(("zone", &zone.name), section, false) {
+            if self.overlaps.replaces("zone", &zone.name, section, false) {
                 all.nodes.retain(|node| !zone.members.contains(node));
             }
         }

@@ -27,7 +27,7 @@ pub(super) fn patching(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<bo
         if overlaps
             && env
                 .overlaps
-                .replaces(("maintenance", &task.name), "patching", true)
+                .replaces("maintenance", &task.name, "patching", true)
         {
             nodes.retain(|node| !task.nodes.contains(node));
         }
@@ -76,8 +76,13 @@ fn releases(
     for task in &env.scenario.maintenances[..env.own_maintenances] {
         let is_release = task.work == Work::Restart || task.bad.is_some();
         let overlaps = is_of_nodes || processes.iter().any(|name| task.processes.contains(name));
-        let key = ("maintenance", task.name.as_str());
-        if is_release && overlaps && env.overlaps.replaces(key, section, task.bad.is_some()) {
+        let can_be_bad = task.bad.is_some();
+        if is_release
+            && overlaps
+            && env
+                .overlaps
+                .replaces("maintenance", &task.name, section, can_be_bad)
+        {
             processes.retain(|name| !task.processes.contains(name));
             is_of_nodes = false;
         }

@@ -138,15 +138,22 @@ impl<const W: usize> Action<W> {
                 .orders
                 .push(SharedCommand::new(command.clone(), model));
         }
-        let effects = (call.pending, call.disturbance);
-        Action::new(view_change, call.operations, call.flips, effects, spill)
+        Action::new(
+            view_change,
+            call.operations,
+            call.flips,
+            call.pending,
+            call.disturbance,
+            spill,
+        )
     }
 
     fn new(
         view_change: Fingerprint,
         operations: &[TimerOperation],
         flips: &[(Word, u64)],
-        (pending, disturbance): (u128, Disturbance),
+        pending: u128,
+        disturbance: Disturbance,
         mut spill: Spill<W>,
     ) -> Self {
         let viewer_count = spill.other_views.len().min(INLINE_VIEWS);
@@ -285,7 +292,7 @@ impl<const W: usize> Actions<W> {
             numbers: FingerprintTable::default(),
             bytes: 0,
         };
-        let nothing = Action::new(0, &[], &[], Default::default(), Spill::default());
+        let nothing = Action::new(0, &[], &[], 0, Disturbance::default(), Spill::default());
         actions.add(digest(&CallEffects::<W>::default()), nothing);
         actions
     }
@@ -321,7 +328,7 @@ impl<const W: usize> Actions<W> {
             };
             self.add(
                 key,
-                Action::new(0, operations, &[], Default::default(), spill),
+                Action::new(0, operations, &[], 0, Disturbance::default(), spill),
             )
         })
     }

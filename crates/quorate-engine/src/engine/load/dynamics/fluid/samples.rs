@@ -93,12 +93,10 @@ impl Fluid<'_> {
             for (index, samples) in sampler.samples.iter_mut().enumerate() {
                 let route = Route::of(&steady, index);
                 let entry = sampler.percentiles.entry(digest(&(index, &route)));
-                let latency = (
-                    *entry.or_insert_with(|| route.latency().percentiles()),
-                    route.service_s,
-                );
+                let percentiles = *entry.or_insert_with(|| route.latency().percentiles());
                 for at in same_hour {
-                    let sample = self.sample_of(&network, &steady, index, *at, latency);
+                    let sample =
+                        self.sample_of(&network, &steady, index, *at, percentiles, route.service_s);
                     if samples.last() != Some(&sample) {
                         samples.push(sample);
                     }
@@ -114,7 +112,8 @@ impl Fluid<'_> {
         steady: &Steady<'_>,
         index: usize,
         at: Nanos,
-        (percentiles, service_s): (Percentiles, f64),
+        percentiles: Percentiles,
+        service_s: f64,
     ) -> Sample {
         let (demand, solved) = (&self.demands[index], &steady.demands[index]);
         let requests_per_s = solved.flow.arrivals_per_s;
