@@ -4,6 +4,14 @@ use super::background::Background;
 use crate::automaton::{Delay, Nanos, StreamId, Timer};
 use crate::engine::event_queue::EventQueue;
 
+/// How far a running lifetime has advanced.
+struct Age {
+    delay: Delay,
+    age_s: f64,
+    /// The rate multiplier.
+    pace: f64,
+}
+
 /// A running time to failure that has a hazard function.
 #[derive(Clone, Copy)]
 struct Lifetime {
@@ -140,7 +148,7 @@ impl Timers {
     #[inline]
     pub fn hazard(&self, background: &Background, slot: usize, period: Period) -> f64 {
         self.age(background, slot)
-            .map_or(0.0, |(delay, age_s, pace)| {
+            .map_or(0.0, |Age { delay, age_s, pace }| {
                 let life = background.delays.distribution(delay);
                 (life.hazard(age_s + pace * period.seconds()) - life.hazard(age_s)).max(0.0)
             })
@@ -150,7 +158,7 @@ impl Timers {
     /// this `fraction` of its hazard has accumulated.
     pub fn force(&mut self, background: &Background, slot: usize, period: Period, fraction: f64) {
         let hazard = self.hazard(background, slot, period);
-        let (delay, age_s, pace) = self.age(background, slot).expect("it has a hazard");
+        let Age { delay, age_s, pace } = self.age(background, slot).expect("it has a hazard");
         let life = background.delays.distribution(delay);
         let wait_s = (life.age_at(life.hazard(age_s) + fraction * hazard) - age_s) / pace;
         let latest = period.to.since(period.from).since(Nanos(1));
@@ -158,11 +166,14 @@ impl Timers {
         self.queue.arm(background.random[slot].timer, wait);
     }
 
-    /// The delay of a running lifetime, its age in seconds and its rate multiplier.
     #[inline]
-    fn age(&self, background: &Background, slot: usize) -> Option<(Delay, f64, f64)> {
+    fn age(&self, background: &Background, slot: usize) -> Option<Age> {
         let life = self.lifetimes[slot]?;
         let (rest, pace) = self.queue.rest(background.random[slot].timer)?;
-        Some((life.delay, life.drawn.since(rest).seconds(), pace))
+        Some(Age {
+            delay: life.delay,
+            age_s: life.drawn.since(rest).seconds(),
+            pace,
+        })
     }
 }

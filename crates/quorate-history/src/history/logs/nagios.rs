@@ -15,11 +15,17 @@ const OF_SERVICES: [&str; 3] = [
     "INITIAL SERVICE STATE",
 ];
 
-/// The time, the kind and the fields of `[1708700200] HOST ALERT: db1;DOWN;HARD;3;no reply`.
-fn entry(line: &str) -> Option<(&str, &str, &str)> {
+/// A log line such as `[1708700200] HOST ALERT: db1;DOWN;HARD;3;no reply`.
+struct Entry<'a> {
+    time: &'a str,
+    kind: &'a str,
+    fields: &'a str,
+}
+
+fn entry(line: &str) -> Option<Entry<'_>> {
     let (time, rest) = line.trim_start().strip_prefix('[')?.split_once("] ")?;
     let (kind, fields) = rest.split_once(": ")?;
-    Some((time, kind, fields))
+    Some(Entry { time, kind, fields })
 }
 
 fn is_state(kind: &str) -> bool {
@@ -31,7 +37,7 @@ pub(super) fn is_log(text: &str) -> bool {
         && text
             .lines()
             .filter_map(entry)
-            .any(|(_, kind, _)| is_state(kind))
+            .any(|entry| is_state(entry.kind))
 }
 
 /// Rotated logs. Those of one server are read as one, because an outage goes on from one into the next.
@@ -50,7 +56,7 @@ impl<'a> Archives<'a> {
 
     /// For each server, the name of its oldest log and the text of all. Logs that share a host are of one server.
     pub fn joined(mut self) -> Vec<(&'a str, String)> {
-        let start = |text: &str| text.lines().find_map(entry)?.0.parse::<u64>().ok();
+        let start = |text: &str| text.lines().find_map(entry)?.time.parse::<u64>().ok();
         self.0.sort_by_cached_key(|(_, text)| start(text));
         let mut servers: Vec<(&str, String)> = Vec::new();
         let mut server_of = BTreeMap::new();
@@ -71,7 +77,7 @@ impl<'a> Archives<'a> {
 /// The hosts that tell the server of a log. Without a listing of them, a log also has the empty name.
 fn hosts(text: &str) -> BTreeSet<&str> {
     let (mut hosts, mut has_listing) = (BTreeSet::new(), false);
-    for (_, kind, fields) in text.lines().filter_map(entry) {
+    for Entry { kind, fields, .. } in text.lines().filter_map(entry) {
         let host = fields.split(';').next().unwrap_or_default();
         // Every server monitors itself under this name.
         if is_state(kind) && host != "localhost" {
@@ -89,7 +95,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let has_hosts = text
         .lines()
         .filter_map(entry)
-        .any(|(_, kind, _)| OF_HOSTS.contains(&kind));
+        .any(|entry| OF_HOSTS.contains(&entry.kind));
     let mut columns = options.select.iter().map(|condition| &condition.column);
     let reads_services = !has_hosts || columns.any(|name| name.eq_ignore_ascii_case("service"));
     let (kinds, downtime) = if reads_services {
@@ -101,7 +107,7 @@ pub(super) fn read(file: &str, text: &str, options: &ReadOptions) -> Result<Reco
     let mut in_downtime = BTreeSet::new();
     // The last line of what is down, and the times at which all states are listed.
     let (mut down, mut listings) = (BTreeMap::new(), BTreeSet::new());
-    for (time, kind, fields) in text.lines().filter_map(entry) {
+    for Entry { time, kind, fields } in text.lines().filter_map(entry) {
         let mut fields = fields.split(';');
         let mut next = || fields.next().unwrap_or_default();
         let host = next();

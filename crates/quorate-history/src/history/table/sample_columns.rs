@@ -25,8 +25,14 @@ pub(super) struct SampleColumns<'a> {
     pub labels: Vec<&'a Column>,
 }
 
-/// A cell as a dashboard formats it, such as `1.2 K req/s`: the digits, the factor and the unit.
-pub(super) fn split_value(cell: &str) -> (&str, f64, &str) {
+/// A cell as a dashboard formats it, such as `1.2 K req/s`.
+pub(super) struct FormattedValue<'a> {
+    pub digits: &'a str,
+    pub factor: f64,
+    pub unit: &'a str,
+}
+
+pub(super) fn split_value(cell: &str) -> FormattedValue<'_> {
     let end = cell.find(|c: char| c.is_alphabetic() && !"eE".contains(c) || c == '/');
     let (digits, rest) = cell.split_at(end.unwrap_or(cell.len()));
     let (word, after) = rest.split_once([' ', '/']).unwrap_or((rest, ""));
@@ -41,12 +47,16 @@ pub(super) fn split_value(cell: &str) -> (&str, f64, &str) {
         "Bil" => (1e9, unit),
         _ => (1.0, rest),
     };
-    (digits.trim_end(), factor, unit.trim())
+    FormattedValue {
+        digits: digits.trim_end(),
+        factor,
+        unit: unit.trim(),
+    }
 }
 
 /// Whether a cell holds a number of requests, with or without a unit.
 pub(super) fn is_value(cell: &str) -> bool {
-    let (digits, _, unit) = split_value(cell);
+    let FormattedValue { digits, unit, .. } = split_value(cell);
     number::any(digits).is_some() && (unit.is_empty() || Measure::in_name(unit).is_some())
 }
 
@@ -75,7 +85,7 @@ pub(super) fn is_gap(cell: &str) -> bool {
 /// The unit that the cells or the name of a column state.
 pub(super) fn measure(table: &Table, column: &Column) -> Option<Measure> {
     let in_cells =
-        first_cells(table, column).find_map(|cell| Measure::in_name(split_value(cell).2));
+        first_cells(table, column).find_map(|cell| Measure::in_name(split_value(cell).unit));
     in_cells.or_else(|| Measure::in_name(&column.header.name))
 }
 

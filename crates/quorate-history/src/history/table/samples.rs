@@ -3,7 +3,9 @@
 use super::cells::{Column, Kind, Rows, Shape, TOP_ROWS, Table, is_rule, trimmed};
 use super::conventions::Conventions;
 use super::delimited::Delimited;
-use super::sample_columns::{SampleColumns, is_gap, is_value, measure, split_value};
+use super::sample_columns::{
+    FormattedValue, SampleColumns, is_gap, is_value, measure, split_value,
+};
 use super::times::PLAUSIBLE_S;
 use super::{words, workbook};
 use crate::diagnostic::Diagnostic;
@@ -163,7 +165,11 @@ fn read(
                 measured.missing += 1;
                 continue;
             }
-            let (digits, factor, unit) = split_value(cell);
+            let FormattedValue {
+                digits,
+                factor,
+                unit,
+            } = split_value(cell);
             let value = mark
                 .parse(digits)
                 .filter(|value| *value >= 0.0 && (unit.is_empty() || is_value(cell)));
@@ -302,7 +308,7 @@ fn decimal_mark(
     let (mut ambiguous, mut has_hundreds) = (None, false);
     for column in columns {
         for (row, cell) in column.filled() {
-            let (digits, factor, _) = split_value(cell);
+            let FormattedValue { digits, factor, .. } = split_value(cell);
             match (
                 DecimalMark::Point.parse(digits),
                 DecimalMark::Comma.parse(digits),
