@@ -97,10 +97,12 @@ pub(super) fn execute(arguments: &ClaimsArguments, invocation: &Invocation) -> O
         .claims
         .iter()
         .any(|claim| claim.verdict == ClaimVerdict::Refuted);
-    Ok(match report.interrupted {
-        true => Ending::Interrupted,
-        false if refuted => Ending::Refuted,
-        false => Ending::Ok,
+    Ok(if report.interrupted {
+        Ending::Interrupted
+    } else if refuted {
+        Ending::Refuted
+    } else {
+        Ending::Ok
     })
 }
 

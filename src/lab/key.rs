@@ -346,11 +346,14 @@ fn nines_calculation(down: &Estimate) -> Option<Diagnostic> {
 }
 
 fn interval(down: &Estimate) -> Diagnostic {
+    if down.high - down.low <= 1e-6 * down.estimate {
+        return message("exercise-exact");
+    }
     let (low, high) = bounds(down);
-    let note = match high.is_finite() {
-        _ if down.high - down.low <= 1e-6 * down.estimate => return message("exercise-exact"),
-        true => message("exercise-interval").value("high", high),
-        false => message("exercise-open-interval"),
+    let note = if high.is_finite() {
+        message("exercise-interval").value("high", high)
+    } else {
+        message("exercise-open-interval")
     };
     note.value("low", low).value("confidence", down.confidence)
 }

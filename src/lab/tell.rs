@@ -10,6 +10,9 @@ use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_runner::experiment::replay::text::{localised, node_list, state};
 use std::collections::BTreeSet;
 
+/// A range of seconds narrower than this is shown as one value.
+const RESOLUTION_S: f64 = 0.1;
+
 fn language_of(code: &str) -> Language {
     Language::from_code(code).unwrap_or_default()
 }
@@ -126,14 +129,15 @@ pub(crate) fn verdict(
 }
 
 fn seconds(low: f64, high: f64) -> Diagnostic {
-    match high - low < 0.1 {
-        true if high > 0.0 && high < 1.0 => {
-            message("exercise-fraction-of-second").value("seconds", low.midpoint(high))
-        }
-        true => message("exercise-seconds").value("seconds", low),
-        false => message("exercise-range-of-seconds")
+    let is_single = high - low < RESOLUTION_S;
+    if is_single && high > 0.0 && high < 1.0 {
+        message("exercise-fraction-of-second").value("seconds", low.midpoint(high))
+    } else if is_single {
+        message("exercise-seconds").value("seconds", low)
+    } else {
+        message("exercise-range-of-seconds")
             .value("low", low)
-            .value("high", high),
+            .value("high", high)
     }
 }
 
@@ -148,7 +152,7 @@ pub fn right(right: &Answer, language: &str) -> String {
         Answer::Nodes(all) | Answer::Next(all) if all.is_empty() => no_node.to_owned(),
         Answer::Nodes(all) | Answer::Next(all) => Vec::from_iter(all.iter().cloned()).join(", "),
         Answer::Number(number) => number.to_string(),
-        Answer::Seconds { low, high } if high - low < 0.1 => format!("{low:.1} s"),
+        Answer::Seconds { low, high } if high - low < RESOLUTION_S => format!("{low:.1} s"),
         Answer::Seconds { low, high } => format!("{low:.1} {to} {high:.1} s"),
         Answer::Nines(nines) => format!("{nines:.1}"),
     }
@@ -160,7 +164,7 @@ fn answered(class: &[Results]) -> BTreeSet<&str> {
     answers.map(|given| given.exercise.as_str()).collect()
 }
 
-/// The name, what the first answer to each exercise was, and how many were right.
+/// A student's row: the name, the grade of each first answer, and the points.
 fn cells(results: &Results, exercises: &BTreeSet<&str>, ungraded: &[String]) -> Vec<String> {
     let mut cells = vec![results.student.clone()];
     let mut points = 0;
@@ -217,10 +221,12 @@ pub(crate) fn graded_csv(class: &[Results], ungraded: &[String]) -> String {
     for results in class {
         for name in &exercises {
             if let Some((first, _)) = results.of_exercise(name) {
-                let correct = match first.correct {
-                    _ if ungraded.contains(&first.exercise) => "",
-                    true => "1",
-                    false => "0",
+                let correct = if ungraded.contains(&first.exercise) {
+                    ""
+                } else if first.correct {
+                    "1"
+                } else {
+                    "0"
                 };
                 let variation = first.variation.to_string();
                 let (student, answer) = (csv_cell(&results.student), csv_cell(&first.said));

@@ -29,13 +29,15 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
         (0, _) => Tone::Undecided,
         _ => Tone::Bad,
     };
-    let verdict = match groups.is_empty() {
-        true if is_partial => message("summary-audit-clean-so-far"),
-        true => message("summary-audit-clean"),
-        false => message("summary-audit-counts")
+    let verdict = if groups.is_empty() && is_partial {
+        message("summary-audit-clean-so-far")
+    } else if groups.is_empty() {
+        message("summary-audit-clean")
+    } else {
+        message("summary-audit-counts")
             .value("errors", errors)
             .value("warnings", warnings)
-            .value("notes", notes),
+            .value("notes", notes)
     };
     summary.verdict(tone, &verdict);
     if diagnostics.iter().any(|note| note.is("audit-interrupted")) {

@@ -52,8 +52,7 @@ struct Script {
     faults: Vec<String>,
     #[serde(default)]
     later: Vec<String>,
-    #[serde(default)]
-    #[serde(rename = "mended")]
+    #[serde(default, rename = "mended")]
     after_repair: bool,
 }
 

@@ -46,10 +46,12 @@ impl Rule {
         let component = &stream.component;
         let is_node = registry.node_named(component).is_some();
         let (kind, part_about) = kind(scenario, part);
-        let about = match component != part && !is_node {
-            true => component,
-            false if about.is_empty() => part_about,
-            false => about,
+        let about = if component != part && !is_node {
+            component
+        } else if about.is_empty() {
+            part_about
+        } else {
+            about
         };
         let description = words.of(kind, purpose, about);
         Rule {

@@ -210,10 +210,12 @@ fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
         entry.value("lasts_s", mean(&split.lasts))
     });
     let dependencies = scenario.dependencies.iter().map(|spec| {
-        let code = match spec.is_component {
-            _ if scenario.data_sets.iter().any(|data| data.name == spec.name) => "assumed-restores",
-            true => "assumed-storage",
-            false => "assumed-dependency",
+        let code = if scenario.data_sets.iter().any(|data| data.name == spec.name) {
+            "assumed-restores"
+        } else if spec.is_component {
+            "assumed-storage"
+        } else {
+            "assumed-dependency"
         };
         rates(code, &spec.name, &spec.failure, &spec.repair)
     });

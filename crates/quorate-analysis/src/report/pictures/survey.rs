@@ -164,16 +164,20 @@ impl Figures<'_> {
         let of_nines = |nines: f64| (nines, trimmed_percent(from_position(input, nines)) + "%");
         let is_few =
             positions.len() <= FEW && !input.values.iter().any(|value| settings::is_sampled(value));
-        let unit = match () {
-            () if !input.is_continuous => Unit::Names(labels(&input.values)),
-            () if input.is_availability => {
-                Unit::Levels((1..=12).map(f64::from).map(of_nines).collect())
-            }
-            () if !input.unit().is_empty() => Unit::Number,
-            () if is_few => Unit::Levels(levels().collect()),
-            () if first.ends_with('%') => Unit::Share,
-            () if units::mean_s(first).is_ok() => Unit::Seconds,
-            () => Unit::Number,
+        let unit = if !input.is_continuous {
+            Unit::Names(labels(&input.values))
+        } else if input.is_availability {
+            Unit::Levels((1..=12).map(f64::from).map(of_nines).collect())
+        } else if !input.unit().is_empty() {
+            Unit::Number
+        } else if is_few {
+            Unit::Levels(levels().collect())
+        } else if first.ends_with('%') {
+            Unit::Share
+        } else if units::mean_s(first).is_ok() {
+            Unit::Seconds
+        } else {
+            Unit::Number
         };
         let is_wide = input.is_continuous && *ascending.last()? >= LOGARITHMIC_FROM * ascending[0];
         let name = label

@@ -31,14 +31,20 @@ impl Row {
     #[doc(hidden)]
     pub fn state(&self, limit: f64) -> State {
         let mut objectives = self.services.iter().filter_map(|row| row.latency_objective);
-        match () {
-            () if !self.down().is_empty() => State::ServiceDown,
-            () if exceeds(self.busiest(), 1.0) => State::Overloaded,
-            () if exceeds(self.busiest(), limit) => State::AboveLimit,
-            () if objectives.any(|objective| !objective.holds) => State::TooSlow,
-            () if self.capacity.factor.is_infinite() => State::NoWork,
-            () if self.is_sample() => State::Sampled,
-            () => State::WithinLimit,
+        if !self.down().is_empty() {
+            State::ServiceDown
+        } else if exceeds(self.busiest(), 1.0) {
+            State::Overloaded
+        } else if exceeds(self.busiest(), limit) {
+            State::AboveLimit
+        } else if objectives.any(|objective| !objective.holds) {
+            State::TooSlow
+        } else if self.capacity.factor.is_infinite() {
+            State::NoWork
+        } else if self.is_sample() {
+            State::Sampled
+        } else {
+            State::WithinLimit
         }
     }
 

@@ -101,13 +101,13 @@ impl Writer<'_> {
 
     /// The value of a path for display; a file is shown by its name.
     pub fn setting(&self, path: &str, value: &str) -> String {
-        match [SCENARIO, PROFILE, FAULTS].contains(&path) {
-            true if path == FAULTS => {
-                let name = value.rsplit('/').next().unwrap_or(value);
-                name.trim_end_matches(".toml").to_owned()
-            }
-            true => value.trim_end_matches(".toml").to_owned(),
-            false => self.words.with_unit(settings::value(value)),
+        if path == FAULTS {
+            let name = value.rsplit('/').next().unwrap_or(value);
+            name.trim_end_matches(".toml").to_owned()
+        } else if [SCENARIO, PROFILE].contains(&path) {
+            value.trim_end_matches(".toml").to_owned()
+        } else {
+            self.words.with_unit(settings::value(value))
         }
     }
 

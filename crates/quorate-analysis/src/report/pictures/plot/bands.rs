@@ -26,10 +26,12 @@ impl Intervals {
     pub(super) fn choose(bands: &[Band], is_shifted: bool) -> Intervals {
         let is_sparse =
             bands.len() <= MAX_LINES && bands.iter().all(|band| band.len() <= MAX_POINTS);
-        match (0..bands.len()).any(|index| is_hidden(bands, index)) {
-            false => Intervals::Bands,
-            true if is_shifted && is_sparse => Intervals::Bars,
-            true => Intervals::LeftOut,
+        if !(0..bands.len()).any(|index| is_hidden(bands, index)) {
+            Intervals::Bands
+        } else if is_shifted && is_sparse {
+            Intervals::Bars
+        } else {
+            Intervals::LeftOut
         }
     }
 

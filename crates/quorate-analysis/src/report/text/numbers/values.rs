@@ -7,10 +7,12 @@ use crate::estimate::Estimate;
 
 /// Yearly downtime as one value: the estimate, or its upper bound if none was observed.
 pub fn yearly(seconds: &Estimate) -> String {
-    match seconds.estimate > 0.0 {
-        true => length(seconds.estimate),
-        false if seconds.high < LEAST => length(seconds.high),
-        false => format!("less than {}", length(seconds.high)),
+    if seconds.estimate > 0.0 {
+        length(seconds.estimate)
+    } else if seconds.high < LEAST {
+        length(seconds.high)
+    } else {
+        format!("less than {}", length(seconds.high))
     }
 }
 
