@@ -178,7 +178,10 @@ fn audit_input(
                 diagnostics.extend(unused(&file_options, "audit-reads-scenario"));
                 let source = Source::from_path(path)?;
                 let design = load(source, DesignOptions::default(), options)?;
-                (design.diagnostics().iter()).for_each(|note| progress.diagnostic(note));
+                design
+                    .diagnostics()
+                    .iter()
+                    .for_each(|note| progress.diagnostic(note));
                 check_design(&design, options, progress)?
             }
             _ => check_files(files, options, progress)?,
@@ -321,7 +324,8 @@ fn check_design(
         costs = Costs::simulate(design, fixes, &options.simulation, progress)?;
     }
     let report = |finding: &design::DesignFinding| FindingReport {
-        korean: (finding.trap)
+        korean: finding
+            .trap
             .map(|trap| [traps::text(trap, Language::Korean), trap.write.ko.clone()]),
         ..FindingReport::new(&finding.finding, costs.of(&finding.finding)).with_evidence(&rules)
     };

@@ -58,7 +58,9 @@ impl CapacityOptions {
                 return Err(Error::invalid(invalid.value("max", MAX_YEARS)));
             }
         }
-        (self.lead_time.iter()).try_for_each(|text| lead_time(text).map(drop))
+        self.lead_time
+            .iter()
+            .try_for_each(|text| lead_time(text).map(drop))
     }
 
     /// The lead time of each node group. A time for a named group overrides the general one.
@@ -135,7 +137,8 @@ pub fn capacity(
         plan.diagnostics.extend(scenario.latency_cautions());
     }
     if scenario.traffic.growth.is_none() {
-        (plan.diagnostics).push(Diagnostic::warning("capacity-no-growth"));
+        plan.diagnostics
+            .push(Diagnostic::warning("capacity-no-growth"));
     }
     if design
         .variant()
@@ -143,10 +146,12 @@ pub fn capacity(
         .child("load")
         .is_some_and(|load| load.child("after").is_some())
     {
-        (plan.diagnostics).push(Diagnostic::warning("capacity-starts-later"));
+        plan.diagnostics
+            .push(Diagnostic::warning("capacity-starts-later"));
     }
     if !scenario.traffic.peaks.is_empty() {
-        (plan.diagnostics).push(Diagnostic::note("capacity-peaks-at-busiest-hour"));
+        plan.diagnostics
+            .push(Diagnostic::note("capacity-peaks-at-busiest-hour"));
     }
     plan.diagnostics.extend_from_slice(design.diagnostics());
     plan.diagnostics.extend(price_warnings);

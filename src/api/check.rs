@@ -72,24 +72,30 @@ pub fn check(
     let declared = |areas: Vec<Group>| {
         let name = |node: usize| scenario.nodes[node].name.clone();
         let areas = areas.into_iter().filter(|_| scenario.placement.is_declared);
-        (areas.map(|area| (area.name, area.members.into_iter().map(name).collect()))).collect()
+        areas
+            .map(|area| (area.name, area.members.into_iter().map(name).collect()))
+            .collect()
     };
     Ok(Check {
         zones: declared(scenario.zones()),
         regions: declared(scenario.regions()),
-        dependencies: (scenario.dependencies.iter().map(|part| part.name.clone())).collect(),
+        dependencies: scenario
+            .dependencies
+            .iter()
+            .map(|part| part.name.clone())
+            .collect(),
         scenario: scenario.name.clone(),
-        nodes: (scenario
+        nodes: scenario
             .nodes
             .iter()
             .filter(|_| scenario.has_nodes)
-            .map(|node| node.name.clone()))
-        .collect(),
-        processes: (scenario
+            .map(|node| node.name.clone())
+            .collect(),
+        processes: scenario
             .declared_processes()
             .iter()
-            .map(|process| process.name.clone()))
-        .collect(),
+            .map(|process| process.name.clone())
+            .collect(),
         protocols: protocols.collect(),
         services: design.services().into_iter().map(str::to_owned).collect(),
         ranges: scenario.ranges().iter().map(checked_range).collect(),

@@ -346,7 +346,9 @@ fn resized_tier(descriptions: &[Description]) -> Option<String> {
 }
 
 fn is_one_scenario(designs: &[Design]) -> bool {
-    (designs.iter()).all(|design| design.source().name() == designs[0].source().name())
+    designs
+        .iter()
+        .all(|design| design.source().name() == designs[0].source().name())
 }
 
 /// Warns if the compared values make no difference at all.

@@ -59,7 +59,11 @@ impl ExplainOptions {
 
     /// How much each run simulates.
     fn simulation(&self, design: &Design) -> SimulationOptions {
-        let default = (design.scenario().run.replications).min(Self::MAX_DEFAULT_REPLICATIONS);
+        let default = design
+            .scenario()
+            .run
+            .replications
+            .min(Self::MAX_DEFAULT_REPLICATIONS);
         SimulationOptions {
             seed: self.seed,
             replications: Some(self.replications.unwrap_or(self.effort.of(default))),

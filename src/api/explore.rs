@@ -130,7 +130,10 @@ pub fn explore_with_harm(
         exploration.interrupted |= !harm.complete && progress.stop().load(Ordering::Relaxed);
         exploration.complete &= !exploration.interrupted;
         // The harm search reports its own coverage for each kind of gray failure.
-        (exploration.assumed.not_modelled).retain(|note| !note.is("not-modelled-gray-failures"));
+        exploration
+            .assumed
+            .not_modelled
+            .retain(|note| !note.is("not-modelled-gray-failures"));
     }
     Ok(FullExploration::new(exploration, harm))
 }

@@ -232,7 +232,7 @@ pub fn gate(
     report.settings = settings::of(&design.design, options);
     if let Some(baseline) = baseline {
         let name = baseline.design.source().name();
-        (report.settings).insert("against".to_owned(), name.into());
+        report.settings.insert("against".to_owned(), name.into());
     }
     Ok(report)
 }
@@ -279,9 +279,15 @@ fn remarks(
     if !imported.is_empty() {
         remarks.push(Diagnostic::warning("gate-imported"));
     }
-    let unmodelled = (imported.into_iter().flatten()).filter(|note| note.is("import-no-model"));
+    let unmodelled = imported
+        .into_iter()
+        .flatten()
+        .filter(|note| note.is("import-no-model"));
     remarks.extend(unmodelled.cloned());
-    if (scenario.arithmetic).unwrap_or_else(|| is_static_model(scenario)) {
+    if scenario
+        .arithmetic
+        .unwrap_or_else(|| is_static_model(scenario))
+    {
         remarks.push(Diagnostic::note("gate-static-model"));
     }
     remarks

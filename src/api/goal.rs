@@ -61,7 +61,9 @@ impl GoalOptions<'_> {
         let target = self.target.or(scenario.targets.get(service).copied());
         let implied = latency.map(|latency| latency.share);
         Ok(Goal {
-            availability: (target.or(implied).or(self.has_other_goal.then_some(0.0)))
+            availability: target
+                .or(implied)
+                .or(self.has_other_goal.then_some(0.0))
                 .ok_or_else(|| missing("target"))?,
             is_latency_only: target.is_none() && latency.is_some(),
             service: service.to_owned(),

@@ -85,7 +85,10 @@ impl Import {
     /// The text of the scenario. The error says what the files lack.
     pub fn scenario(&self) -> Result<&str, Error> {
         self.report.scenario.as_deref().ok_or_else(|| {
-            let reason = (self.diagnostics.iter()).find(|note| note.is("import-no-scenario"));
+            let reason = self
+                .diagnostics
+                .iter()
+                .find(|note| note.is("import-no-scenario"));
             Error::Failed(reason.map(ToString::to_string).unwrap_or_default())
         })
     }
@@ -141,7 +144,10 @@ pub fn import(
         report: ImportReport {
             schema: SCHEMA,
             hosts: site.hosts.iter().map(|host| host.name.clone()).collect(),
-            values: (site.files().flat_map(|file| listing::settings(&file.root))).collect(),
+            values: site
+                .files()
+                .flat_map(|file| listing::settings(&file.root))
+                .collect(),
             findings: findings_without_cost(site, &rules, &hints, &gathered.setup)?,
             assumed: imported.assumed,
             unknown: imported.unknown,

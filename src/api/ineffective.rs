@@ -58,7 +58,9 @@ pub(super) fn of_all(
         let written = warning.values.get("override");
         let mut set = designs[design].options().set.iter();
         set.any(|(path, value)| written.is_some_and(|text| *text == format!("{path}={value}")))
-            && (by_design[design].iter()).all(|other| other.values.get("override") != written)
+            && by_design[design]
+                .iter()
+                .all(|other| other.values.get("override") != written)
     };
     let is_kept = |note: &&Diagnostic| {
         !note.is("design-override-ineffective")
@@ -66,7 +68,9 @@ pub(super) fn of_all(
     };
     let of_design = |(design, all): (&Design, &Vec<Diagnostic>)| {
         let all = Vec::from_iter(all.iter().filter(is_kept).cloned());
-        (all[design.diagnostics().len()..].iter()).for_each(|note| progress.diagnostic(note));
+        all[design.diagnostics().len()..]
+            .iter()
+            .for_each(|note| progress.diagnostic(note));
         all
     };
     designs.iter().zip(&by_design).map(of_design).collect()

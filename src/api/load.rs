@@ -107,7 +107,8 @@ pub fn load(
     }
     let autoscaled = scenario.autoscaled_services();
     if !autoscaled.is_empty() {
-        (capacity.diagnostics)
+        capacity
+            .diagnostics
             .push(Diagnostic::warning("capacity-autoscaled").services(autoscaled));
     }
     add_latency_limits(

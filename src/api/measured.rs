@@ -107,7 +107,11 @@ pub fn replay_measured(
 ) -> Result<MeasuredReplay, Error> {
     options.validate()?;
     let main = design.scenario().main_service().map(|main| &main.name);
-    let service = (options.service.as_ref().or(main)).ok_or_else(|| needs_one_service(design))?;
+    let service = options
+        .service
+        .as_ref()
+        .or(main)
+        .ok_or_else(|| needs_one_service(design))?;
     let timeout_s = path::timeout_of(design.scenario(), service)?.seconds();
     let (probes, threshold_s, anchor) = options.read(log, timeout_s).map_err(Error::invalid)?;
     let replaying = ReplayOptions {

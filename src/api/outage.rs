@@ -100,7 +100,9 @@ pub fn outage(
     report.settings = settings::of(design, options);
     // The default is recorded too: without it the settings would describe `explain`.
     if options.risk.is_none() {
-        (report.settings).insert("outage".to_owned(), options.outage.into());
+        report
+            .settings
+            .insert("outage".to_owned(), options.outage.into());
     }
     Ok(report)
 }

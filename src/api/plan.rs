@@ -298,7 +298,11 @@ pub fn plan(
         report.diagnose([Diagnostic::warning("plan-autoscaled").services(autoscaled)]);
     }
     report.required_probability = required.as_ref().and_then(|required| required.probability);
-    report.diagnose((options.probability).and(base.lacks_ranges_for("probability")));
+    report.diagnose(
+        options
+            .probability
+            .and(base.lacks_ranges_for("probability")),
+    );
     if let Some(required) = &required {
         let wanted = if is_quick {
             Vec::new()
@@ -382,7 +386,10 @@ fn utilisation_limit(goal: &Goal, options: &PlanOptions) -> Option<(f64, usize)>
         .is_some_and(|demand| demand.work.memory > 0.0);
     let limit = stated_limit(scenario).or(needs_memory.then_some(1.0));
     let stated = limit.map(|limit| (limit, options.latency_lost.unwrap_or(0)));
-    (options.utilisation.map(|limit| (limit, options.lost))).or(stated)
+    options
+        .utilisation
+        .map(|limit| (limit, options.lost))
+        .or(stated)
 }
 
 /// The index of the design that the report leads with.

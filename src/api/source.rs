@@ -134,7 +134,10 @@ impl Source {
     /// The files that the text can name. `given` are the caller's profile and override values; a
     /// path among them may also be relative to the working folder.
     pub(crate) fn files<'a>(&self, given: impl Iterator<Item = &'a str>) -> SharedFiles {
-        let files = (self.files.clone()).unwrap_or_else(|| default_files(self.folder(), given));
+        let files = self
+            .files
+            .clone()
+            .unwrap_or_else(|| default_files(self.folder(), given));
         #[cfg(feature = "history")]
         let files = Arc::new(quorate_analysis::analysis::fit_demand::Fitting::new(files));
         files

@@ -63,7 +63,9 @@ pub fn study_cost(
         cpu_s: validation.as_secs_f64() + cpu_s * simulated.len() as f64 / tried as f64,
         csv_bytes: (bytes * count as f64 / tried as f64).round(),
         points_tried: tried,
-        paths: (paths.map(|(path, values)| (path.to_owned(), values.len()))).collect(),
+        paths: paths
+            .map(|(path, values)| (path.to_owned(), values.len()))
+            .collect(),
         threads: parallel::current_num_threads(),
     })
 }

@@ -98,7 +98,9 @@ fn next(arguments: &CapacityArguments, plan: &CapacityPlan, invocation: &Invocat
     match plan.purchases.first() {
         None if is_down => about("explore"),
         None => about("run"),
-        Some(first) => (plan.purchases.iter())
+        Some(first) => plan
+            .purchases
+            .iter()
             .take_while(|purchase| purchase.needed_days == first.needed_days)
             .fold(about("run"), |next, purchase| {
                 next.option("set", &purchase.expansion.set)

@@ -96,7 +96,9 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
     if format == Format::Csv {
         // Only the other formats have room for warnings.
         let diagnostics = compared.diagnostics();
-        (diagnostics.filter(|note| note.is("compare-interrupted"))).for_each(say::diagnostic);
+        diagnostics
+            .filter(|note| note.is("compare-interrupted"))
+            .for_each(say::diagnostic);
     }
     let comparison = Comparison {
         designs: summary::shown(&compared.comparison.designs, &options.service),

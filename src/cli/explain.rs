@@ -107,7 +107,9 @@ fn all_downtime(
 
 /// `advise` for a service with downtime; else `explore`, which finds the faults that would stop it.
 fn next(arguments: &ExplainArguments, explanation: &Explanation, invocation: &Invocation) -> Next {
-    let is_down = (explanation.downtime_s_per_year).is_some_and(|downtime| downtime.estimate > 0.0);
+    let is_down = explanation
+        .downtime_s_per_year
+        .is_some_and(|downtime| downtime.estimate > 0.0);
     Next::new(if is_down { "advise" } else { "explore" }, invocation)
         .scenario(&arguments.scenario, &arguments.change)
         .option("service", &explanation.service)

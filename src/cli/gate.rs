@@ -283,7 +283,8 @@ impl GateArguments {
                     .path(baseline)
                     .scenario(path, change)
             }
-            _ => (Next::new("advise", invocation).scenario(path, change))
+            _ => Next::new("advise", invocation)
+                .scenario(path, change)
                 .option("service", &worst.service),
         };
         Some(next)

@@ -156,7 +156,10 @@ fn print_summary(
         machines: &import.cluster,
         diagnostics: &import.diagnostics,
         scenario: design.as_ref().map(|design| design.scenario()),
-        file: (arguments.output.as_ref()).map(|file| file.display().to_string()),
+        file: arguments
+            .output
+            .as_ref()
+            .map(|file| file.display().to_string()),
     };
     let can_run = imported
         .scenario

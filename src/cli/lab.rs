@@ -113,7 +113,8 @@ fn answer(
 ) -> Response {
     let is_host = |host: &str| hosts.iter().any(|allowed| allowed == host);
     let is_ours = request.header("Host").is_some_and(is_host)
-        && (request.header("Origin"))
+        && request
+            .header("Origin")
             .is_none_or(|from| from.strip_prefix("http://").is_some_and(is_host));
     let job = request.header("Quorate-Job").unwrap_or_default();
     let (content_type, text) = match (&*request.method, &*request.path) {

@@ -120,8 +120,9 @@ impl NewArguments {
             layout: self.layout,
         };
         let template = options.template_name();
-        let file =
-            (self.output).unwrap_or_else(|| format!("{}.toml", template.replace('/', "-")).into());
+        let file = self
+            .output
+            .unwrap_or_else(|| format!("{}.toml", template.replace('/', "-")).into());
         let is_template = library::shipped(template).is_none();
         options.profile = profile_in_scenario(options.profile.as_deref(), Some(&file));
         if options.name.is_none() && is_template && file != Path::new("-") {

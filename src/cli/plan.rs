@@ -79,8 +79,10 @@ pub(super) fn execute(arguments: &PlanArguments, invocation: &Invocation) -> Out
         Some(Lost::Nodes(count)) => (Some(count), None),
         area => (None, area),
     };
-    let lost =
-        (arguments.utilisation.filter(|_| lost_area.is_none())).map(|_| count.unwrap_or(default));
+    let lost = arguments
+        .utilisation
+        .filter(|_| lost_area.is_none())
+        .map(|_| count.unwrap_or(default));
     let (downtime_cost, currency) = arguments.downtime_cost.price();
     let options = PlanOptions {
         target,

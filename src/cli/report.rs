@@ -76,7 +76,10 @@ pub(super) fn execute(arguments: &ReportArguments, invocation: &Invocation) -> O
     let settings = Settings {
         title: arguments.title.clone(),
         language: language.unwrap_or(LANGUAGES[0]),
-        service: (arguments.service.clone()).filter(|service| is_known(&results, service)),
+        service: arguments
+            .service
+            .clone()
+            .filter(|service| is_known(&results, service)),
     };
     // One figure shows all designs of the page, or none does.
     let figure = match figures.as_slice() {
@@ -165,7 +168,8 @@ fn is_known(results: &Results, service: &str) -> bool {
 
 /// The verdict of the report and where it is, in one line.
 fn written(data: &Value, language: &str, path: &Path) -> String {
-    let line = (message("report-written").value("answer", page::headline(data, language)))
+    let line = message("report-written")
+        .value("answer", page::headline(data, language))
         .value("file", path.display().to_string());
     let wording = say::FLAGS.in_language(Language::from_code(language).unwrap_or_default());
     escape::terminal(&line.text(wording)).into_owned()

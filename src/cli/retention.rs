@@ -100,7 +100,9 @@ fn partial_folder(folder: &Path, name: &str, new: &Rating) -> PathBuf {
 /// The first folder of that name that is not there yet.
 fn unused_folder(folder: &Path, name: &str) -> PathBuf {
     let mut folders = numbered(folder, name);
-    (folders.find(|path| !path.exists())).expect("there is no last number")
+    folders
+        .find(|path| !path.exists())
+        .expect("there is no last number")
 }
 
 /// Removes the fault scripts of a replaced result, except those that the user has edited.

@@ -50,7 +50,9 @@ fn indented(value: &Value) -> String {
 
 /// The end of the list, and the fields of a result that follow its empty `points`.
 fn tail(text: &str) -> String {
-    let (_, rest) = (text.split_once("\"points\": []")).expect("the points went to the sink");
+    let (_, rest) = text
+        .split_once("\"points\": []")
+        .expect("the points went to the sink");
     format!("\n  ]{rest}")
 }
 

@@ -84,11 +84,9 @@ fn next(arguments: &VerifyArguments, result: &Verification, invocation: &Invocat
     if result.agrees {
         about("run")
     } else {
-        (about("verify").option("seed", result.seed.wrapping_add(1))).keeping(&[
-            "replications",
-            "effort",
-            "states",
-        ])
+        about("verify")
+            .option("seed", result.seed.wrapping_add(1))
+            .keeping(&["replications", "effort", "states"])
     }
 }
 

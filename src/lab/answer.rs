@@ -361,7 +361,8 @@ fn range(runs: &[Timeline], seconds: &dyn Fn(&Timeline) -> f64) -> Answer {
 
 /// Whether any run ends with the service in this state.
 fn ends_in(runs: &[Timeline], service: &str, wanted: &str) -> bool {
-    (runs.iter()).any(|run| state(run, service).is_ok_and(|last| last == wanted))
+    runs.iter()
+        .any(|run| state(run, service).is_ok_and(|last| last == wanted))
 }
 
 fn outage(runs: &[Timeline], service: &str) -> Findings {

@@ -163,7 +163,9 @@ impl Exercise {
             ));
         }
         let at = variation.max(1) - 1;
-        let numbers: BTreeMap<&String, &toml::Value> = (self.numbers.iter())
+        let numbers: BTreeMap<&String, &toml::Value> = self
+            .numbers
+            .iter()
             .map(|(name, list)| (name, &list[at % list.len()]))
             .collect();
         let numbers = Value::from(Serde(&numbers));

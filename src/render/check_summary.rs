@@ -54,8 +54,10 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         ..SummaryTable::default()
     });
     // Notes from reading the design were printed when it was read.
-    let notes =
-        (check.diagnostics.iter()).filter(|note| !is_warning(note) && !note.is_about_input());
+    let notes = check
+        .diagnostics
+        .iter()
+        .filter(|note| !is_warning(note) && !note.is_about_input());
     let findings: Vec<_> = check
         .diagnostics
         .iter()

@@ -71,7 +71,8 @@ impl Batch<'_> {
             .filter(|spec| spec.demand.is_some());
         Some(PointLoad {
             services: demands.map(|spec| spec.name.clone()).collect(),
-            utilisation: (whole.filter(|row| row.unserved.is_empty()))
+            utilisation: whole
+                .filter(|row| row.unserved.is_empty())
                 .map(|row| row.cpu.peak_worst.max(row.memory.peak_worst)),
         })
     }

@@ -175,7 +175,8 @@ impl Points for Grid {
 
     fn overrides(&self, index: usize) -> Vec<(String, String)> {
         let all = self.at(index);
-        (all.map(|(path, value, _)| (path.clone(), value.clone()))).collect()
+        all.map(|(path, value, _)| (path.clone(), value.clone()))
+            .collect()
     }
 
     fn wants(&self, _figure: &str) -> bool {

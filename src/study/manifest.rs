@@ -75,11 +75,14 @@ impl Input {
     fn has_present_shipped_files(&self) -> bool {
         let path = Path::new(&self.name);
         let disk = DiskFiles::around(path);
-        let mut shipped =
-            (self.files.iter()).filter(|(name, _)| is_shipped(&self.name) || is_shipped(name));
+        let mut shipped = self
+            .files
+            .iter()
+            .filter(|(name, _)| is_shipped(&self.name) || is_shipped(name));
         (!is_shipped(&self.name) || read_text(path).is_ok_and(|text| text == self.text))
             && shipped.all(|(name, stored)| {
-                (disk.read(name)).is_ok_and(|text| Content::Text(text) == *stored)
+                disk.read(name)
+                    .is_ok_and(|text| Content::Text(text) == *stored)
             })
     }
 }

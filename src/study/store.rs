@@ -206,7 +206,9 @@ impl<'a> Store<'a> {
             columns,
             plans,
             index_of: plans.iter().map(|plan| plan.key).zip(0..).collect(),
-            index_of_meaning: (plans.iter().zip(0..))
+            index_of_meaning: plans
+                .iter()
+                .zip(0..)
                 .filter_map(|(plan, index)| Some((plan.meaning_key?, index)))
                 .collect(),
             meanings: Meanings::of(plans.iter().map(|plan| plan.fingerprints), of_studies),

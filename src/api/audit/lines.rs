@@ -41,18 +41,23 @@ fn in_files(site: &ClusterConfig, tables: &[String]) -> Option<Place> {
     // Each imported item, with the scenario path that it became.
     let mut used: Vec<(&str, &Item)> = Vec::new();
     for file in site.files() {
-        (file.root).walk(&mut |_, item| used.extend(item.used_as().map(|path| (path, item))));
+        file.root
+            .walk(&mut |_, item| used.extend(item.used_as().map(|path| (path, item))));
     }
     let of_table = |table: &String| {
         let prefix = format!("{table}.");
-        let settings = (used.iter()).filter(|(path, _)| path == table || path.starts_with(&prefix));
+        let settings = used
+            .iter()
+            .filter(|(path, _)| path == table || path.starts_with(&prefix));
         // Prefer the setting that lists the members.
         let setting =
             settings.min_by_key(|(path, _)| (!path.ends_with(".on"), !path.ends_with(".servers")));
         let (_, name) = table.split_once('.')?;
         let daemon = name.split('_').next()?;
         let file = || site.files().find(|file| file.format.name == daemon);
-        (setting.map(|(_, item)| *item)).or_else(|| file()?.root.items.first())
+        setting
+            .map(|(_, item)| *item)
+            .or_else(|| file()?.root.items.first())
     };
     // A line that places just this service is more specific than those of a protocol.
     let of_service = |table: &String| {
@@ -73,7 +78,9 @@ fn in_files(site: &ClusterConfig, tables: &[String]) -> Option<Place> {
             .find(|service| service.name.replace('-', "_") == name)
             .or(named.map(|(_, item)| *item))
     };
-    let item = (tables.iter().find_map(container))
+    let item = tables
+        .iter()
+        .find_map(container)
         .or_else(|| tables.iter().find_map(of_service))
         .or_else(|| tables.iter().find_map(of_table))
         .or_else(|| used.first().map(|(_, item)| *item))

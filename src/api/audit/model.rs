@@ -70,7 +70,9 @@ impl<'a> ModelAudit<'a> {
 
     /// Whether the loss of a host with several instances stops a service.
     pub fn has_shared_host(&self) -> bool {
-        (self.groups.iter()).any(|group| matches!(group[0].loss, Loss::Host(_)))
+        self.groups
+            .iter()
+            .any(|group| matches!(group[0].loss, Loss::Host(_)))
     }
 
     /// For each group of machines, the design in which they never fail.
@@ -131,7 +133,8 @@ impl<'a> ModelAudit<'a> {
         let of_groups = self.groups.iter().filter_map(|group| {
             let point = &group[0];
             let (rule, problem, fix) = self.rule_for(point.loss);
-            let problem = (problem.services(&point.services))
+            let problem = problem
+                .services(&point.services)
                 .value("names", self.names(group))
                 .value("reason", &point.reason);
             let cost = match point.loss {
@@ -194,8 +197,10 @@ impl<'a> ModelAudit<'a> {
     }
 
     fn low_availability(&self, lines: &Lines<'_>, costs: &Costs) -> Vec<FindingReport> {
-        let low =
-            (costs.unavailability.iter()).filter(|(_, down)| down.estimate > MAX_UNAVAILABILITY);
+        let low = costs
+            .unavailability
+            .iter()
+            .filter(|(_, down)| down.estimate > MAX_UNAVAILABILITY);
         let findings = low.filter_map(|(service, down)| {
             let mut points = self.groups.iter().flatten();
             let point = points.find(|point| point.services.contains(service));
@@ -207,7 +212,8 @@ impl<'a> ModelAudit<'a> {
             } else {
                 message("audit-possibly-low-availability")
             };
-            let problem = (problem.service(service))
+            let problem = problem
+                .service(service)
                 .value("low", (1.0 - down.high).max(0.0))
                 .value("high", 1.0 - down.low);
             let mut tables = point.map(|point| self.tables(point)).unwrap_or_default();
@@ -243,14 +249,19 @@ impl<'a> ModelAudit<'a> {
                 .iter()
                 .map(|index| &scenario.processes[*index].name)
         };
-        let on_nodes = (scenario.protocols.iter())
+        let on_nodes = scenario
+            .protocols
+            .iter()
             .filter(|protocol| nodes.iter().any(|node| protocol.nodes.contains(node)));
-        let protocols =
-            (point.part.iter().chain(processes())).chain(on_nodes.map(|protocol| &protocol.name));
+        let protocols = point
+            .part
+            .iter()
+            .chain(processes())
+            .chain(on_nodes.map(|protocol| &protocol.name));
         let lost = nodes
             .iter()
             .filter(|_| matches!(point.loss, Loss::Host(_) | Loss::Machine(_)));
-        (lost.map(|node| format!("node.{}", scenario.nodes[*node].name)))
+        lost.map(|node| format!("node.{}", scenario.nodes[*node].name))
             .chain(protocols.map(|name| format!("protocol.{name}")))
             .chain(processes().map(|name| format!("process.{name}")))
             .chain(point.services.iter().map(|name| format!("service.{name}")))

@@ -126,7 +126,10 @@ impl Inputs {
     /// The diagnostics of all designs, with and without latent faults.
     pub fn diagnostics(&self) -> impl Iterator<Item = &Diagnostic> {
         let faulty = self.latent_faults.iter().flat_map(|fault| &fault.designs);
-        (self.designs.iter().chain(faulty)).flat_map(Design::diagnostics)
+        self.designs
+            .iter()
+            .chain(faulty)
+            .flat_map(Design::diagnostics)
     }
 }
 

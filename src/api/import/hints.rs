@@ -61,7 +61,8 @@ impl ClusterFacts {
         }
         let variables = self.env.iter().cloned();
         Ok(Hints {
-            containers_are_machines: (self.containers)
+            containers_are_machines: self
+                .containers
                 .map(|kind| (kind == Containers::Machines).into()),
             members,
             addresses: self.address.iter().cloned().map(Hint::from).collect(),

@@ -221,7 +221,9 @@ pub(crate) fn unused_options(
     reason: &Diagnostic,
     progress: &dyn Progress,
 ) -> Vec<Diagnostic> {
-    let given = (options.iter()).filter(|name| settings.contains_key(&name.replace('_', "-")));
+    let given = options
+        .iter()
+        .filter(|name| settings.contains_key(&name.replace('_', "-")));
     let warning = |name| {
         Diagnostic::warning("import-option-unused")
             .value("option", name)

@@ -88,12 +88,12 @@ pub(super) fn compare(
     presenter.csv("measured.csv", || text::csv(&result))?;
     // The text has the warnings already.
     let is_text = matches!(arguments.format, Format::Human | Format::Md);
-    (result
+    result
         .diagnostics
         .iter()
-        .chain(&result.comparison.undecided_because))
-    .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
-    .for_each(say::diagnostic);
+        .chain(&result.comparison.undecided_because)
+        .filter(|note| !note.is_about_input() && (!is_text || note.severity == Severity::Note))
+        .for_each(say::diagnostic);
     if let Some(folder) = presenter.save()? {
         let chart = pictures::measured::chart(&result, invocation.language);
         folder.charts(&[("measured", chart)])?;

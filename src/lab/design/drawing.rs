@@ -43,7 +43,7 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
     let machines = scenario.nodes.iter().enumerate().map(|(index, node)| {
         let name = &node.name;
         let group = layout.group_of(name).ok().filter(|group| group.is_numbered);
-        let host = (scenario.vms.homes.get(index)).filter(|host| **host != index);
+        let host = scenario.vms.homes.get(index).filter(|host| **host != index);
         let processes = scenario
             .declared_processes()
             .iter()

@@ -140,7 +140,9 @@ fn requests(
 ) -> Option<Value> {
     let shares @ [share, low, high] = match result.forecast_beyond_downtime() {
         Some(forecast) => [forecast.mean, forecast.low, forecast.high],
-        None => (result.failures_beyond_downtime()).map(|ci| [ci.estimate, ci.low, ci.high])?,
+        None => result
+            .failures_beyond_downtime()
+            .map(|ci| [ci.estimate, ci.low, ci.high])?,
     };
     let cause = summary::run::cause_of_failed_requests(outcome, name, language.of_texts());
     Some(json!({

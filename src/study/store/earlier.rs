@@ -83,7 +83,9 @@ impl Origin {
     /// The point of a row that the present models would not give. Its engine and effort are not
     /// compared, because their defaults depend on the models.
     pub fn point_of(&self, row: &Row, plans: &[Plan]) -> Option<usize> {
-        let index = *(self.points.get(&key("", row.values())))
+        let index = *self
+            .points
+            .get(&key("", row.values()))
             .or_else(|| self.points.get(&fingerprints::key(0, row.values())))?;
         let seed_fits = !self.has_seed || row.made("seed") == plans[index].making.seed.to_string();
         ((self.is_outdated && seed_fits) || self.listed.contains(row.fingerprint()))
@@ -101,7 +103,8 @@ impl Store<'_> {
             let path = folder.join(NAME);
             self.meanings.look_in(folder);
             let origin = Origin::of(folder, self.plans).adopting(self.plans);
-            let stored = (self.read(&path, &origin))
+            let stored = self
+                .read(&path, &origin)
                 .map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
             if stored.foreign > 0 {
                 return Err(Failure::Other(format!(

@@ -57,7 +57,8 @@ impl Sizer<'_, '_> {
         let target = LatencyTarget::of(self.scenario, self.service)?;
         let slow = self.healthy(self.scenario)?.slow_when_idle;
         (slow > target.allowed()).then(|| {
-            (Diagnostic::warning("latency-unreachable").service(self.service))
+            Diagnostic::warning("latency-unreachable")
+                .service(self.service)
                 .value("slow", slow)
                 .value("under_s", target.under_s)
                 .value("allowed", target.allowed())

@@ -155,7 +155,8 @@ impl Modification {
     /// The design with this change.
     pub fn apply<'a>(&self, design: &Variant<'a>) -> Result<Variant<'a>, Rejected> {
         match &self.edit {
-            Edit::Merge(fragment) => (design.merge(&self.id, fragment))
+            Edit::Merge(fragment) => design
+                .merge(&self.id, fragment)
                 .map_err(|error| Rejected::of(Rejection::Invalid, &error)),
             Edit::Set(set) => Ok(design.with(set)),
             Edit::Refused(reason) => Err(Rejected::new(Rejection::Refused, reason.clone())),

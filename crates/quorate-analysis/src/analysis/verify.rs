@@ -199,7 +199,9 @@ fn sample_incidents(
         service.put_downtime(means.unavailability);
         service.outages_per_year = means.outages_per_year;
         // A sample without downtime bounds nothing.
-        (outcome.services).extend((means.unavailability.estimate > 0.0).then_some((name, service)));
+        outcome
+            .services
+            .extend((means.unavailability.estimate > 0.0).then_some((name, service)));
     }
     Ok(outcome)
 }

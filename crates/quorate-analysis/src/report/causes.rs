@@ -30,7 +30,10 @@ pub(crate) fn wait(wait: &MechanismShare, language: Language) -> String {
 
 /// A failed part of a service's expression, as a clause.
 pub(crate) fn condition(share: &CauseShare, language: Language) -> String {
-    let text = (share.text.clone()).unwrap_or_else(|| conditions::infer(&share.cause));
+    let text = share
+        .text
+        .clone()
+        .unwrap_or_else(|| conditions::infer(&share.cause));
     text.get(language).to_owned()
 }
 

@@ -220,7 +220,9 @@ impl Table {
             let changes = run.changes(&system.leader);
             let is_other = |name: &String| *name != nodes[0].name;
             let during = |at: f64| !script.after_repair || at < run.fault(script.faults.len());
-            (changes.iter()).any(|(at, names)| during(*at) && names.iter().any(is_other))
+            changes
+                .iter()
+                .any(|(at, names)| during(*at) && names.iter().any(is_other))
         };
         let wanted = chain
             .and_then(|chain| chain.quantile)

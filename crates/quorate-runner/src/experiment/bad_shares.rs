@@ -77,7 +77,8 @@ impl ShareSampler<'_> {
         let pool = Pool::new(|| self.config.simulator(&model, stop));
         let run = |simulator: &mut Simulator<'_, W>, number: u64| {
             check_cancelled(stop)?;
-            let record = (simulator.replicate(number))
+            let record = simulator
+                .replicate(number)
                 .map_err(|error| RunError::of_replication(number, error))?;
             let row = self
                 .measures
@@ -135,7 +136,11 @@ pub fn lasting_bound(
     order: usize,
     config: &RunConfig,
 ) -> Result<f64, RunError> {
-    let Some(index) = (scenario.services.iter()).position(|spec| spec.name == service) else {
+    let Some(index) = scenario
+        .services
+        .iter()
+        .position(|spec| spec.name == service)
+    else {
         return Ok(0.0);
     };
     let bound = with_width!(scenario, W => build::model::<W>(scenario, files)

@@ -127,7 +127,10 @@ impl<const W: usize> LossSimulator<'_, W> {
         let readings = Vec::from_iter(demands.map(|demand| services[demand.service].read(&state)));
         let is_down = |index: &usize| {
             let stream = &load.workload().streams[*index];
-            let lacks_nodes = (stream.stages.iter()).any(|stage| members[stage.on].is_empty());
+            let lacks_nodes = stream
+                .stages
+                .iter()
+                .any(|stage| members[stage.on].is_empty());
             readings[*index].is_down() || (stream.rate_per_s > 0.0 && lacks_nodes)
         };
         let case = Case {
@@ -209,7 +212,10 @@ impl<const W: usize> LossSimulator<'_, W> {
                 .map(|spec| NodeSet::of_indices(&spec.nodes)),
         );
         sets.into_iter().for_each(|set| symmetry.tell_apart(set));
-        (self.model.services().iter()).for_each(|service| service.tell_apart(&mut symmetry));
+        self.model
+            .services()
+            .iter()
+            .for_each(|service| service.tell_apart(&mut symmetry));
         let mut classes = symmetry.classes();
         classes.retain(|class| among.contains(class[0]));
         let classed: NodeSet<W> = classes.iter().flatten().copied().collect();

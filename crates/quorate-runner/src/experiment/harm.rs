@@ -107,7 +107,8 @@ impl<const W: usize> Replayer for Built<W> {
             services: vec![Downtime::default(); self.model.services().len()],
             last_fault: START,
         };
-        let result = (event_loop.begin(self.seed, replication))
+        let result = event_loop
+            .begin(self.seed, replication)
             .and_then(|()| replay::play(&mut event_loop, &plan, &mut observer));
         meter.charge((START_EVENTS + event_loop.events()) * self.event_work);
         result.ok()?;
@@ -165,7 +166,9 @@ impl<const W: usize> Replayer for Built<W> {
                 .iter()
                 .any(|system| system.automaton == index)
         };
-        (self.model.automata().enumerate())
+        self.model
+            .automata()
+            .enumerate()
             .filter(|(index, _)| services.is_empty() || needed >> index & 1 == 1)
             .map(|(index, part)| (part.name().to_owned(), replicates(index)))
             .collect()

@@ -123,7 +123,10 @@ fn overloaded<const W: usize>(
         let names = load.on(stage).domain(model.registry()).iter();
         let mut names = names.map(|node| model.registry().node_name(node));
         names.any(|name| {
-            (nodes.nodes.iter()).any(|(other, node)| other == name && node.cpu.peak >= 1.0)
+            nodes
+                .nodes
+                .iter()
+                .any(|(other, node)| other == name && node.cpu.peak >= 1.0)
         })
     };
     let mut demands = Vec::new();

@@ -26,7 +26,10 @@ impl LossScope {
         let group_of = |node: usize| scenario.nodes[node].group;
         let (mut tested, mut untested) = (Vec::new(), Vec::new());
         for (index, node) in scenario.nodes[..scenario.machines()].iter().enumerate() {
-            let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
+            let group = scenario
+                .groups
+                .get(node.group)
+                .map_or(&node.name, |group| &group.name);
             let is_group_tested = serving.iter().any(|&other| group_of(other) == node.group);
             let (names, name) = match (serving.contains(&index), is_group_tested) {
                 (true, _) => (&mut tested, group),
@@ -72,6 +75,8 @@ pub(super) fn machines_with_load<const W: usize>(
     scenario: &Scenario,
     load: &Load<W>,
 ) -> NodeSet<W> {
-    let machines = (scenario.vms).machines_under(load.bearers().iter().map(Node::index));
+    let machines = scenario
+        .vms
+        .machines_under(load.bearers().iter().map(Node::index));
     machines.into_iter().map(|node| Node(node as u16)).collect()
 }

@@ -126,7 +126,9 @@ impl Accumulator {
             },
             services,
             tallies,
-            rounds: (model.rounds().iter())
+            rounds: model
+                .rounds()
+                .iter()
                 .map(|(name, _)| (name.clone(), std::array::from_fn(|_| Moments::new())))
                 .collect(),
             load: model.load().map(|load| {
@@ -221,7 +223,9 @@ impl Accumulator {
             .to_trace
             .review(self.replications, self.events, downtimes)
         {
-            (self.services.iter_mut()).for_each(|sum| sum.root_causes.end_sample());
+            self.services
+                .iter_mut()
+                .for_each(|sum| sum.root_causes.end_sample());
         }
     }
 
@@ -232,8 +236,10 @@ impl Accumulator {
 
     /// See [`super::outcome::RunOutcome::worst_relative_error`].
     pub fn worst_relative_error(&self) -> f64 {
-        let levels =
-            (self.tallies.iter()).flat_map(|tally| tally.shares(&self.config, self.assumed_s()));
+        let levels = self
+            .tallies
+            .iter()
+            .flat_map(|tally| tally.shares(&self.config, self.assumed_s()));
         worst_relative_error(
             self.services.iter().map(|sum| self.unavailability(sum)),
             levels.map(|level| level.share),
@@ -258,7 +264,9 @@ impl Accumulator {
 
     /// Seconds per replication as a share of time.
     fn share_of(&self, seconds: Estimate) -> Estimate {
-        (seconds.scaled(1.0 / self.config.horizon.seconds())).clamped(0.0, 1.0)
+        seconds
+            .scaled(1.0 / self.config.horizon.seconds())
+            .clamped(0.0, 1.0)
     }
 
     fn unavailability(&self, sum: &ServiceSum) -> Estimate {
@@ -310,7 +318,9 @@ impl Accumulator {
             events: self.events,
             interrupted,
             services,
-            maintenance: (self.rounds.iter())
+            maintenance: self
+                .rounds
+                .iter()
                 .map(|(name, sums)| (name.clone(), self.rounds_of(sums)))
                 .collect(),
             load: self.load.as_ref().map(|load| load.nodes(self.assumed_s())),
@@ -361,7 +371,11 @@ impl Accumulator {
             let warning = sum.down.diagnostic().or_else(|| self.unobserved(sum))?;
             Some((warning, &sum.spec.name))
         }));
-        Vec::from_iter((groups.into_iter()).map(|(warning, services)| warning.services(services)))
+        Vec::from_iter(
+            groups
+                .into_iter()
+                .map(|(warning, services)| warning.services(services)),
+        )
     }
 
     /// A warning if unobserved outages as long as a repair could change the mean much.

@@ -155,7 +155,8 @@ impl LossSum {
         let flapping = self.systems.iter().filter(|sum| sum.flapping_runs > 0);
         flapping.map(move |sum| {
             let longest = sum.longest_flapping;
-            (Diagnostic::warning("primary-keeps-moving").value("system", &sum.name))
+            Diagnostic::warning("primary-keeps-moving")
+                .value("system", &sum.name)
                 .value("moves", longest.moves)
                 .value("length_s", longest.length.seconds())
                 .value("affected", sum.flapping_runs)

@@ -144,7 +144,9 @@ impl Description {
             data_risks: Vec::new(),
             nodes: nodes(scenario),
             components: components(scenario),
-            dependencies: (scenario.dependencies.iter())
+            dependencies: scenario
+                .dependencies
+                .iter()
                 .map(|spec| Dependency {
                     name: spec.name.clone(),
                     mtbf_s: mean(&spec.failure),
@@ -153,11 +155,14 @@ impl Description {
                 .collect(),
             further_sites: further_sites(scenario),
             paid_parts: paid_parts(scenario),
-            correlated_failures: (shocks.filter_map(|spec| recurring(&spec.name, &spec.every)))
+            correlated_failures: shocks
+                .filter_map(|spec| recurring(&spec.name, &spec.every))
                 .collect(),
-            partitions: (partitions.filter_map(|spec| recurring(&spec.name, &spec.every)))
+            partitions: partitions
+                .filter_map(|spec| recurring(&spec.name, &spec.every))
                 .collect(),
-            operator_response_s: (operators.map(|spec| spec.notices.mean() + spec.acts.mean()))
+            operator_response_s: operators
+                .map(|spec| spec.notices.mean() + spec.acts.mean())
                 .filter(|seconds| seconds.is_finite())
                 .map(rounded)
                 .collect(),
@@ -194,7 +199,9 @@ fn rounded(seconds: f64) -> f64 {
 
 fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     let components = scenario.components.iter();
-    let mut sites: Vec<_> = (components.filter(|part| part.kind == ComponentKind::Site)).collect();
+    let mut sites: Vec<_> = components
+        .filter(|part| part.kind == ComponentKind::Site)
+        .collect();
     if sites.len() > MAX_SITES {
         let regions = scenario.regions();
         let is_region = |name: &str| regions.iter().any(|region| region.name == name);
@@ -210,8 +217,16 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
     let is_standalone =
         |process: &str| !systems.iter().any(|system| system.texts.contains(&process));
     let mut all: Vec<Nodes> = Vec::new();
-    for (index, node) in (scenario.nodes.iter().enumerate()).filter(|_| scenario.has_nodes) {
-        let group = (scenario.groups.get(node.group)).map_or(&node.name, |group| &group.name);
+    for (index, node) in scenario
+        .nodes
+        .iter()
+        .enumerate()
+        .filter(|_| scenario.has_nodes)
+    {
+        let group = scenario
+            .groups
+            .get(node.group)
+            .map_or(&node.name, |group| &group.name);
         let processes = scenario.declared_processes().iter();
         let processes = processes.filter(|process| process.nodes.contains(&index));
         let processes: Vec<&str> = processes.map(|process| process.name.as_str()).collect();
@@ -233,13 +248,20 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
             host: scenario
                 .shared_host(index)
                 .map(|host| host.name.trim_end_matches(HOST_SUFFIX).to_owned()),
-            cluster: (scenario.placement.cluster.as_ref())
+            cluster: scenario
+                .placement
+                .cluster
+                .as_ref()
                 .filter(|cluster| cluster.members.contains(&index))
                 .map(|cluster| cluster.name.clone()),
-            systems: (systems.iter().filter(is_in))
+            systems: systems
+                .iter()
+                .filter(is_in)
                 .map(|system| system.title.to_owned())
                 .collect(),
-            processes: (processes.iter().filter(|name| is_standalone(name)))
+            processes: processes
+                .iter()
+                .filter(|name| is_standalone(name))
                 .map(|name| (*name).to_owned())
                 .collect(),
             mtbf_s: mean(&node.failure),
@@ -283,7 +305,8 @@ impl<'a> System<'a> {
             paths.filter_map(|path| Some((path, parameters.text_if_any(path)?)))
         };
         // A model with presets stands for several products; only the instance name tells which.
-        let is_one_product = (CATALOGUE.iter())
+        let is_one_product = CATALOGUE
+            .iter()
             .any(|(kind, model)| *kind == spec.kind && presets(model).next().is_none());
         let title = protocol::about(&spec.kind).and_then(|about| about.system.split(',').next());
         let title =
@@ -372,7 +395,10 @@ fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
 }
 
 fn includes(scenario: &Scenario) -> Vec<String> {
-    let crashes = (scenario.processes.iter()).any(|spec| mean(&spec.failure).is_some());
+    let crashes = scenario
+        .processes
+        .iter()
+        .any(|spec| mean(&spec.failure).is_some());
     let maintenances = &scenario.maintenances;
     let bad_releases = maintenances.iter().any(|spec| spec.bad.is_some());
     let failed_failovers = scenario.coverages.iter().any(|spec| spec.works < 1.0)

@@ -282,10 +282,10 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
             .services
             .iter()
             .filter_map(|name| rpo_targets_s.get(name).copied());
-        let rate: f64 = (causes
+        let rate: f64 = causes
             .iter()
-            .map(|cause| cause.per_year * cause.permanent_loss))
-        .sum();
+            .map(|cause| cause.per_year * cause.permanent_loss)
+            .sum();
         let mut recovery = DisasterRecovery {
             data: data.name.clone(),
             rpo_s: None,

@@ -213,7 +213,10 @@ fn distributions(served: &ServedSum, requests: f64) -> Vec<(Response, Batches)> 
     let mut clusters: Vec<(&Route, f64, Batches)> = Vec::new();
     for (route, sums) in states {
         let size = total(sums) * (1.0 - route.unbounded);
-        if (clusters.last()).is_none_or(|(.., batches)| total(batches) + size > minor) {
+        if clusters
+            .last()
+            .is_none_or(|(.., batches)| total(batches) + size > minor)
+        {
             clusters.push((route, size, [0.0; BATCHES]));
         }
         if let Some((largest_route, largest_size, batches)) = clusters.last_mut() {

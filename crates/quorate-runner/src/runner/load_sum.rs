@@ -134,7 +134,9 @@ impl LoadSum {
             waits_without_limit: sum.waits_without_limit,
             failed_while_up: 0.0,
             months: sum.months.clone(),
-            latency: (sum.served).distribution(unseen_share(assumed, 1, confidence), confidence),
+            latency: sum
+                .served
+                .distribution(unseen_share(assumed, 1, confidence), confidence),
             latency_objective: sum.objective.map(|objective| LatencyObjectiveOutcome {
                 under_s: objective.under_s,
                 share: objective.share,
@@ -209,7 +211,8 @@ impl DemandSum {
         self.served.add(&record.served);
         self.missed.push(record.missed);
         if self.objective.is_some() && self.missed_months.has_room() {
-            (self.missed_months).add_failed(&record.missed_by_month, self.rate_per_s);
+            self.missed_months
+                .add_failed(&record.missed_by_month, self.rate_per_s);
         }
         let mut counts = Vec::with_capacity(record.troubles.len());
         for (kind, all) in self.per_outage.iter_mut().enumerate() {

@@ -114,7 +114,9 @@ impl Evidence<'_> {
     fn with_sites(&self, scenario: &Scenario, roots: &[RootCause]) -> Option<Text> {
         let is_site = |root: &&RootCause| {
             root.kind == "component"
-                && (scenario.components.iter())
+                && scenario
+                    .components
+                    .iter()
                     .any(|spec| spec.kind == ComponentKind::Site && spec.name == root.subject)
         };
         let share: f64 = roots.iter().filter(is_site).map(|root| root.share).sum();
@@ -162,7 +164,10 @@ fn protocol_of<'a>(scenario: &'a Scenario, signal: &'a str) -> Option<(&'a Proto
 fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
     let (protocol, signal) = protocol_of(scenario, signal)?;
     let words = words::of(&protocol.kind);
-    let point = (words.single_points.iter()).find(|point| applies(point, protocol, signal))?;
+    let point = words
+        .single_points
+        .iter()
+        .find(|point| applies(point, protocol, signal))?;
     let is_set = |path: &String| protocol.parameters.is_own(path);
     let is_any =
         protocol.nodes.len() == scenario.nodes.len() && !point.limited_by.iter().any(is_set);
@@ -179,7 +184,9 @@ fn applies(point: &SinglePoint, protocol: &ProtocolSpec, signal: &str) -> bool {
         _ => false,
     };
     point.signals.iter().any(|name| name == signal)
-        && (point.nodes).is_none_or(|count| count == protocol.nodes.len())
+        && point
+            .nodes
+            .is_none_or(|count| count == protocol.nodes.len())
         && point.empty.iter().all(is_empty)
         && !point.unset.iter().any(|path| parameters.is_own(path))
 }
@@ -217,8 +224,10 @@ impl RunOutcome {
     pub fn put_into_words(&mut self, scenario: &Scenario) {
         for (name, service) in &mut self.services {
             service.label = scenario.labels.get(name).cloned();
-            service.fails_only_by_load =
-                (scenario.services.iter()).any(|spec| spec.name == *name && spec.success.is_none());
+            service.fails_only_by_load = scenario
+                .services
+                .iter()
+                .any(|spec| spec.name == *name && spec.success.is_none());
             describe(
                 scenario,
                 name,
@@ -251,7 +260,11 @@ fn main_cause(
     let root = causes.root_causes.first()?;
     let wait = root.mechanisms.first().filter(|wait| wait.kind != UNKNOWN);
     let evidence = Evidence {
-        service: (scenario.labels.get(name).cloned()).unwrap_or_else(|| Text::same(name)),
+        service: scenario
+            .labels
+            .get(name)
+            .cloned()
+            .unwrap_or_else(|| Text::same(name)),
         kind: root.kind,
         subject: &root.subject,
         share: root.share,
@@ -259,7 +272,8 @@ fn main_cause(
         condition: failed.and_then(|cause| Some((cause.text.clone()?, cause.share))),
     };
     let cause = failed.map_or("", |cause| &cause.cause);
-    (evidence.single_point(scenario, cause))
+    evidence
+        .single_point(scenario, cause)
         .or_else(|| evidence.with_sites(scenario, &causes.root_causes))
         .or_else(|| evidence.sentence())
 }

@@ -208,7 +208,10 @@ impl RunOutcome {
     /// The number of incidents from which its means come, if they do.
     #[doc(hidden)]
     pub fn incidents(&self) -> Option<u64> {
-        let note = (self.diagnostics.iter()).find(|note| note.is("refined-by-incidents"))?;
+        let note = self
+            .diagnostics
+            .iter()
+            .find(|note| note.is("refined-by-incidents"))?;
         note.values.get("incidents")?.as_u64()
     }
 

@@ -97,7 +97,12 @@ fn of_requests(
 
 /// The difference of the unavailabilities, if both come from incidents.
 fn by_incidents(a: &Side<'_>, b: &Side<'_>) -> Option<Estimate> {
-    Some((a.outcome.incidents.as_ref()?).minus(b.outcome.incidents.as_ref()?))
+    Some(
+        a.outcome
+            .incidents
+            .as_ref()?
+            .minus(b.outcome.incidents.as_ref()?),
+    )
 }
 
 fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {

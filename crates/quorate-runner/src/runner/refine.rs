@@ -307,7 +307,7 @@ impl<'a> Refiner<'a> {
         let is_refined = |name: &String| note.services.contains(name);
         restrict_warnings(&mut better.diagnostics, is_refined);
         outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !is_refined(name)));
-        let warnings = (better.diagnostics.into_iter()).filter(is_warning);
+        let warnings = better.diagnostics.into_iter().filter(is_warning);
         outcome.diagnose([note].into_iter().chain(warnings));
         let horizon_s = self.config.horizon.seconds();
         for (name, means) in better.services {

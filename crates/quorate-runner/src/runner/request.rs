@@ -121,7 +121,9 @@ impl Request {
         let limit = match self.rel_err {
             None if is_plain => replications.min(PRECISION_LIMIT - 1),
             None => PRECISION_LIMIT.max(replications),
-            Some(_) => (self.max_replications).unwrap_or(PRECISION_LIMIT.max(replications)),
+            Some(_) => self
+                .max_replications
+                .unwrap_or(PRECISION_LIMIT.max(replications)),
         };
         RunConfig {
             relative_error: self.rel_err,

@@ -597,7 +597,10 @@ fn refine_others(
 }
 
 fn service_names(run: &RunOutcome, keep: impl Fn(&str, &ServiceOutcome) -> bool) -> Vec<String> {
-    let kept = (run.services.iter()).filter(|(name, service)| keep(name, service));
+    let kept = run
+        .services
+        .iter()
+        .filter(|(name, service)| keep(name, service));
     kept.map(|(name, _)| name.clone()).collect()
 }
 

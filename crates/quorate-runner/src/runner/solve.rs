@@ -381,7 +381,9 @@ impl<'a, const W: usize> Solver<'a, W> {
         }
         if let Some(traced) = &traced {
             let solution = (!is_lumped && chain.len() == states).then_some((&run, span.as_ref()));
-            let services: Vec<_> = (solved.services.iter())
+            let services: Vec<_> = solved
+                .services
+                .iter()
                 .map(|(service, answer)| (*service, numbers::span_of(answer, limits).is_some()))
                 .collect();
             let of = (&model, self.scenario, self.config);

@@ -69,10 +69,14 @@ impl TallySum {
 
     /// Adds the shares of time and the mean to a result.
     pub fn report(&self, config: &RunConfig, assumed_s: f64, outcome: &mut RunOutcome) {
-        (outcome.tallies).insert(self.name.clone(), self.shares(config, assumed_s));
+        outcome
+            .tallies
+            .insert(self.name.clone(), self.shares(config, assumed_s));
         let largest = self.levels.len() as f64 - 1.0;
         let mean = rare_total(&self.mean, largest, config.confidence).clamped(0.0, largest);
         let mean_time_s = self.flow_per_s.map(|flow| mean.scaled(1.0 / flow));
-        (outcome.tally_means).insert(self.name.clone(), TallyMean { mean, mean_time_s });
+        outcome
+            .tally_means
+            .insert(self.name.clone(), TallyMean { mean, mean_time_s });
     }
 }

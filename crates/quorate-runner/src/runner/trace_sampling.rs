@@ -33,7 +33,10 @@ impl TraceSampling {
         match self {
             TraceSampling::None => false,
             TraceSampling::All => true,
-            TraceSampling::Above(limits) => (record.services.iter().zip(limits))
+            TraceSampling::Above(limits) => record
+                .services
+                .iter()
+                .zip(limits)
                 .any(|(service, limit)| Nanos(service.down_ns).seconds() > *limit),
         }
     }

@@ -209,7 +209,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
         if !is_rule && let Some(aftermath) = self.chronicle.aftermath(service, down) {
             return DownReason {
                 part: aftermath.part,
-                says: (aftermath.sentence).text(Wording::neutral(self.language)),
+                says: aftermath.sentence.text(Wording::neutral(self.language)),
                 nodes: aftermath.nodes,
                 is_rule,
             };

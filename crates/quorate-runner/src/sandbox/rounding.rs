@@ -17,7 +17,8 @@ pub fn rounded_json(value: Value) -> Value {
     match value {
         Value::Number(number) if number.is_f64() => number.as_f64().and_then(rounded).into(),
         Value::Array(items) => items.into_iter().map(rounded_json).collect(),
-        Value::Object(fields) => (fields.into_iter())
+        Value::Object(fields) => fields
+            .into_iter()
             .map(|(name, value)| (name, rounded_json(value)))
             .collect(),
         other => other,

@@ -17,7 +17,10 @@ pub fn reason<const W: usize>(reason: &Reason<'_, W>, language: Language) -> Str
 /// The display name of a service.
 pub fn service<'a>(scenario: &'a Scenario, name: &'a str, language: Language) -> &'a str {
     // A label in one language repeats the name in the other.
-    let label = (scenario.labels.get(name)).filter(|label| label.get(language) != name);
+    let label = scenario
+        .labels
+        .get(name)
+        .filter(|label| label.get(language) != name);
     let label = label.or_else(|| words::common().services.get(name));
     label.map_or(name, |label| label.get(language))
 }

@@ -52,9 +52,14 @@ pub(crate) fn add(
         return Ok(None);
     };
     // Load shedding turns the downtime of an overload into rejected requests, which only these show.
-    let is_overloaded = (before.load.as_ref()).is_some_and(|nodes| nodes.overload.estimate > 0.0);
+    let is_overloaded = before
+        .load
+        .as_ref()
+        .is_some_and(|nodes| nodes.overload.estimate > 0.0);
     // The allowance for unobserved downtime  must not hide what fails while it is up.
-    let fails_while_up = (now.load.as_ref())
+    let fails_while_up = now
+        .load
+        .as_ref()
         .is_some_and(|load| load.failed_while_up > 0.5 * load.failed_share.estimate.max(ROUNDING));
     let by_requests = now.failures_beyond_downtime().is_some()
         || fails_while_up

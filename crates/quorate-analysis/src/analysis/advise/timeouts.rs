@@ -29,7 +29,9 @@ pub(super) fn add(
     if scenario.protocols.is_empty() || !scenario.gray.fools_detectors() {
         return Ok(());
     }
-    let part = (Read::downtime_of(service).with_causes()).of(scenario, design.files);
+    let part = Read::downtime_of(service)
+        .with_causes()
+        .of(scenario, design.files);
     let mut config = diagnosis.short_config(&part)?;
     config.seed = !config.seed;
     let search = Search { diagnosis, config };
@@ -68,7 +70,8 @@ impl Search<'_> {
         let run = self.diagnosis.run(part, &self.config)?;
         let service = run.service(self.diagnosis.service).into_iter();
         let causes = service.flat_map(|service| &service.causes.root_causes);
-        Ok((causes.filter(|cause| cause.kind == "gray_failure"))
+        Ok(causes
+            .filter(|cause| cause.kind == "gray_failure")
             .map(|cause| cause.share)
             .sum())
     }

@@ -46,7 +46,9 @@ pub(super) fn simplifications(scenario: &Scenario, basis: Basis) -> Vec<Diagnost
     });
     let substitutes = warnings::substitutes(&faults, scenario).into_iter();
     let substitutes = substitutes.map(|(system, instead)| {
-        (Diagnostic::note("assumed-gray-reaction").value("name", system)).value("faults", instead)
+        Diagnostic::note("assumed-gray-reaction")
+            .value("name", system)
+            .value("faults", instead)
     });
     timeout.into_iter().chain(substitutes).collect()
 }
@@ -75,6 +77,7 @@ pub(super) fn absent(scenario: &Scenario, basis: Basis) -> Vec<&'static str> {
 /// Whether a list of omissions covers a code. One entry can stand for all classes of gray failure.
 pub fn is_omitted(code: &str, omitted: &[String]) -> bool {
     let is_class = CLASSES.iter().any(|(_, class)| *class == code);
-    (omitted.iter())
+    omitted
+        .iter()
         .any(|entry| entry == code || (is_class && entry == "not-modelled-gray-failures"))
 }

@@ -102,7 +102,9 @@ impl Assumed {
     #[doc(hidden)]
     pub fn missing_causes(&self) -> impl Iterator<Item = &Diagnostic> {
         let is_cause = |code: &str| omitted::CAUSES.contains(&code) || gray::is_absence(code);
-        (self.not_modelled.iter()).filter(move |entry| is_cause(&entry.code))
+        self.not_modelled
+            .iter()
+            .filter(move |entry| is_cause(&entry.code))
     }
 
     /// Whether every design lacks the usual causes of downtime other than node failures.
@@ -120,8 +122,11 @@ impl Assumed {
             "not-modelled-gray-failures",
             "not-modelled-external-dependencies",
         ];
-        let of_all =
-            || (self.not_modelled.iter()).filter(|entry| !entry.values.contains_key(DESIGNS));
+        let of_all = || {
+            self.not_modelled
+                .iter()
+                .filter(|entry| !entry.values.contains_key(DESIGNS))
+        };
         OTHERS
             .iter()
             .all(|code| of_all().any(|entry| entry.is(code)))
@@ -150,7 +155,8 @@ impl Assumed {
             "assumed-demand-series",
             "assumed-demand-later-peak",
         ];
-        (self.assumptions).retain(|entry| !dated.contains(&entry.code.as_str()));
+        self.assumptions
+            .retain(|entry| !dated.contains(&entry.code.as_str()));
         self
     }
 
@@ -158,12 +164,13 @@ impl Assumed {
     #[doc(hidden)]
     pub fn without_overload(mut self) -> Assumed {
         let of_demands = ["assumed-demand-", "assumed-retries", "assumed-work-"];
-        (self.assumptions)
+        self.assumptions
             .retain(|entry| !of_demands.iter().any(|code| entry.code.starts_with(code)));
-        (self.not_modelled).retain(|entry| {
+        self.not_modelled.retain(|entry| {
             !entry.is("not-modelled-retry-storms") && !entry.is("not-modelled-cold-caches")
         });
-        (self.not_modelled).insert(0, Diagnostic::note("not-modelled-overload"));
+        self.not_modelled
+            .insert(0, Diagnostic::note("not-modelled-overload"));
         self
     }
 
@@ -196,7 +203,8 @@ pub fn readable(entry: &Diagnostic) -> Diagnostic {
         }
     }
     match entry.values.get(DESIGNS).and_then(Value::as_array) {
-        Some(designs) => (message("assumptions-of-designs").value("text", text))
+        Some(designs) => message("assumptions-of-designs")
+            .value("text", text)
             .value("designs", abridged(designs)),
         None => text,
     }

@@ -27,7 +27,12 @@ pub(super) const CAUSES: [&str; 14] = [
 ];
 
 pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
-    let rounds = || (scenario.maintenances.iter()).filter(|task| occurs(&task.every, &task.first));
+    let rounds = || {
+        scenario
+            .maintenances
+            .iter()
+            .filter(|task| occurs(&task.every, &task.first))
+    };
     let is_bad =
         |task: &MaintenanceSpec| task.bad.as_ref().is_some_and(|bad| bad.probability > 0.0);
     let is_release = |task: &MaintenanceSpec| task.work == Work::Restart || is_bad(task);
@@ -131,7 +136,8 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
         "not-modelled-external-dependencies",
     ];
     let omitted = causes.into_iter().filter(|(_, is_omitted)| *is_omitted);
-    let codes = (omitted.map(|(code, _)| code))
+    let codes = omitted
+        .map(|(code, _)| code)
         .chain(gray::absent(scenario, basis))
         .chain(always);
     // This comes first, so that a summary never abridges it.
@@ -181,7 +187,10 @@ pub(super) fn occurs(every: &Distribution, first: &Distribution) -> bool {
 }
 
 pub(super) fn failing(scenario: &Scenario) -> impl Iterator<Item = &Component> {
-    (scenario.components.iter()).filter(|part| is_finite(&part.failure) && !part.nodes.is_empty())
+    scenario
+        .components
+        .iter()
+        .filter(|part| is_finite(&part.failure) && !part.nodes.is_empty())
 }
 
 /// The reader turns a beta factor into a power feed of this name.
@@ -207,14 +216,22 @@ pub(super) fn is_correlated(scenario: &Scenario) -> bool {
 #[doc(hidden)]
 pub fn has_correlated_nodes(scenario: &Scenario) -> bool {
     has_node_shocks(scenario)
-        || (scenario.gray.occurring())
+        || scenario
+            .gray
+            .occurring()
             .any(|(fault, arrival)| arrival.together && fault.nodes.len() > 1)
-        || (scenario.nodes.iter()).any(|node| !node.failure_pace.is_empty())
+        || scenario
+            .nodes
+            .iter()
+            .any(|node| !node.failure_pace.is_empty())
 }
 
 fn crashes(scenario: &Scenario) -> bool {
     let unused = &scenario.environment.unused;
-    (scenario.processes.iter()).any(|unit| is_finite(&unit.failure) && !unused.contains(&unit.name))
+    scenario
+        .processes
+        .iter()
+        .any(|unit| is_finite(&unit.failure) && !unused.contains(&unit.name))
         || failing_resources(scenario).next().is_some()
 }
 

@@ -57,10 +57,10 @@ fn witnesses(scenario: &Scenario) -> Vec<Diagnostic> {
             },
         )
     };
-    (groups
+    groups
         .filter(|group| inventory.is_witness(&group.name))
-        .filter_map(entry))
-    .collect()
+        .filter_map(entry)
+        .collect()
 }
 
 fn of_data(data: &DataSet) -> Vec<Diagnostic> {
@@ -99,7 +99,9 @@ pub(super) fn omitted(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
             let effect = message("assumptions-perfect-storage").value("group", &group.name);
             Diagnostic::note("not-modelled-shared-storage").value("effect", effect)
         });
-    let migrations = (groups.iter().any(|group| group.migrates))
+    let migrations = groups
+        .iter()
+        .any(|group| group.migrates)
         .then(|| Diagnostic::note("not-modelled-migration-time"));
     let has_links = !scenario.environment.site_links.is_empty();
     let lacks_links = basis.is_random() && scenario.placement.is_declared && !has_links;

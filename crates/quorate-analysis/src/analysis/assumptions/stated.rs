@@ -58,7 +58,8 @@ pub(super) fn all(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     all.extend(failovers(scenario, basis));
     all.extend(scenario.operators.iter().map(|operator| {
         let entry = named("assumed-operator", &operator.name).value("action", &operator.action);
-        (entry.value("notices_s", rounded(operator.notices.mean())))
+        entry
+            .value("notices_s", rounded(operator.notices.mean()))
             .value("acts_s", mean(&operator.acts))
     }));
     all.extend(demands(scenario));
@@ -129,7 +130,8 @@ fn source_of_rates(profile: &str, sources: RateSources) -> Diagnostic {
         (RateSource::Profile, RateSource::Scenario) => message("assumptions-own-mttr"),
         _ => message("assumptions-own-some"),
     };
-    (Diagnostic::note("assumed-mixed-rates").value("profile", profile))
+    Diagnostic::note("assumed-mixed-rates")
+        .value("profile", profile)
         .value("mtbf_from", sources.mtbf)
         .value("mttr_from", sources.mttr)
         .value("own", overridden)
@@ -153,7 +155,9 @@ fn family(time: &Distribution) -> &'static str {
 }
 
 fn with_mtbf(entry: Diagnostic, failure: &Distribution) -> Diagnostic {
-    (entry.value("mtbf_s", mean(failure))).value("failure_distribution", family(failure))
+    entry
+        .value("mtbf_s", mean(failure))
+        .value("failure_distribution", family(failure))
 }
 
 /// The entry of a group of nodes or of a component.
@@ -205,10 +209,13 @@ fn shared_faults(scenario: &Scenario) -> impl Iterator<Item = Diagnostic> {
         named("assumed-correlated-failure", &shock.name).value("every_s", mean(&shock.every))
     });
     let partitions = scenario.partitions.iter();
-    let partitions = (partitions.filter(|split| omitted::is_finite(&split.every))).map(|split| {
-        let entry = named("assumed-partition", &split.name).value("every_s", mean(&split.every));
-        entry.value("lasts_s", mean(&split.lasts))
-    });
+    let partitions = partitions
+        .filter(|split| omitted::is_finite(&split.every))
+        .map(|split| {
+            let entry =
+                named("assumed-partition", &split.name).value("every_s", mean(&split.every));
+            entry.value("lasts_s", mean(&split.lasts))
+        });
     let dependencies = scenario.dependencies.iter().map(|spec| {
         let code = if scenario.data_sets.iter().any(|data| data.name == spec.name) {
             "assumed-restores"
@@ -291,7 +298,11 @@ fn changes(scenario: &Scenario) -> Vec<Diagnostic> {
             Work::Reboot => named("assumed-reboots", &task.name),
             Work::Restart => named("assumed-restarts", &task.name),
         };
-        all.push((entry.value("every_s", mean(&task.every))).value("takes_s", mean(&task.takes)));
+        all.push(
+            entry
+                .value("every_s", mean(&task.every))
+                .value("takes_s", mean(&task.takes)),
+        );
         if let Some(bad) = task.bad.as_ref().filter(|bad| bad.probability > 0.0) {
             let entry = named("assumed-bad-releases", &task.name);
             let entry = entry.value("probability", rounded(bad.probability));
@@ -393,7 +404,8 @@ fn demands(scenario: &Scenario) -> Vec<Diagnostic> {
 
 fn uncertainty(scenario: &Scenario, basis: Basis) -> Vec<Diagnostic> {
     let ranges = scenario.ranges();
-    let mut all: Vec<Diagnostic> = (ranges.iter())
+    let mut all: Vec<Diagnostic> = ranges
+        .iter()
         .map(|range| {
             named("assumed-range", &range.label())
                 .value("low", range.text(-UPPER_SCORE))

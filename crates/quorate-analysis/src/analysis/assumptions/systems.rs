@@ -39,7 +39,11 @@ pub(super) fn all(
                 if let Some(effect) = &omission.effect {
                     entry = entry.value("effect", effect);
                 }
-                all.push((entry.value("system", &protocol.name)).value("what", &omission.what));
+                all.push(
+                    entry
+                        .value("system", &protocol.name)
+                        .value("what", &omission.what),
+                );
             }
         }
     }
@@ -75,7 +79,7 @@ fn context(
         basis => name,
         faults => Vec::from_iter(faults),
         zones => zones.len(),
-        manages_vms => (scenario.vms.groups.iter()).any(|vms| vms.manager() == Some(&protocol.name)),
+        manages_vms => scenario.vms.groups.iter().any(|vms| vms.manager() == Some(&protocol.name)),
         on_paths => scenario.is_on_paths(protocol),
         has_demand => scenario.has_demand(),
         ..facts::of(scenario, protocol)

@@ -59,7 +59,9 @@ pub(super) fn describe(
         node: scenario.nodes[outage.node.index()].name.clone(),
         start: timestamp(history.from_s + outage.start.seconds()),
         duration_s: length_s(&(outage.start, outage.end)),
-        cause: (history.outages[*index].cause).map(|at| history.causes[at as usize].clone()),
+        cause: history.outages[*index]
+            .cause
+            .map(|at| history.causes[at as usize].clone()),
         planned: outage.is_planned,
     };
     let outage = |interval: Interval| {

@@ -107,8 +107,9 @@ impl<'h> Fleet<'h> {
     fn is_shared(&self, index: usize) -> bool {
         let (all, outage) = (&self.history.outages, &self.history.outages[index]);
         let first = all.partition_point(|other| other.start_s < outage.start_s - TOGETHER_S);
-        let mut near =
-            (all[first..].iter()).take_while(|other| other.start_s <= outage.start_s + TOGETHER_S);
+        let mut near = all[first..]
+            .iter()
+            .take_while(|other| other.start_s <= outage.start_s + TOGETHER_S);
         near.any(|other| other.node != outage.node)
     }
 }

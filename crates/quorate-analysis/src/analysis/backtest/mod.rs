@@ -139,14 +139,19 @@ pub fn run(
     }
     if result.interrupted {
         let warning = Diagnostic::warning("backtest-interrupted");
-        (result.diagnostics).insert(0, warning.value("replications", result.replications));
+        result
+            .diagnostics
+            .insert(0, warning.value("replications", result.replications));
     }
     Ok(result)
 }
 
 /// Adds a diagnostic for each way in which the replayed outages differ from the record.
 fn add_diagnostics(result: &mut Backtest, history: &History, placement: &Placement) {
-    let unpinned = (result.nodes.iter()).filter(|node| node.source != NodeSource::Recorded);
+    let unpinned = result
+        .nodes
+        .iter()
+        .filter(|node| node.source != NodeSource::Recorded);
     let unpinned: Vec<&str> = unpinned.map(|node| node.name.as_str()).collect();
     let diagnostics = &mut result.diagnostics;
     if placement.borrowed() > 0 {
@@ -177,7 +182,10 @@ fn add_forecasts(result: &mut Backtest, fitted: &Fitted, record: Option<&RunOutc
         profile: fitted.profile.clone(),
     });
     // Pinned nodes are in every group, so the groups are not independent.
-    let is_pinned = (result.nodes.iter()).any(|node| node.source == NodeSource::Recorded);
+    let is_pinned = result
+        .nodes
+        .iter()
+        .any(|node| node.source == NodeSource::Recorded);
     let disjoint = if is_pinned {
         1
     } else {

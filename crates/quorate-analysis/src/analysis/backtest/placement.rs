@@ -37,12 +37,16 @@ impl Placement {
         let mut pinned = vec![None; machines.len()];
         let mut unnamed = recorded.len()..history.fleet;
         for (ours, theirs) in map {
-            let index = (machines.iter().position(|name| name == ours)).ok_or_else(|| {
-                unknown(Diagnostic::error("backtest-map-design"), ours, &machines)
-            })?;
+            let index = machines
+                .iter()
+                .position(|name| name == ours)
+                .ok_or_else(|| {
+                    unknown(Diagnostic::error("backtest-map-design"), ours, &machines)
+                })?;
             let node = match find(theirs, &recorded) {
                 Some(node) => node,
-                None if theirs == NEVER_FAILED => (unnamed.next())
+                None if theirs == NEVER_FAILED => unnamed
+                    .next()
                     .ok_or_else(|| Diagnostic::error("backtest-map-none").value("node", ours))?,
                 None => {
                     let error = Diagnostic::error("backtest-map-record").value("node", ours);
@@ -116,7 +120,10 @@ fn find(name: &str, recorded: &[&str]) -> Option<usize> {
         .or_else(|| {
             let has_host = |other: &str| {
                 let hosts = [other.split(':').next(), other.split(['.', ':']).next()];
-                (hosts.iter().flatten()).any(|host| host.eq_ignore_ascii_case(name))
+                hosts
+                    .iter()
+                    .flatten()
+                    .any(|host| host.eq_ignore_ascii_case(name))
             };
             let mut matches = (0..recorded.len()).filter(|index| has_host(recorded[*index]));
             matches.next().filter(|_| matches.next().is_none())

@@ -92,7 +92,9 @@ impl Backtest {
         let mut services = Vec::from_iter(&self.services);
         services.retain(|(name, _)| self.shown.is_empty() || self.shown.contains(name));
         services.order_by(|(_, a), (_, b)| {
-            (b.unavailability.estimate).total_cmp(&a.unavailability.estimate)
+            b.unavailability
+                .estimate
+                .total_cmp(&a.unavailability.estimate)
         });
         services
     }

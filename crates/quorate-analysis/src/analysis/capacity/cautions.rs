@@ -68,7 +68,11 @@ pub(super) fn of_design(
         if let Some(factor) = colds.map(|cold| cold.factor).reduce(f64::max) {
             all.push(about(Diagnostic::warning("capacity-cold-cache")).value("factor", factor));
         }
-        if (stream.stages.iter()).any(|stage| stage.serving.autoscale.is_some()) {
+        if stream
+            .stages
+            .iter()
+            .any(|stage| stage.serving.autoscale.is_some())
+        {
             all.push(about(Diagnostic::warning("capacity-autoscaled")));
         }
     }
@@ -133,8 +137,12 @@ pub(super) fn of_choices(
     let groups = &designs.today.groups;
     let names =
         |all: &BTreeSet<usize>| Vec::from_iter(all.iter().map(|group| groups[*group].name.clone()));
-    let size =
-        |group: usize| (groups[group].members.first()).map(|node| designs.workload.sizes[*node]);
+    let size = |group: usize| {
+        groups[group]
+            .members
+            .first()
+            .map(|node| designs.workload.sizes[*node])
+    };
     let stages = healthy
         .workload
         .streams
@@ -185,7 +193,10 @@ pub(super) fn of_plan(plan: &CapacityPlan) -> Vec<Diagnostic> {
         };
         all.push(warning.service(&storm.service).value("rate", rate.floor()));
     }
-    let late = (plan.purchases.iter()).filter(|purchase| purchase.order_days < 0.0);
+    let late = plan
+        .purchases
+        .iter()
+        .filter(|purchase| purchase.order_days < 0.0);
     if let Some(latest) = late.min_by(|a, b| a.order_days.total_cmp(&b.order_days)) {
         let warning = Diagnostic::warning("capacity-order-is-late");
         let warning = warning.value("group", &latest.expansion.group);

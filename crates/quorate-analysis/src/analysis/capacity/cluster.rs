@@ -76,7 +76,9 @@ impl Cluster {
         let streams = self.workload.streams.iter().enumerate();
         let objectives = streams.filter(|(_, stream)| stream.clients.latency.is_some());
         let groups = (0..self.scenario.groups.len()).map(Limit::Group);
-        (groups.chain(objectives.map(|(index, _)| Limit::Latency(index)))).collect()
+        groups
+            .chain(objectives.map(|(index, _)| Limit::Latency(index)))
+            .collect()
     }
 
     /// `None` if no demand reaches the limit.
@@ -256,16 +258,23 @@ impl Cluster {
 
     pub fn tier_name(&self, stage: &Stage, node: usize) -> String {
         match stage.serving.name.as_str() {
-            "" => (self.scenario.groups[self.scenario.nodes[node].group].name).clone(),
+            "" => self.scenario.groups[self.scenario.nodes[node].group]
+                .name
+                .clone(),
             name => name.to_owned(),
         }
     }
 
     /// The name of the service of a demand.
     pub fn service(&self, stream: usize) -> String {
-        let mut services =
-            (self.scenario.services.iter()).filter(|service| service.demand.is_some());
-        (services.nth(stream)).map_or_else(String::new, |service| service.name.clone())
+        let mut services = self
+            .scenario
+            .services
+            .iter()
+            .filter(|service| service.demand.is_some());
+        services
+            .nth(stream)
+            .map_or_else(String::new, |service| service.name.clone())
     }
 
     pub fn names(&self, nodes: &[usize]) -> Vec<String> {

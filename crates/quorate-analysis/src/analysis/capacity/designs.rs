@@ -48,7 +48,9 @@ impl Layout {
     /// The options whose level differs in `other`.
     pub fn changes(&self, other: &Layout) -> Vec<ScalingOption> {
         let options = other.0.keys().copied();
-        (options.filter(|option| self.level(*option) != other.level(*option))).collect()
+        options
+            .filter(|option| self.level(*option) != other.level(*option))
+            .collect()
     }
 }
 
@@ -111,7 +113,9 @@ impl<'a> Designs<'a> {
 
     fn counts(&self, layout: &Layout) -> Vec<u64> {
         let groups = 0..self.today.groups.len();
-        (groups.map(|group| layout.level(ScalingOption::Nodes(group)))).collect()
+        groups
+            .map(|group| layout.level(ScalingOption::Nodes(group)))
+            .collect()
     }
 
     /// The scenario with the group sizes of a layout, or why there is none.
@@ -121,7 +125,9 @@ impl<'a> Designs<'a> {
             modification::accepted(&self.design.with(&set), &self.today).map(Arc::new)
         };
         let mut all = self.resized.borrow_mut();
-        (all.entry(self.counts(layout)).or_insert_with_key(read)).clone()
+        all.entry(self.counts(layout))
+            .or_insert_with_key(read)
+            .clone()
     }
 
     /// The number of times that losses were simulated.
@@ -140,7 +146,9 @@ impl<'a> Designs<'a> {
         lost: Lost,
         drawn: &Workload,
     ) -> Result<Cluster, RunError> {
-        let scenario = (self.resized(layout)).map_err(|why| RunError::Effort(why.reason))?;
+        let scenario = self
+            .resized(layout)
+            .map_err(|why| RunError::Effort(why.reason))?;
         let (counts, mut all) = (self.counts(layout), self.losses.borrow_mut());
         let cached = all
             .iter()
@@ -172,7 +180,11 @@ impl<'a> Designs<'a> {
     /// If the nodes of a group are VMs that take memory or cores: the group of their last host.
     pub fn hosts_of(&self, group: usize) -> Option<usize> {
         let first = self.today.groups[group].members.first()?;
-        let vms = (self.today.vms.group_of(*first)).filter(|vms| vms.is_sized())?;
+        let vms = self
+            .today
+            .vms
+            .group_of(*first)
+            .filter(|vms| vms.is_sized())?;
         Some(self.today.nodes[*vms.hosts.last()?].group)
     }
 
@@ -180,10 +192,14 @@ impl<'a> Designs<'a> {
     /// have more than today's.
     pub fn has_room(&self, layout: &Layout, lost: Lost) -> bool {
         let is_tight = |scenario: &Scenario| {
-            (scenario.diagnostics.iter()).any(|warning| warning.is("design-vms-lack-spare-host"))
+            scenario
+                .diagnostics
+                .iter()
+                .any(|warning| warning.is("design-vms-lack-spare-host"))
         };
         let may_be_tight = lost == Lost::Nodes(0) && is_tight(&self.today);
-        (self.resized(layout)).is_ok_and(|resized| may_be_tight || !is_tight(&resized))
+        self.resized(layout)
+            .is_ok_and(|resized| may_be_tight || !is_tight(&resized))
     }
 
     fn size(&self, layout: &Layout, group: usize, today: &Workload) -> f64 {

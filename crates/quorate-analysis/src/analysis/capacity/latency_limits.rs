@@ -21,7 +21,10 @@ pub fn add_latency_limits(
     query: &Query,
     stop: &AtomicBool,
 ) -> Result<(), RunError> {
-    if (scenario.behaviours()).all(|(_, demand)| demand.clients.latency.is_none()) {
+    if scenario
+        .behaviours()
+        .all(|(_, demand)| demand.clients.latency.is_none())
+    {
         return Ok(());
     }
     let trial = Trial {

@@ -151,7 +151,10 @@ impl Planning<'_> {
         let planned = self.headroom(lost)?;
         let first = planned.shortfall_days;
         let needed_years = first.map_or(0.0, |days| (days / DAYS_PER_YEAR).floor() + 1.0);
-        let years = (self.query.years).unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
+        let years = self
+            .query
+            .years
+            .unwrap_or(needed_years.clamp(USUAL_YEARS, MAX_YEARS));
         let horizon_days = years * DAYS_PER_YEAR;
         let planner = Planner {
             horizon_days,
@@ -271,8 +274,10 @@ impl Planning<'_> {
         // A demand that is exactly at the limit fits today, although it grows.
         let flat = self.trend.without_growth();
         let needs = self.planner(lost, &flat).schedule()?;
-        let expansion =
-            |step: &Step| (self.designs).expansion(step.option, &step.before, &step.after);
+        let expansion = |step: &Step| {
+            self.designs
+                .expansion(step.option, &step.before, &step.after)
+        };
         let steps = needs.steps.iter().map(expansion);
         let mut row = Headroom {
             lost,
@@ -374,7 +379,9 @@ impl Planning<'_> {
                 None => vec![0.0],
             });
             purchases.push(Purchase {
-                expansion: (self.designs).expansion(step.option, &step.before, &step.after)?,
+                expansion: self
+                    .designs
+                    .expansion(step.option, &step.before, &step.after)?,
                 bottleneck: step.cause.as_ref().map(|cause| cause.1.clone()),
                 needed_days: step.day,
                 needed_range_days: days.clone().map(|days| day_range(days, 0.0)),
@@ -430,13 +437,17 @@ impl Planning<'_> {
         purchases: &[Purchase],
         spread: Option<&PlausibleCases>,
     ) -> Result<Vec<RatePoint>, RunError> {
-        let deliveries =
-            (purchases.iter()).map(|order| order.needed_days.max(order.lead_time_days));
+        let deliveries = purchases
+            .iter()
+            .map(|order| order.needed_days.max(order.lead_time_days));
         let (mut steps, mut days) = (Vec::<RatePoint>::new(), 0f64);
         for (index, delivery) in std::iter::once(0.0).chain(deliveries).enumerate() {
             days = days.max(delivery);
             let cluster = self.designs.cluster(layouts[index], self.query.lost)?;
-            let capacities = (cluster.limits().into_iter()).map(|limit| cluster.capacity(limit));
+            let capacities = cluster
+                .limits()
+                .into_iter()
+                .map(|limit| cluster.capacity(limit));
             let band = |all: &PlausibleCases| {
                 all.band(|case| case.peak_per_s * all.capacity(case, index, |_| true))
             };

@@ -215,7 +215,9 @@ fn score(case: u32, input: usize) -> f64 {
 
 /// Adds the change of a response at `score`: linear between the knots, and beyond the outer ones.
 fn add_effect(sum: &mut [f64], knots: &[Vec<f64>], score: f64) {
-    let above = (KNOTS.partition_point(|knot| *knot < score)).clamp(1, KNOTS.len() - 1);
+    let above = KNOTS
+        .partition_point(|knot| *knot < score)
+        .clamp(1, KNOTS.len() - 1);
     let part = (score - KNOTS[above - 1]) / (KNOTS[above] - KNOTS[above - 1]);
     let (low, high, central) = (&knots[above - 1], &knots[above], &knots[KNOTS.len() / 2]);
     for (index, sum) in sum.iter_mut().enumerate() {

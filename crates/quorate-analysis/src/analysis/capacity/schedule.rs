@@ -120,7 +120,11 @@ impl Planner<'_> {
     /// Enlarges all groups that an outage involves, then takes back what is not needed.
     fn keep_up(&self, today: &Layout) -> Result<Option<Layout>, RunError> {
         let cluster = self.cluster(today)?;
-        let outages = (cluster.losses.cases.iter()).filter(|case| !case.down.is_empty());
+        let outages = cluster
+            .losses
+            .cases
+            .iter()
+            .filter(|case| !case.down.is_empty());
         let lost = outages.flat_map(|case| &case.lost);
         let mut groups = Vec::from_iter(lost.map(|node| cluster.scenario.nodes[*node].group));
         groups.order();
@@ -285,7 +289,9 @@ impl Planner<'_> {
         let (now, before) = (from.level(option), self.cluster(from)?.capacity(limit));
         let capacity = |index: usize| -> Result<Option<f64>, RunError> {
             let layout = self.with_hosts(from, option, levels[index])?;
-            (layout.map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))).transpose()
+            layout
+                .map(|layout| Ok(self.cluster(&layout)?.capacity(limit)))
+                .transpose()
         };
         let helps = |index: usize, after: f64| {
             let needed = MIN_GAIN * before * (levels[index] - now) as f64 / now as f64;
@@ -379,7 +385,9 @@ impl Schedule {
 fn autoscaled(cluster: &Cluster, stream: usize) -> Vec<ScalingOption> {
     let stages = cluster.workload.streams[stream].stages.iter().enumerate();
     let stages = stages.filter(|(_, stage)| stage.serving.autoscale.is_some());
-    (stages.map(|(tier, _)| ScalingOption::Autoscale(stream, tier))).collect()
+    stages
+        .map(|(tier, _)| ScalingOption::Autoscale(stream, tier))
+        .collect()
 }
 
 /// The first index from `low` for which a monotone condition holds, as it does for `high`.

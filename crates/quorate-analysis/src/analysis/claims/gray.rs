@@ -75,7 +75,8 @@ impl Judge<'_> {
         // Without a protocol, nothing in the model uses the paths between nodes.
         let peers = dependencies.others(scenario).into_iter();
         let peers = peers.filter(|_| !scenario.protocols.is_empty());
-        let failures = (peers.map(PartialFailure::Path))
+        let failures = peers
+            .map(PartialFailure::Path)
             .chain([Disk::Stalled, Disk::Full, SLOW_DISK].map(PartialFailure::Disk))
             .chain([Direction::Incoming, Direction::Outgoing].map(PartialFailure::OneWay))
             .chain([PartialFailure::Path(CLIENTS.to_owned())]);

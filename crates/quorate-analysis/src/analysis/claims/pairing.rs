@@ -156,7 +156,9 @@ impl Judge<'_> {
         case: &Case,
         linear: &Linear<'_>,
     ) -> Result<Option<Estimate>, RunError> {
-        let designs: Vec<usize> = (linear.terms.iter())
+        let designs: Vec<usize> = linear
+            .terms
+            .iter()
             .map(|(_, measure)| self.design_of(case, measure.design.as_ref()))
             .collect();
         let is_of_run =

@@ -275,7 +275,10 @@ fn why_unknown(survey: &CapacityAnalysis, row: &Row, quantity: LoadQuantity) -> 
     if !row.unserved.is_empty() {
         return Some(Diagnostic::warning("claims-demand-unserved").services(&row.unserved));
     }
-    (survey.rows.iter().all(is_idle))
+    survey
+        .rows
+        .iter()
+        .all(is_idle)
         .then(|| Diagnostic::warning("claims-no-such-load").value("keys", keys))
 }
 

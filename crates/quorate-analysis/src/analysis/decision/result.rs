@@ -219,7 +219,8 @@ impl DesignFigures {
 
     /// Whether a peak of the planning year exceeds its capacity even with all nodes up.
     pub(crate) fn is_overloaded(&self) -> bool {
-        (self.utilisation_in_planning_year.or(self.utilisation))
+        self.utilisation_in_planning_year
+            .or(self.utilisation)
             .is_some_and(|share| exceeds(share, 1.0))
     }
 }

@@ -109,7 +109,9 @@ impl Rule {
             Rule::TotalCost(per_year) => offer.cost + per_year * offer.share,
         };
         let order = |a: &&Offer, b: &&Offer| {
-            (price(a).total_cmp(&price(b))).then(a.share.total_cmp(&b.share))
+            price(a)
+                .total_cmp(&price(b))
+                .then(a.share.total_cmp(&b.share))
         };
         offers.iter().min_by(order).map(|offer| offer.design)
     }

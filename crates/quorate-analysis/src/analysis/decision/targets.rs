@@ -74,7 +74,10 @@ pub(super) fn of_services(
 pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<TargetStatus> {
     let data_sets = all.iter().flat_map(|run| &run.disaster_recovery);
     let statuses = data_sets.flat_map(|wanted| {
-        let recovery = (outcome.disaster_recovery.iter()).find(|data| data.data == wanted.data);
+        let recovery = outcome
+            .disaster_recovery
+            .iter()
+            .find(|data| data.data == wanted.data);
         wanted.targets().map(move |(objective, limit_s, _)| {
             recovery.map_or(TargetStatus::Undecided, |data| {
                 data.status(objective, data.target_s(objective).unwrap_or(limit_s))

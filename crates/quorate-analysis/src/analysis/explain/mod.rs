@@ -72,7 +72,9 @@ pub fn run(
         effects.tell_of(estimate.downtime_s_per_year.estimate);
     }
 
-    let diagnostics = (run.remarks_on(service).into_iter())
+    let diagnostics = run
+        .remarks_on(service)
+        .into_iter()
         .chain(subject.note.clone())
         .chain(std::mem::take(&mut effects.diagnostics))
         .chain(cuts.left_out);
@@ -201,7 +203,9 @@ impl Explanation {
     /// The display name of the service, or else its identifier.
     #[cfg(feature = "terminal")]
     pub(crate) fn label(&self, language: Language) -> &str {
-        (self.label.as_ref()).map_or(&self.service, |label| label.get(language))
+        self.label
+            .as_ref()
+            .map_or(&self.service, |label| label.get(language))
     }
 
     /// The headline in seconds per year, and what it consists of.

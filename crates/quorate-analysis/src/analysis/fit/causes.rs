@@ -57,7 +57,9 @@ pub(super) fn causes(
         }
         let rate = sample.rate(uptime_s, rate / samples.len() as f64);
         CauseFit {
-            name: (main.get(index)).map(|(cause, _)| history.causes[*cause].clone()),
+            name: main
+                .get(index)
+                .map(|(cause, _)| history.causes[*cause].clone()),
             failures: sample.failures,
             mtbf_hours: rate.inverse().times(1.0 / HOUR_S).ranged(),
             mttr_hours: sample.mean_s(mean_s).times(1.0 / HOUR_S).ranged(),

@@ -97,7 +97,8 @@ fn changing_rate(fit: &Fit) -> Diagnostic {
     });
     let factor = (before / after).max(after / before);
     match late.first().filter(|_| factor >= 2.0) {
-        Some(first) => (Diagnostic::warning("fit-rate-trend").value("factor", factor))
+        Some(first) => Diagnostic::warning("fit-rate-trend")
+            .value("factor", factor)
             .value("rose", after > before)
             .value("date", &first.from),
         None => Diagnostic::note("fit-rate-varies"),

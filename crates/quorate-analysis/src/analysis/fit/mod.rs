@@ -76,7 +76,8 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
         node_years: uptime_s / YEAR_S,
         failures: all.failures,
         open_outages: all.open,
-        nodes_without_failure: (frame.nodes)
+        nodes_without_failure: frame
+            .nodes
             .saturating_sub(by_node.iter().filter(|count| **count > 0).count()),
         mtbf_hours: fitted(
             (all.failures > 0).then(|| hours(uptime_s / all.failures as f64)),
@@ -102,7 +103,9 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
             p90_hours: hours(model.repair.quantile_s(0.9)),
             p99_hours: hours(model.repair.quantile_s(0.99)),
         },
-        correlated: (model.shocks.iter())
+        correlated: model
+            .shocks
+            .iter()
             .map(|shock| correlated(shock, model.rate))
             .collect(),
         fleet_wide: model.fleet_wide.map(|outages| recurring(&outages, 1.0)),

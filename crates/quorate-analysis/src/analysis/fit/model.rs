@@ -89,7 +89,9 @@ impl Model {
         let node_outages = others.map(|(outage, _)| *outage);
         let sample = Sample::of(node_outages.clone(), frame.from_s);
         let drifts = periods::drifts(history, outages, all);
-        let mut rate = (sample.rate(uptime_s, 1.0 / prior.mtbf_s)).widened(drifts.rate);
+        let mut rate = sample
+            .rate(uptime_s, 1.0 / prior.mtbf_s)
+            .widened(drifts.rate);
         let mean_repair_s = sample.mean_s(prior.mttr_s).widened(drifts.repair);
         let lengths = Lengths::of(node_outages.clone(), frame.from_s);
         let repair = Repair::fit(&lengths, mean_repair_s.centre);
@@ -251,7 +253,9 @@ pub(super) fn planned(frame: Frame, outages: &[&Outage], uptime_s: f64) -> Optio
             centre: rate,
             ..sample.rate(uptime_s, rate).widened(DRIFT)
         },
-        mean_s: (sample.mean_s(sample.observed_mean_s().unwrap_or(60.0))).widened(DRIFT),
+        mean_s: sample
+            .mean_s(sample.observed_mean_s().unwrap_or(60.0))
+            .widened(DRIFT),
         spread: sample.spread(),
     };
     Some(Planned { work, together })

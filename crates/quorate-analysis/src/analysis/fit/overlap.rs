@@ -124,7 +124,9 @@ impl Levels {
     /// The share of time for which a group of nodes was all down, averaged over all such groups.
     pub fn all_down(&self, group: usize) -> f64 {
         let levels = self.shares.iter().enumerate();
-        (levels.map(|(down, share)| share * self.frame.all_among(down, group))).sum()
+        levels
+            .map(|(down, share)| share * self.frame.all_among(down, group))
+            .sum()
     }
 
     /// How much longer a pair was down than two independent nodes would have been.
@@ -142,7 +144,9 @@ impl Levels {
             (pair - 2.0 * mean * single + mean * mean * time).max(0.0)
         };
         let parts = self.blocks.map(excess);
-        let (sum, squares) = (parts.iter()).fold((0.0, 0.0), |(a, b), x| (a + x, b + x * x));
+        let (sum, squares) = parts
+            .iter()
+            .fold((0.0, 0.0), |(a, b), x| (a + x, b + x * x));
         if squares > 0.0 {
             sum * sum / squares
         } else {

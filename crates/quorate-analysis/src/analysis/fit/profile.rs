@@ -105,7 +105,11 @@ fn introduction(text: &mut ProfileWriter, fit: &Fit) {
     } else {
         "It suits a cluster of any size whose nodes are like those of the record."
     });
-    for warning in (fit.diagnostics.iter()).filter(|entry| entry.severity == Severity::Warning) {
+    for warning in fit
+        .diagnostics
+        .iter()
+        .filter(|entry| entry.severity == Severity::Warning)
+    {
         text.comment(&format!("Caution: {warning}."));
     }
     text.value("name", "\"fitted\"");

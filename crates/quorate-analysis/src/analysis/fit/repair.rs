@@ -259,10 +259,12 @@ impl Repair {
     }
 
     fn log_span(&self) -> (f64, f64) {
-        (self.parts.iter()).fold((f64::MAX, f64::MIN), |(low, high), part| {
-            let reach = 6.0 * part.sigma;
-            (low.min(part.mu - reach), high.max(part.mu + reach))
-        })
+        self.parts
+            .iter()
+            .fold((f64::MAX, f64::MIN), |(low, high), part| {
+                let reach = 6.0 * part.sigma;
+                (low.min(part.mu - reach), high.max(part.mu + reach))
+            })
     }
 
     pub fn parts(&self) -> Vec<RepairPart> {

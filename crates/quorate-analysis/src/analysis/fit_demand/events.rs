@@ -80,7 +80,9 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
     // The first round's shape is blurred by growth.
     for _ in 0..2 {
         let mut classes = vec![Vec::new(); bins.slots];
-        (bins.all.iter()).for_each(|bin| classes[class(bin)].push(bin.value / bin.level));
+        bins.all
+            .iter()
+            .for_each(|bin| classes[class(bin)].push(bin.value / bin.level));
         shape = Vec::from_iter(
             classes
                 .iter_mut()
@@ -113,7 +115,9 @@ fn usual(bins: &mut Bins) -> Option<Vec<f64>> {
 fn is_weekly(bins: &Bins, at: usize, has: impl Fn(usize) -> bool) -> bool {
     [-WEEK_S, WEEK_S].iter().any(|shift_s| {
         let time_s = bins.all[at].time_s + shift_s;
-        let other = (bins.all).partition_point(|bin| bin.time_s < time_s - bins.width_s / 2.0);
+        let other = bins
+            .all
+            .partition_point(|bin| bin.time_s < time_s - bins.width_s / 2.0);
         let is_there = |bin: &Bin| bin.time_s < time_s + bins.width_s / 2.0;
         bins.all.get(other).is_some_and(is_there) && has(other)
     })

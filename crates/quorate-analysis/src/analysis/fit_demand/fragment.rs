@@ -22,7 +22,11 @@ pub(super) fn text(fit: &DemandFit) -> String {
         &mut text,
         "Name this file in a demand: series = \"FILE.toml\". Ranges are 90% intervals.",
     );
-    for warning in (fit.diagnostics.iter()).filter(|entry| entry.severity == Severity::Warning) {
+    for warning in fit
+        .diagnostics
+        .iter()
+        .filter(|entry| entry.severity == Severity::Warning)
+    {
         comment(&mut text, &format!("Caution: {warning}."));
     }
     let has_hours = fit.shape_step_hours < 24;

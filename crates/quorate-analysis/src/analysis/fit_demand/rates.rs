@@ -131,7 +131,9 @@ fn merged(inputs: &[(&str, &[u8])], options: &SampleOptions) -> Result<Measured,
 /// Refuses to sum several views of the same traffic, such as its average and its maximum.
 fn check_disjoint(all: &[Samples]) -> Result<(), Diagnostic> {
     let first = all.first().map(|series| samples::statistics(&series.name));
-    let Some(other) = (all.iter()).find(|series| Some(samples::statistics(&series.name)) != first)
+    let Some(other) = all
+        .iter()
+        .find(|series| Some(samples::statistics(&series.name)) != first)
     else {
         return Ok(());
     };
@@ -160,7 +162,8 @@ fn merge_duplicates(all: &mut [Samples], zone: &Zone) -> Result<Option<Diagnosti
         return Ok((repeated > 0).then_some(note));
     };
     let about = |note: Diagnostic| {
-        (note.value("count", differing)).value("time", zone.date_and_time(first_s))
+        note.value("count", differing)
+            .value("time", zone.date_and_time(first_s))
     };
     if 10 * differing > kept {
         Err(about(Diagnostic::error("series-times-repeat")))

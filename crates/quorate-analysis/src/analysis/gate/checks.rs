@@ -36,7 +36,9 @@ pub(super) fn list(
         }
     }
     let old = baseline.iter().flat_map(|design| &design.services);
-    let gone = (old.filter(is_selected)).filter(|old| design.service(&old.name).is_none());
+    let gone = old
+        .filter(is_selected)
+        .filter(|old| design.service(&old.name).is_none());
     checks.extend(gone.map(|old| GateCheck {
         verdict: GateVerdict::Fail,
         ..GateCheck::new(&old.name, GateCheckKind::Presence, measure(old))
@@ -118,7 +120,9 @@ pub(super) fn of_recovery(data: &DisasterRecovery, confidence: f64) -> Vec<GateC
         GateCheck {
             verdict: GateVerdict::from(status),
             method: Some(GateMethod::Recovery),
-            value: (data.value_s(objective)).map(|seconds| Estimate::exact(seconds, confidence)),
+            value: data
+                .value_s(objective)
+                .map(|seconds| Estimate::exact(seconds, confidence)),
             limit: Some(limit_s),
             ..GateCheck::new(&data.data, GateCheckKind::Target, measure)
         }

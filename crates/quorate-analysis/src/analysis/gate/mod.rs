@@ -83,7 +83,9 @@ pub fn run(
     )?;
     let over_ranges = designs.evaluator.has_ranges();
     diagnostics.extend(checks::latency_cautions(scenario, &checks));
-    let has_target = (checks.iter()).any(|check| check.kind == GateCheckKind::Target);
+    let has_target = checks
+        .iter()
+        .any(|check| check.kind == GateCheckKind::Target);
     let probability = query.probability.filter(|_| over_ranges && has_target);
     if query.probability != probability {
         diagnostics.push(Diagnostic::warning("gate-probability-unused"));
@@ -268,15 +270,20 @@ impl<'a> Search<'a> {
     }
 
     fn has_failed(&self) -> bool {
-        (self.checks.iter()).any(|check| check.verdict == GateVerdict::Fail)
+        self.checks
+            .iter()
+            .any(|check| check.verdict == GateVerdict::Fail)
     }
 
     fn affords(&self, events: u64) -> bool {
-        (self.query.max_events).is_none_or(|max| self.records.events + events <= max)
+        self.query
+            .max_events
+            .is_none_or(|max| self.records.events + events <= max)
     }
 
     fn required_probability(&self, check: &GateCheck) -> Option<f64> {
-        (self.probability).filter(|_| check.kind == GateCheckKind::Target)
+        self.probability
+            .filter(|_| check.kind == GateCheckKind::Target)
     }
 
     /// Tries everything but paired simulation. If that is still needed, returns what is known.
@@ -471,7 +478,10 @@ impl<'a> Search<'a> {
             && self.required_probability(check).is_none()
             && self.query.states.is_some()
             && !designs.needs_load(check)
-            && (designs.all.iter()).all(|(scenario, _)| CaseIncidents::suit(scenario, config))
+            && designs
+                .all
+                .iter()
+                .all(|(scenario, _)| CaseIncidents::suit(scenario, config))
     }
 
     /// Judges the open checks by incidents. Those can miss a rare race in routine maintenance, so
@@ -502,7 +512,8 @@ impl<'a> Search<'a> {
         for index in indices {
             let mut check = self.checks[index].clone();
             if let Some(sides) = sample.as_ref().and_then(|sample| sample.series(&check)) {
-                (self.rule).by_samples(&mut check, sides, GateMethod::Incidents);
+                self.rule
+                    .by_samples(&mut check, sides, GateMethod::Incidents);
             }
             if check.verdict == rule::leaning(&self.checks[index]) {
                 self.checks[index] = check;
@@ -537,7 +548,8 @@ impl<'a> Search<'a> {
         }
         self.diagnostics
             .retain(|note| !note.is("gate-cases-left-out"));
-        (self.diagnostics).push(with_values(Diagnostic::warning("gate-cases-left-out")));
+        self.diagnostics
+            .push(with_values(Diagnostic::warning("gate-cases-left-out")));
         Ok(())
     }
 }

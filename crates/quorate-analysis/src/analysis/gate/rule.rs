@@ -81,7 +81,12 @@ impl Series {
 
     /// The mean of this series minus `factor` times the other, pair by pair.
     fn minus(&self, factor: f64, other: &Series, confidence: f64) -> Estimate {
-        let pairs = || (self.values.iter().zip(&other.values)).map(|(a, b)| a - factor * b);
+        let pairs = || {
+            self.values
+                .iter()
+                .zip(&other.values)
+                .map(|(a, b)| a - factor * b)
+        };
         match self.unseen.or_larger(other.unseen).beside(pairs()) {
             Some(unseen) => open_difference(pairs(), unseen, confidence),
             None => Estimate::exact(0.0, confidence),

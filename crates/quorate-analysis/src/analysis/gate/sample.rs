@@ -164,7 +164,8 @@ impl<'a> Sample<'a> {
         let part = if with_load {
             // All demands compete for the nodes.
             let mut part = scenario.clone();
-            (part.services).retain(|spec| spec.demand.is_some() || names.contains(&spec.name));
+            part.services
+                .retain(|spec| spec.demand.is_some() || names.contains(&spec.name));
             part
         } else {
             restricted_to(scenario, &names)
@@ -213,13 +214,24 @@ fn repairable(scenario: &Scenario) -> impl Iterator<Item = (&Distribution, &Dist
         .iter()
         .map(|spec| (&spec.failure, &spec.repair));
     nodes
-        .chain((scenario.components.iter()).map(|spec| (&spec.failure, &spec.repair)))
-        .chain((scenario.dependencies.iter()).map(|spec| (&spec.failure, &spec.repair)))
+        .chain(
+            scenario
+                .components
+                .iter()
+                .map(|spec| (&spec.failure, &spec.repair)),
+        )
+        .chain(
+            scenario
+                .dependencies
+                .iter()
+                .map(|spec| (&spec.failure, &spec.repair)),
+        )
 }
 
 /// Whether nothing fails, as in a pure capacity study.
 fn never_fails(scenario: &Scenario) -> bool {
-    let mut failures = (repairable(scenario).map(|(failure, _)| failure))
+    let mut failures = repairable(scenario)
+        .map(|(failure, _)| failure)
         .chain(scenario.processes.iter().map(|spec| &spec.failure))
         .chain(scenario.shocks.iter().map(|spec| &spec.every))
         .chain(scenario.partitions.iter().map(|spec| &spec.every));

@@ -54,7 +54,8 @@ impl YearLoad {
         let missed =
             stated_limit(scenario).filter(|limit| self.status(*limit) == TargetStatus::Missed);
         let warning = |limit: f64| {
-            (Diagnostic::warning("year-above-limit").value("limit", limit))
+            Diagnostic::warning("year-above-limit")
+                .value("limit", limit)
                 .value("utilisation", self.utilisation)
         };
         missed.map(warning).into_iter().chain(self.outgrown)

@@ -196,7 +196,11 @@ impl OutageComparison {
             _ => (row.measured_s - row.predicted.median_s).abs(),
         };
         let mut rows = Vec::from_iter(&self.rows);
-        rows.order_by(|a, b| (b.agreement.cmp(&a.agreement)).then(miss_s(b).total_cmp(&miss_s(a))));
+        rows.order_by(|a, b| {
+            b.agreement
+                .cmp(&a.agreement)
+                .then(miss_s(b).total_cmp(&miss_s(a)))
+        });
         rows
     }
 

@@ -227,11 +227,13 @@ fn predicted(timeline: &Timeline, service: &str) -> PredictedRun {
 fn gaps(log: &ProbeLog, threshold_s: f64) -> Vec<OutageSpan> {
     let (mut since_s, last_s) = log.span();
     let successes = log.probes.iter().copied().filter(|probe| probe.1);
-    let gaps = (successes.chain([(last_s, false)])).map(|(end_s, recovered)| OutageSpan {
-        start_s: std::mem::replace(&mut since_s, end_s),
-        end_s,
-        recovered,
-    });
+    let gaps = successes
+        .chain([(last_s, false)])
+        .map(|(end_s, recovered)| OutageSpan {
+            start_s: std::mem::replace(&mut since_s, end_s),
+            end_s,
+            recovered,
+        });
     gaps.filter(|gap| gap.length_s() > threshold_s).collect()
 }
 

@@ -85,7 +85,8 @@ impl Measured {
     /// The requests that miss the latency objective, if that is nearer to its limit than the
     /// availability is to `allowed`.
     pub(super) fn binding_latency(&self, allowed: f64) -> Option<Missed> {
-        (self.latency).filter(|missed| missed.binds(&self.judged(), allowed))
+        self.latency
+            .filter(|missed| missed.binds(&self.judged(), allowed))
     }
 
     /// How far it is from all its targets for requests, as one unavailability.
@@ -94,7 +95,9 @@ impl Measured {
             let missed = self.peak.get(lost).and_then(|hour| hour.missed_share);
             missed.unwrap_or(1.0) * allowed / latency.target.allowed()
         });
-        (latency_target::joint(self.judged(), allowed, self.latency).estimate).max(at_peak)
+        latency_target::joint(self.judged(), allowed, self.latency)
+            .estimate
+            .max(at_peak)
     }
 
     /// Whether only sampling error keeps it from meeting the targets.

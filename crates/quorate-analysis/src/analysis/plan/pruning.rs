@@ -23,7 +23,9 @@ impl Measured {
     /// Whether it would miss its targets by far even without any downtime.
     pub(super) fn is_overloaded(&self, allowed: f64) -> bool {
         let failed = self.failed_share.map(|share| (share, allowed));
-        let late = (self.latency).map(|missed| (missed.share, missed.target.allowed()));
+        let late = self
+            .latency
+            .map(|missed| (missed.share, missed.target.allowed()));
         let mut shares = failed.into_iter().chain(late);
         shares.any(|(share, allowed)| share.low - self.unavailability.high > OVERLOADED * allowed)
     }

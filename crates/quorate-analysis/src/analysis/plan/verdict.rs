@@ -97,7 +97,9 @@ impl TargetChecker<'_> {
             unknown: Vec::new(),
             forecast: judgement.and_then(|judged| judged.forecast.clone()),
             latency: Missed::of(service),
-            latency_p99_s: (criteria.peak.is_shown)
+            latency_p99_s: criteria
+                .peak
+                .is_shown
                 .then(|| latency_target::p99_s(service))
                 .flatten(),
             peak: Vec::new(),
@@ -157,7 +159,8 @@ impl TargetChecker<'_> {
                 verdicts.push((TargetKind::Latency, verdict));
             }
         }
-        let outgrown = (measured.failed_share)
+        let outgrown = measured
+            .failed_share
             .and_then(|_| YearLoad::outgrown(self.design(), self.seed, self.stop));
         for (kind, verdict) in verdicts {
             let verdict = match (verdict, &outgrown) {
@@ -174,7 +177,9 @@ impl TargetChecker<'_> {
             Err(error) => (None, failover::not_examined(error).pop()),
         };
         let times_s = crashes.map(|crashes| crashes.times_s);
-        let p99 = (times_s.as_ref().filter(|times| !times.is_empty()))
+        let p99 = times_s
+            .as_ref()
+            .filter(|times| !times.is_empty())
             .map(|times| sample_quantile(times, 0.99, confidence));
         measured.failover_s = p99.map(|p99| (p99.estimate, p99.high));
         let verdict = match times_s {

@@ -155,8 +155,9 @@ impl Query<'_> {
     fn least_count(&self, path: &str, now: u64, answer: &mut Answer) -> Result<(), RunError> {
         answer.settings = vec![(path.to_owned(), now.to_string())];
         let groups = modification::group_sizes(self.scenario);
-        let group =
-            (groups.iter()).position(|(group, n)| modification::resize(group, *n).0 == path);
+        let group = groups
+            .iter()
+            .position(|(group, n)| modification::resize(group, *n).0 == path);
         let group = group.or((path == NODES).then_some(0));
         let needed = group.and_then(|group| self.needed(answer)?.counts[group]);
         let from = now.max(needed.unwrap_or_default());

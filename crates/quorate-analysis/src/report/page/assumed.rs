@@ -53,7 +53,11 @@ pub fn row(term: Diagnostic, text: Diagnostic, words: Words) -> (String, String)
 /// The source of the failure rates, and those of the nodes.
 pub fn rates(assumed: &Assumed, words: Words) -> Option<(String, String)> {
     let is_about = |entry: &Diagnostic, code: &str| {
-        entry.is(code) || (entry.values.get("first")).is_some_and(|first| first["code"] == code)
+        entry.is(code)
+            || entry
+                .values
+                .get("first")
+                .is_some_and(|first| first["code"] == code)
     };
     let codes = [
         "assumed-scripted-faults",

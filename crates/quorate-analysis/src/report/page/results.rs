@@ -388,7 +388,9 @@ impl Results {
     pub fn earlier_model_warning(&self) -> Option<Diagnostic> {
         let runs = self.runs().into_iter().map(|design| design.document);
         let documents = runs.chain(self.others().map(|(index, _)| index));
-        let earlier = (self.all().zip(documents))
+        let earlier = self
+            .all()
+            .zip(documents)
             .filter(|((_, header), _)| header.revision < u64::from(revision::LATEST));
         let results = Vec::from_iter(earlier.map(|((name, _), index)| {
             let file = format!("{}.json", self.documents[index].kind);

@@ -50,7 +50,8 @@ pub fn break_even(threshold: &BreakEven, words: Words) -> Diagnostic {
     } else {
         message("report-input-below")
     };
-    (condition.value("input", input_name(&threshold.input, words)))
+    condition
+        .value("input", input_name(&threshold.input, words))
         .value("value", input_value(&threshold.value, words))
         .value("probability", forecast::probability(threshold.probability))
 }

@@ -12,7 +12,8 @@ pub(super) fn axis((from_s, to_s): (f64, f64), zone: &Zone, language: Language) 
     let first_day = zone.instant((from_s / DAY_S).floor() * DAY_S);
     let days = (0..).map(|day| first_day + f64::from(day) * DAY_S);
     // At noon, daylight saving time does not change the date.
-    let days: Vec<(f64, String)> = (days.take_while(|day| *day <= to_s))
+    let days: Vec<(f64, String)> = days
+        .take_while(|day| *day <= to_s)
         .filter(|day| *day >= from_s)
         .map(|day| (day - from_s, zone.date(day + DAY_S / 2.0)))
         .collect();

@@ -74,7 +74,8 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
             title: text!("figure-decision-title", language, is_by_requests, service),
             subtitle: sentences(&document.verdict, wording),
         },
-        chosen: (designs.iter())
+        chosen: designs
+            .iter()
             .position(|design| Some(&design.name) == decision.recommended.as_ref()),
         designs: names.into_iter().cloned().collect(),
         panels,

@@ -14,10 +14,10 @@ fn line(
 ) -> Vec<Series> {
     let pieces = samples.split(|sample| of(sample).is_none());
     let points = |piece: &[Sample]| {
-        let points: Vec<(f64, f64)> = (piece
+        let points: Vec<(f64, f64)> = piece
             .iter()
-            .filter_map(|sample| Some((sample.t_s, of(sample)?))))
-        .collect();
+            .filter_map(|sample| Some((sample.t_s, of(sample)?)))
+            .collect();
         // Only the ends of a level stretch, whose joints would show.
         let levels = points.chunk_by(|a, b| a.1 == b.1);
         let mut ends: Vec<_> = levels
@@ -28,10 +28,10 @@ fn line(
     };
     let pieces = pieces.filter(|piece| piece.len() > 1).map(points);
     let names = std::iter::once(name).chain(std::iter::repeat(""));
-    (names
+    names
         .zip(pieces)
-        .map(|(name, points)| (name, style, Shape::Line(points)).into()))
-    .collect()
+        .map(|(name, points)| (name, style, Shape::Line(points)).into())
+        .collect()
 }
 
 /// `None` without anything to draw. The axis includes the `anchors`.

@@ -147,7 +147,8 @@ fn by_service(
             continue;
         };
         let failed = row.headline("request_availability").complement();
-        let by_requests = (overloaded.contains(&row.service()))
+        let by_requests = overloaded
+            .contains(&row.service())
             .then(|| (format!("{}-requests", row.service()), failed, true));
         let by_time = (
             row.service().to_owned(),
@@ -191,7 +192,8 @@ pub(super) fn resolved(mut share: Estimate) -> Estimate {
 /// Whether, at the pessimistic end of its forecast, more requests fail than downtime explains.
 fn may_hide_failures(row: &Row) -> bool {
     let high = |by_requests| Some(Estimate::exact(row.forecast(by_requests)?[2], 0.95));
-    (high(true).zip(high(false)))
+    high(true)
+        .zip(high(false))
         .is_some_and(|(failed, down)| ServiceOutcome::exceeds_downtime(&failed, &down))
 }
 
@@ -258,7 +260,9 @@ pub(super) fn interval(row: &Row, language: Language) -> String {
 
 /// The minimum and maximum nines of these maps. Bounds have no colour, so they do not count.
 pub(super) fn scale(maps: &[ServiceLine]) -> (f64, f64) {
-    let nines = (maps.iter().flat_map(|map| &map.points))
+    let nines = maps
+        .iter()
+        .flat_map(|map| &map.points)
         .map(|point| point.unavailability)
         .filter(|u| *u > 0.0 && *u <= 1.0)
         .map(|u| -libm::log10(u));

@@ -40,7 +40,9 @@ pub(crate) fn effects(assumed: &Assumed) -> Vec<Diagnostic> {
     distinct(assumed.decisive_omissions().map(|omission| {
         let mut effect = message("assumptions-effect").value("effect", &omission.values["effect"]);
         let designs = omission.values.get_key_value(DESIGNS);
-        (effect.values).extend(designs.map(|(key, names)| (key.clone(), names.clone())));
+        effect
+            .values
+            .extend(designs.map(|(key, names)| (key.clone(), names.clone())));
         readable(&effect)
     }))
 }
@@ -66,7 +68,9 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
 /// One line each for the date of the demand, the clients and the failure rates, if they matter, and one for the
 /// causes that are left out.
 pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
-    let lines = (dates_of_demand(assumed).chain(clients(assumed))).chain(rates(assumed));
+    let lines = dates_of_demand(assumed)
+        .chain(clients(assumed))
+        .chain(rates(assumed));
     let lines = lines.map(|text| line(&text, wording));
     lines.chain(omitted(assumed, "", wording)).collect()
 }
@@ -159,7 +163,7 @@ fn source_of_rates(assumed: &Assumed) -> Option<Diagnostic> {
         match (&profiles[..], &mixed[..], has("assumed-scenario-rates")) {
             ([], [], true) => message("assumptions-of-scenario"),
             ([profile], [], false) => message("assumptions-of-profile").value("profile", profile),
-            ([], [mixed], false) => (message("assumptions-of-both"))
+            ([], [mixed], false) => message("assumptions-of-both")
                 .value("own", mixed.values.get("own"))
                 .value("profile", mixed.values.get("profile")),
             ([], [], false) if !has("assumed-varies") || !has("assumed-node") => return None,

@@ -49,7 +49,8 @@ pub(crate) fn method(result: &Backtest) -> Diagnostic {
         f64::INFINITY => "> 1e308".to_owned(),
         groups => format!("{groups:.0e}"),
     };
-    (message("backtest-method").value("how", how.value("groups", groups)))
+    message("backtest-method")
+        .value("how", how.value("groups", groups))
         .value("outages", result.recorded_outages)
         .value("fleet", result.fleet)
         .value("replications", result.replications)

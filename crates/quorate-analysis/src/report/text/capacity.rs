@@ -51,7 +51,8 @@ pub(crate) fn loss_label(lost: Lost) -> Diagnostic {
 fn bottleneck(limit: &Bottleneck) -> Diagnostic {
     match limit.resource {
         LimitedResource::Latency => message("capacity-of-latency").value("service", &limit.service),
-        resource => (message("capacity-of-node").value("tier", &limit.tier))
+        resource => message("capacity-of-node")
+            .value("tier", &limit.tier)
             .value("node", &limit.node)
             .value("is_cpu", resource == LimitedResource::Cpu),
     }
@@ -63,7 +64,8 @@ fn expansion(step: &Expansion) -> Diagnostic {
         ExpansionKind::LargerServers => message("capacity-larger-servers"),
         ExpansionKind::RaiseAutoscaleMax => message("capacity-raise-max"),
     };
-    (text.value("group", &step.group).value("total", step.total))
+    text.value("group", &step.group)
+        .value("total", step.total)
         .value("servers", step.servers)
         .value("size", step.size)
 }
@@ -75,9 +77,9 @@ fn days_range(range: &DayRange) -> Diagnostic {
         (Some(low), Some(high)) if low == high => {
             message("capacity-days-exactly").value("day", low)
         }
-        (Some(low), Some(high)) => {
-            (message("capacity-days-between").value("low", low)).value("high", high)
-        }
+        (Some(low), Some(high)) => message("capacity-days-between")
+            .value("low", low)
+            .value("high", high),
         (Some(low), None) => message("capacity-days-from").value("low", low),
         (None, _) => message("capacity-days-never"),
     }
@@ -113,7 +115,8 @@ fn shortfall(plan: &CapacityPlan, row: &Headroom) -> Diagnostic {
         (ShortfallReason::ServiceDown, _) if row.lost_nodes.is_empty() => {
             message("capacity-verdict-never-up").services(&row.down)
         }
-        (ShortfallReason::ServiceDown, _) => (message("capacity-verdict-down").services(&row.down))
+        (ShortfallReason::ServiceDown, _) => message("capacity-verdict-down")
+            .services(&row.down)
             .value("nodes", listed(&row.lost_nodes)),
         (ShortfallReason::UnknownGrowth, _) => message("capacity-verdict-unknown-growth"),
         (ShortfallReason::NoGrowth, _) if plan.growth_per_year.is_some_and(|rate| rate < 0.0) => {
@@ -142,8 +145,9 @@ pub(crate) fn answer(plan: &CapacityPlan) -> Vec<Diagnostic> {
     let Some(row) = plan.planned_loss() else {
         return Vec::new();
     };
-    let verdict =
-        (shortfall(plan, row).value("design", &plan.scenario)).value("loss", loss(plan.lost));
+    let verdict = shortfall(plan, row)
+        .value("design", &plan.scenario)
+        .value("loss", loss(plan.lost));
     let mut all = vec![verdict];
     if let Some(range) = &plan.first_shortfall_range_days
         && row.down.is_empty()
@@ -190,11 +194,19 @@ pub(crate) fn findings(plan: &CapacityPlan) -> Vec<Diagnostic> {
             Some(seconds) => message("capacity-latency-time").value("time", seconds),
             None => message("capacity-latency-unbounded"),
         };
-        let text = (text.value("loss", loss(plan.lost))).value("service", &objective.service);
-        all.push((text.value("today", today)).value("percent", trimmed_percent(objective.share)));
+        let text = text
+            .value("loss", loss(plan.lost))
+            .value("service", &objective.service);
+        all.push(
+            text.value("today", today)
+                .value("percent", trimmed_percent(objective.share)),
+        );
     }
     // A warning explains the groups that cannot be resized.
-    let refusals = (plan.diagnostics.iter()).filter(|note| note.is("capacity-cannot-resize"));
+    let refusals = plan
+        .diagnostics
+        .iter()
+        .filter(|note| note.is("capacity-cannot-resize"));
     let mut named = Vec::from_iter(refusals.filter_map(|note| note.values.get("group")?.as_str()));
     for purchase in &plan.purchases {
         let Expansion { kind, group, .. } = &purchase.expansion;
@@ -227,7 +239,8 @@ fn finding(row: &Headroom) -> Diagnostic {
         (None, _) if row.lost_nodes.is_empty() => {
             message("capacity-row-never-up").services(&row.down)
         }
-        (None, _) => (message("capacity-row-down").services(&row.down))
+        (None, _) => message("capacity-row-down")
+            .services(&row.down)
             .value("nodes", listed(&row.lost_nodes)),
         (Some(headroom), _) if percent(headroom) < 0.0 => {
             message("capacity-row-short").value("percent", -percent(headroom))
@@ -241,7 +254,8 @@ fn finding(row: &Headroom) -> Diagnostic {
     } else {
         loss_label(row.lost)
     };
-    (text.value("label", label).value("remedy", remedy))
+    text.value("label", label)
+        .value("remedy", remedy)
         .value("headroom", row.headroom.map(percent))
         .value("bottleneck", row.bottleneck.as_ref().map(bottleneck))
 }
@@ -323,10 +337,13 @@ pub(crate) fn basis(plan: &CapacityPlan) -> Diagnostic {
     let objectives = plan.losses.iter().take(1).flat_map(|row| &row.latency);
     let mut limits = vec![message("capacity-limit").value("percent", trimmed_percent(plan.limit))];
     limits.extend(objectives.take(2).map(|objective| {
-        (message("capacity-objective").value("percent", trimmed_percent(objective.share)))
+        message("capacity-objective")
+            .value("percent", trimmed_percent(objective.share))
             .value("under", objective.under_s)
     }));
-    (basis.value("demand", numbers::amount(plan.peak_per_s))).value("limits", limits)
+    basis
+        .value("demand", numbers::amount(plan.peak_per_s))
+        .value("limits", limits)
 }
 
 /// One row for each purchase.

@@ -46,13 +46,16 @@ fn value(cause: &DisasterCause, objective: Objective, wording: Wording) -> Strin
 
 /// An objective after the worst cause.
 pub(crate) fn worst(recovery: &DisasterRecovery, objective: Objective, wording: Wording) -> String {
-    (recovery.worst(objective)).map_or(NONE.to_owned(), |cause| value(cause, objective, wording))
+    recovery
+        .worst(objective)
+        .map_or(NONE.to_owned(), |cause| value(cause, objective, wording))
 }
 
 /// The findings of a summary: the objectives with their causes, and the targets that are not met.
 pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Diagnostic> {
     let with_cause = |objective: Objective| match recovery.worst(objective) {
-        Some(cause) => (message("disaster-with-cause").value("cause", cause_name(cause)))
+        Some(cause) => message("disaster-with-cause")
+            .value("cause", cause_name(cause))
             .value("time", value(cause, objective, wording))
             .text(wording),
         None => NONE.to_owned(),
@@ -62,10 +65,11 @@ pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Di
             message("disaster-of-service").value("rpo", worst(recovery, Objective::Rpo, wording))
         }
         None => message("disaster-only-rare"),
-        Some(cause) if cause.is_unprotected() => (message("disaster-unprotected")
-            .value("cause", cause_name(cause)))
-        .value("restored", probability(1.0 - cause.permanent_loss)),
-        _ => (message("disaster-objectives").value("rpo", with_cause(Objective::Rpo)))
+        Some(cause) if cause.is_unprotected() => message("disaster-unprotected")
+            .value("cause", cause_name(cause))
+            .value("restored", probability(1.0 - cause.permanent_loss)),
+        _ => message("disaster-objectives")
+            .value("rpo", with_cause(Objective::Rpo))
             .value("rto", with_cause(Objective::Rto)),
     };
     let sentence = sentence.value("probability", probability(recovery.permanent_loss_per_year));
@@ -78,7 +82,7 @@ pub(crate) fn sentences(recovery: &DisasterRecovery, wording: Wording) -> Vec<Di
                 TargetStatus::Missed => message("disaster-target-missed"),
             };
             Some(
-                (text.value("objective", objective_name(objective)))
+                text.value("objective", objective_name(objective))
                     .value("limit", numbers::exact_duration(target_s)),
             )
         });

@@ -73,7 +73,8 @@ pub(super) fn subject(fit: &Fit) -> Diagnostic {
     } else {
         message("fit-subject-nodes").value("nodes", fit.nodes)
     };
-    (subject.value("failures", fit.failures))
+    subject
+        .value("failures", fit.failures)
         .value("from", &fit.from)
         .value("to", &fit.to)
 }
@@ -81,7 +82,8 @@ pub(super) fn subject(fit: &Fit) -> Diagnostic {
 /// Sentences on outages that are fitted apart from a node's failures.
 pub(super) fn apart(fit: &Fit) -> Vec<Diagnostic> {
     let sentence = |code: &str, outages: RecurringFit| {
-        (message(code).value("count", outages.count))
+        message(code)
+            .value("count", outages.count)
             .value("per_year", number(outages.per_year.estimate))
             .value("length", hours(outages.mean_hours.estimate))
     };
@@ -107,7 +109,8 @@ pub(super) fn goodness(fit: &Fit) -> Diagnostic {
         Some(false) => message("fit-check-no"),
         None => message("fit-check-unknown"),
     });
-    (message("fit-goodness").value("rate", rate))
+    message("fit-goodness")
+        .value("rate", rate)
         .value("repair", repair)
         .value("downtime", downtime)
 }

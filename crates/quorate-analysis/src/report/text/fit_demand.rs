@@ -88,7 +88,8 @@ pub(crate) fn source(fit: &DemandFit) -> Diagnostic {
         per => message("demand-as-rate").value("per", per),
     };
     let first = fit.from.split(' ').next();
-    (message("demand-source").value("count", fit.samples))
+    message("demand-source")
+        .value("count", fit.samples)
         .value("step", round_length(fit.step_s))
         .value("from", first)
         .value("unit", unit)

@@ -192,14 +192,16 @@ pub(crate) fn probability(probability: f64) -> Diagnostic {
 
 /// An uncertain input with its range: `node.db.mtbf (1y to 5y)`.
 pub(crate) fn input(name: &str, between: &[String; 2]) -> Diagnostic {
-    (message("input-with-range").value("input", name))
+    message("input-with-range")
+        .value("input", name)
         .value("low", &between[0])
         .value("high", &between[1])
 }
 
 /// The condition under which a decision flips: `node.db.mtbf is below 1.3y (12% likely)`.
 pub(crate) fn break_even(threshold: &BreakEven) -> Diagnostic {
-    (message("input-beyond").value("input", &threshold.input))
+    message("input-beyond")
+        .value("input", &threshold.input)
         .value("above", threshold.above)
         .value("value", &threshold.value)
         .value("probability", probability(threshold.probability))

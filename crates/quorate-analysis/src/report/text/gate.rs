@@ -22,7 +22,9 @@ impl GateReport {
     /// that.
     #[doc(hidden)]
     pub fn is_outgrown(&self) -> bool {
-        (self.diagnostics.iter()).any(|note| note.is("year-overloaded") || note.is("year-too-slow"))
+        self.diagnostics
+            .iter()
+            .any(|note| note.is("year-overloaded") || note.is("year-too-slow"))
     }
 
     /// A short summary for a pull request, in Markdown.
@@ -237,8 +239,12 @@ impl<'a> Words<'a> {
     /// Why checks are undecided, and what would decide them.
     pub fn advice(&self) -> Option<Diagnostic> {
         let report = self.report;
-        let open =
-            || (report.checks.iter()).filter(|check| check.verdict == GateVerdict::Undecided);
+        let open = || {
+            report
+                .checks
+                .iter()
+                .filter(|check| check.verdict == GateVerdict::Undecided)
+        };
         open().next()?;
         let needed = |check: &GateCheck| {
             let high = check.change?.high * Nanos::SECONDS_PER_YEAR;
@@ -318,8 +324,10 @@ impl<'a> Words<'a> {
                 (true, true) => message("gate-tolerance-both"),
             };
             let percent = numbers::exact_number(100.0 * tolerance.relative);
-            legend
-                .push((text.value("percent", percent)).value("time", numbers::duration(&downtime)));
+            legend.push(
+                text.value("percent", percent)
+                    .value("time", numbers::duration(&downtime)),
+            );
         }
         if report.over_ranges && has_intervals {
             legend.push(match report.required_probability {

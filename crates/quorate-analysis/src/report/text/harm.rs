@@ -15,7 +15,8 @@ pub(super) fn finding(case: &HarmFinding, subjects: &[String]) -> Diagnostic {
         HarmKind::SplitBrain => message("harm-split-brain").value("seconds", case.seconds),
         HarmKind::Outage => message("harm-outage"),
     };
-    let sentence = (sentence.value("subjects", subjects))
+    let sentence = sentence
+        .value("subjects", subjects)
         .value("faults", &case.faults)
         .value("reason", &case.reason);
     if case.not_modelled.is_empty() {
@@ -80,7 +81,10 @@ pub(super) fn no_lost_writes(search: &HarmSearch) -> Option<Diagnostic> {
 
 /// Each finding with the file name of its script.
 pub fn scripts(report: &FullExploration) -> impl Iterator<Item = (String, &HarmFinding)> {
-    let kinds = (report.harm.iter()).flat_map(|all| all.findings.chunk_by(|a, b| a.harm == b.harm));
+    let kinds = report
+        .harm
+        .iter()
+        .flat_map(|all| all.findings.chunk_by(|a, b| a.harm == b.harm));
     kinds
         .flat_map(|findings| findings.iter().enumerate())
         .map(|(index, case)| {

@@ -21,7 +21,9 @@ pub(crate) fn listed(items: &[impl serde::Serialize]) -> Diagnostic {
 pub fn first_items(items: &[impl serde::Serialize], count: usize) -> Diagnostic {
     match items.len().saturating_sub(count) {
         0 => message("list-whole").value("items", items),
-        more => (message("list-cut").value("items", &items[..count])).value("more", more),
+        more => message("list-cut")
+            .value("items", &items[..count])
+            .value("more", more),
     }
 }
 

@@ -324,7 +324,10 @@ impl PlanReport {
             assumed: Assumed::default(),
         };
         report.diagnose(planned.diagnostics.iter().cloned());
-        let undecided = (report.designs.iter()).filter(|design| design.verdict == Verdict::Unknown);
+        let undecided = report
+            .designs
+            .iter()
+            .filter(|design| design.verdict == Verdict::Unknown);
         let unknown: Vec<_> = undecided
             .flat_map(|design| &design.unknown)
             .map(warning_of)
@@ -358,8 +361,10 @@ impl PlanReport {
         if let Some(best) = self.best {
             return self.designs.get(best);
         }
-        let evaluated =
-            (self.designs.iter()).filter(|design| design.has_effect && design.judged().is_some());
+        let evaluated = self
+            .designs
+            .iter()
+            .filter(|design| design.has_effect && design.judged().is_some());
         let misses = |design: &&DesignReport| {
             (
                 design.missed.contains(&TargetKind::DataSafety),

@@ -115,7 +115,10 @@ impl Basis {
             kind: kind.to_owned(),
             evidence: basis.evidence,
             of: basis.of.clone(),
-            caveat: (basis.caveat.as_ref()).map_or(String::new(), |text| text.en.clone()),
+            caveat: basis
+                .caveat
+                .as_ref()
+                .map_or(String::new(), |text| text.en.clone()),
             releases: basis.checked.chunks_exact(2).map(range).collect(),
         })
     }
@@ -223,7 +226,10 @@ fn availability(option: &ReleaseOption, kind: &str) -> String {
         (None, Some(removed)) => format!("was removed in release {removed}"),
         (None, None) => format!("does not exist in {kind}"),
     };
-    let value = (option.value.as_ref()).map_or(String::new(), |value| format!("{value} "));
+    let value = option
+        .value
+        .as_ref()
+        .map_or(String::new(), |value| format!("{value} "));
     format!("{value}{releases} ({})", option.source)
 }
 

@@ -20,8 +20,10 @@ pub(crate) struct Moment<'a> {
 /// script and each change of its state, at the end, and at its peak if those miss it.
 pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Moment<'a>> {
     let mut moments = Vec::new();
-    for (service, samples) in
-        (timeline.load().iter()).filter(|(name, _)| is_selected(services, name))
+    for (service, samples) in timeline
+        .load()
+        .iter()
+        .filter(|(name, _)| is_selected(services, name))
     {
         let ends = timeline.events().filter(|(_, event)| match event {
             Event::Fault(_) => true,
@@ -36,7 +38,9 @@ pub(crate) fn moments<'a>(timeline: &'a Timeline, services: &[String]) -> Vec<Mo
             .iter()
             .map(|sample| sample.utilisation)
             .fold(0.0, f64::max);
-        let peak = (samples.iter()).max_by(|a, b| a.utilisation.total_cmp(&b.utilisation));
+        let peak = samples
+            .iter()
+            .max_by(|a, b| a.utilisation.total_cmp(&b.utilisation));
         let peak = peak.filter(|peak| peak.utilisation > PEAK_FACTOR * shown);
         let kinds = notable.into_iter().map(|sample| {
             if sample.t_s < timeline.until_s() {

@@ -59,17 +59,20 @@ pub(crate) fn rows(risks: &[Risk], count: usize, wording: Wording) -> Vec<Vec<St
 /// The sum of the table.
 #[cfg(feature = "terminal")]
 pub(crate) fn total(downtime: &Estimate, wording: Wording) -> Diagnostic {
-    (message("risk-total").value("downtime", numbers::duration(downtime))).value(
-        "interval",
-        numbers::duration_interval(downtime, wording.language()),
-    )
+    message("risk-total")
+        .value("downtime", numbers::duration(downtime))
+        .value(
+            "interval",
+            numbers::duration_interval(downtime, wording.language()),
+        )
 }
 
 /// How much of the downtime no number of nodes can remove.
 pub(crate) fn floor(risks: &[Risk]) -> Diagnostic {
     let common_s = downtime_s(risks.iter().filter(|risk| risk.is_common_to_all_nodes));
     if common_s > 0.0 {
-        (message("risk-floor").value("downtime", time(common_s)))
+        message("risk-floor")
+            .value("downtime", time(common_s))
             .value("share", whole_percent(common_s / downtime_s(risks.iter())))
     } else {
         message("risk-no-floor")

@@ -402,7 +402,10 @@ impl SolveForReport {
     /// Each trial with the requests that miss the latency objective in it.
     pub(crate) fn trials(&self) -> impl Iterator<Item = (&TriedReport, Option<Estimate>)> {
         let missed = |index: usize| self.tried_missed_shares.get(index).copied();
-        (self.tried.iter().enumerate()).map(move |(index, tried)| (tried, missed(index)))
+        self.tried
+            .iter()
+            .enumerate()
+            .map(move |(index, tried)| (tried, missed(index)))
     }
 
     /// The trial that comes closest to the targets.
@@ -465,7 +468,9 @@ pub(crate) fn demand_in_words(demand: &HighestDemand) -> Diagnostic {
     } else {
         message("solve-demand-constant")
     };
-    (words.value("mean", rate(demand.requests_per_s))).value("factor", rate(demand.factor))
+    words
+        .value("mean", rate(demand.requests_per_s))
+        .value("factor", rate(demand.factor))
 }
 
 /// A number rounded down to three digits.

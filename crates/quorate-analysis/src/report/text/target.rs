@@ -70,7 +70,8 @@ impl LatencyGoal {
 impl LatencyTarget {
     /// `99% of requests under 300 ms`.
     pub(crate) fn phrase(&self) -> Diagnostic {
-        (self.about("target-latency")).value("percent", numbers::trimmed_percent(self.share))
+        self.about("target-latency")
+            .value("percent", numbers::trimmed_percent(self.share))
     }
 
     /// A message with the limit as its `time`.

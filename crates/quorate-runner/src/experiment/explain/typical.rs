@@ -69,7 +69,8 @@ pub fn outage(
         left == 0
     });
     let too_rare = || AnalysisError::Refused(refusal("risk-too-rare").value("cause", risk.text()));
-    let note = (Diagnostic::note("outage-typical-of-risk").value("row", row))
+    let note = Diagnostic::note("outage-typical-of-risk")
+        .value("row", row)
         .value("cause", risk.text())
         .value("each_s", risk.downtime_s_each);
     Ok((middle.ok_or_else(too_rare)?, note))

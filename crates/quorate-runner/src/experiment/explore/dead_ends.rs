@@ -85,7 +85,11 @@ impl DeadEnd {
             let warning = Diagnostic::warning("dead-end").value("history", &end.history);
             (warning.value("remedy", end.remedy()), &end.service)
         }));
-        Vec::from_iter((groups.into_iter()).map(|(warning, services)| warning.services(services)))
+        Vec::from_iter(
+            groups
+                .into_iter()
+                .map(|(warning, services)| warning.services(services)),
+        )
     }
 
     fn remedy(&self) -> Diagnostic {

@@ -136,15 +136,18 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         let (all_killed, killed) = self.killed(for_cuts / 2)?;
         for origin in returned.iter().filter(|origin| !origin.differs.is_empty()) {
             findings.states.push(ReturnedState {
-                after: (origin.histories.iter())
+                after: origin
+                    .histories
+                    .iter()
                     .filter_map(|history| self.loss_and_return(history))
                     .collect(),
                 differs: origin.differs.clone(),
             });
         }
         // States with visible differences come first.
-        let (seen, hidden): (Vec<_>, Vec<_>) =
-            (returned.iter()).partition(|origin| !origin.differs.is_empty());
+        let (seen, hidden): (Vec<_>, Vec<_>) = returned
+            .iter()
+            .partition(|origin| !origin.differs.is_empty());
         let returned: Vec<&Origin<'m, W>> = seen.iter().chain(&hidden).copied().collect();
         let all_losses = self.find_worse_losses(&returned, for_losses, findings)?;
         let origins: Vec<&Origin<'m, W>> = seen.into_iter().chain(&killed).chain(hidden).collect();
@@ -248,7 +251,10 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
 
     /// The signals of the most probable of these states that differ from every initial state.
     fn differences(&self, states: &QuiescentStates<W>) -> Vec<(String, Vec<String>)> {
-        let likeliest = (states.list.iter()).max_by(|a, b| a.probability.total_cmp(&b.probability));
+        let likeliest = states
+            .list
+            .iter()
+            .max_by(|a, b| a.probability.total_cmp(&b.probability));
         let Some(rest) = likeliest else {
             return Vec::new();
         };
@@ -521,7 +527,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             let stages = || cuts.iter().map(|cut| &cut.stages);
             let after_loss = |stages: &Vec<Stage>| {
                 let (first, others) = stages.split_first()?;
-                (loss.is_some_and(|loss| *first == [loss])).then(|| others.to_vec())
+                loss.is_some_and(|loss| *first == [loss])
+                    .then(|| others.to_vec())
             };
             let after_loss = stages().filter_map(after_loss);
             stages().cloned().chain(after_loss).collect()

@@ -190,7 +190,8 @@ pub fn rows<const W: usize>(
     names: &dyn Fn(Node) -> String,
     service_names: &[String],
 ) -> Vec<Survival> {
-    let groups: Vec<_> = (groups.iter())
+    let groups: Vec<_> = groups
+        .iter()
         .map(|group| (&group.services[..], group.by_set()))
         .collect();
     let mut rows = Vec::new();

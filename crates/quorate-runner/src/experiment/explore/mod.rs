@@ -281,7 +281,10 @@ impl<'a, const W: usize> Search<'a, W> {
         ));
         let (distance, minimal_cut_sequences) = self.name_cuts(&starts, &cuts, &mut left_out);
         let names = |node: Node| self.scenario.nodes[node.index()].name.clone();
-        let services: Vec<String> = (self.scenario.services.iter())
+        let services: Vec<String> = self
+            .scenario
+            .services
+            .iter()
             .map(|service| service.name.clone())
             .collect();
         let sets = losses::all_sets::<W>(nodes, lost.max_lost.at_once);
@@ -324,10 +327,10 @@ impl<'a, const W: usize> Search<'a, W> {
         let start = self.start(&starts);
         let sampled = sampled_offsets(&survivability, self.query.limits.draws);
         Ok(Findings {
-            nodes: (self.scenario.nodes[..nodes]
+            nodes: self.scenario.nodes[..nodes]
                 .iter()
-                .map(|node| node.name.clone()))
-            .collect(),
+                .map(|node| node.name.clone())
+                .collect(),
             seed: self.query.limits.seed,
             lost: lost.max_lost.at_once,
             start,

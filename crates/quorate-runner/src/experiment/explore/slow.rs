@@ -35,7 +35,8 @@ pub(super) fn warnings<const W: usize>(
     let mut warnings = Vec::new();
     for (index, service) in model.services().iter().enumerate() {
         let recovers = |row: &&&Survival| {
-            (row.worst(&service.name)).is_some_and(|worst| worst < Condition::ReadOnly)
+            row.worst(&service.name)
+                .is_some_and(|worst| worst < Condition::ReadOnly)
         };
         let losses = rows.iter().filter(recovers).take(MAX_TRIALS);
         let losses = Vec::from_iter(losses.map(|row| row.lost.iter().filter_map(node).collect()));

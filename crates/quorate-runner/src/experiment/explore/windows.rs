@@ -63,14 +63,18 @@ fn window_of<const W: usize>(
     (seed, stop): (u64, &AtomicBool),
 ) -> Result<Option<Window>, RunError> {
     let number = |name: &String| scenario.nodes.iter().position(|node| node.name == *name);
-    let nodes: Vec<Node> = (row.lost.iter().filter_map(number))
+    let nodes: Vec<Node> = row
+        .lost
+        .iter()
+        .filter_map(number)
         .map(|index| Node(index as u16))
         .collect();
     let [a, b] = nodes[..] else {
         return Ok(None);
     };
     // The longest time to a quiescent state after the loss of one node.
-    let settling = (rows.iter())
+    let settling = rows
+        .iter()
         .filter(|other| other.how == LossOrder::AtOnce.words() && other.lost.len() == 1)
         .map(|other| other.rests_within_s)
         .fold(1.0, f64::max);

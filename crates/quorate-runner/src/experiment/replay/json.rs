@@ -176,12 +176,12 @@ impl<'a> JsonTimeline<'a> {
                 .iter()
                 .map(|(name, losses)| (name.clone(), total(losses)))
                 .collect(),
-            load: (timeline
+            load: timeline
                 .load()
                 .iter()
                 .filter(|_| timeline.replication() == 0)
-                .map(|(name, all)| (name.as_str(), &all[..])))
-            .collect(),
+                .map(|(name, all)| (name.as_str(), &all[..]))
+                .collect(),
             requests: timeline
                 .load()
                 .iter()

@@ -212,7 +212,9 @@ impl Timeline {
             korean: sentence(rule, Language::Korean),
             is_condition: matches!(rule.source, RuleSource::Condition(_)),
             nodes: name(rule.nodes),
-            services: (rule.services.iter())
+            services: rule
+                .services
+                .iter()
                 .map(|service| model.services()[*service].name.clone())
                 .collect(),
             at_end: rule.at_end,

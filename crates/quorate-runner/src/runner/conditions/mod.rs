@@ -211,7 +211,8 @@ impl Describer<'_> {
     fn lacking(&self, set: &SetExpression, levels: usize) -> Text {
         let none = || phrase("none", &[("members", &self.members(set))]);
         match set {
-            SetExpression::Name(name) => (self.expanded(&name.text, levels))
+            SetExpression::Name(name) => self
+                .expanded(&name.text, levels)
                 .or_else(|| self.signal(&name.text).lacking())
                 .unwrap_or_else(none),
             SetExpression::Literal(nodes) => {
@@ -241,8 +242,11 @@ impl Describer<'_> {
         // The words must not depend on the order in which the operands are written.
         let mut operands = operands(&definition.expression);
         operands.order_by_key(|operand| operand.to_string());
-        let names: Vec<String> =
-            (operands.iter().copied().map(signal_of)).collect::<Option<_>>()?;
+        let names: Vec<String> = operands
+            .iter()
+            .copied()
+            .map(signal_of)
+            .collect::<Option<_>>()?;
         match operands.as_slice() {
             [only] => Some(self.lacking(only, levels)),
             _ if names.iter().all(|name| self.signal(name).is_process()) => {

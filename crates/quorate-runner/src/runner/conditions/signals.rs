@@ -78,7 +78,10 @@ impl<'a> Signal<'a> {
     }
 
     fn lookup(words: &'static Words, key: &str, about: &'a str) -> Option<Signal<'a>> {
-        (words.members.contains_key(key)).then(|| Signal::new(words, key, about))
+        words
+            .members
+            .contains_key(key)
+            .then(|| Signal::new(words, key, about))
     }
 
     /// A signal `NAME` or `NAME.STATE` of a family whose names the scenario chooses.

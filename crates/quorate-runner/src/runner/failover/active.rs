@@ -42,8 +42,10 @@ pub(super) fn nodes(pilots: &[Pilot], groups: &[usize]) -> Vec<usize> {
         return Vec::new();
     }
     let total = |node: &usize| trials().map(|trial| time(*node, trial)).sum::<f64>();
-    let always =
-        (viable.iter().copied()).filter(|node| trials().all(|trial| is_long(*node, trial)));
+    let always = viable
+        .iter()
+        .copied()
+        .filter(|node| trials().all(|trial| is_long(*node, trial)));
     if let Some(node) = always.max_by(|a, b| total(a).total_cmp(&total(b))) {
         return vec![node];
     }

@@ -137,7 +137,10 @@ impl Response {
     fn new(function: Function, cases: Arc<Cases>, effective_points: Option<f64>) -> Response {
         let count = cases.scores.len();
         // A block of consecutive Sobol points covers the space, so each replicate gets one.
-        let (values, noisy): (Vec<f64>, Vec<f64>) = (cases.scores.iter().enumerate())
+        let (values, noisy): (Vec<f64>, Vec<f64>) = cases
+            .scores
+            .iter()
+            .enumerate()
             .map(|(case, scores)| {
                 (
                     function.at(None, scores),

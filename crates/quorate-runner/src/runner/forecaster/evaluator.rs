@@ -218,7 +218,9 @@ impl PointEvaluator<'_> {
         model: &'m Model<W>,
         max_events: u64,
     ) -> Simulator<'m, W> {
-        (self.config.limited_to(max_events)).simulator(model, self.observer.stop())
+        self.config
+            .limited_to(max_events)
+            .simulator(model, self.observer.stop())
     }
 
     fn sample<const W: usize>(

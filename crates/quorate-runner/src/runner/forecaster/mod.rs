@@ -103,7 +103,10 @@ impl Forecaster {
         design: Design<'_>,
         observer: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
-        (outcome.services.iter_mut()).for_each(|(_, service)| service.has_ranges = true);
+        outcome
+            .services
+            .iter_mut()
+            .for_each(|(_, service)| service.has_ranges = true);
         if outcome.interrupted {
             return Ok(());
         }

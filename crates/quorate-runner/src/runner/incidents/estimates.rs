@@ -66,7 +66,9 @@ impl Estimates {
             };
             let share = |of| {
                 let seconds = per_year(of, largest_s);
-                (seconds.scaled(1.0 / Nanos::SECONDS_PER_YEAR)).clamped(0.0, 1.0)
+                seconds
+                    .scaled(1.0 / Nanos::SECONDS_PER_YEAR)
+                    .clamped(0.0, 1.0)
             };
             let sample = Sample::of(
                 runs,
@@ -98,7 +100,9 @@ impl Estimates {
         };
         let services = scenario.services.iter().enumerate();
         Estimates {
-            services: (services.map(|(index, spec)| (spec.name.clone(), means(index)))).collect(),
+            services: services
+                .map(|(index, spec)| (spec.name.clone(), means(index)))
+                .collect(),
             losses: Vec::from_iter((0..model.replicated().len()).map(|at| runs.lost_writes(&[at]))),
             incidents: runs.strata().map(|sums| u64::from(sums.samples)).sum(),
             events: all.iter().map(|sums| sums.events).sum(),
@@ -140,7 +144,9 @@ impl Estimates {
         }
         outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !refined.contains(name)));
         let note = Diagnostic::note("refined-by-incidents").services(&refined);
-        let note = (note.value("incidents", self.incidents)).value("events", self.events);
+        let note = note
+            .value("incidents", self.incidents)
+            .value("events", self.events);
         outcome.diagnose([note].into_iter().chain(notes));
     }
 

@@ -46,7 +46,9 @@ impl Plan {
             events: MIN_EVENTS * runs.sqrt(),
             stages: Vec::new(),
         };
-        plan.events = (plan.events).max(RELATIVE_EVENTS * runs * plan.plain_events());
+        plan.events = plan
+            .events
+            .max(RELATIVE_EVENTS * runs * plan.plain_events());
         let count = (runs.sqrt() as u64 * 3 / 2).clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
         let allocation = Allocation::neyman(&plan.pilot, plan.events / count as f64);
         plan.stages.push((allocation, count));

@@ -21,7 +21,9 @@ impl Replications<'_> {
     }
 
     pub fn totals(&self, measure: &dyn Fn(&StratumTotals) -> f64) -> impl Iterator<Item = f64> {
-        (self.all.iter()).map(move |run| run.strata.iter().map(measure).sum())
+        self.all
+            .iter()
+            .map(move |run| run.strata.iter().map(measure).sum())
     }
 
     pub fn sum(&self, service: usize) -> ServiceTotals {

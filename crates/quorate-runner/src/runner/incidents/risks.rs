@@ -58,7 +58,9 @@ impl Risk {
 /// The cause of a row, in both languages.
 pub(crate) fn text(kind: &str, subject: &str, with_second_fault: bool) -> Text {
     let phrase = || Some(with_subject(words::common().phrases.get(kind)?, subject));
-    let text = (root_text(kind, subject).or_else(phrase)).unwrap_or_else(|| Text::same(kind));
+    let text = root_text(kind, subject)
+        .or_else(phrase)
+        .unwrap_or_else(|| Text::same(kind));
     if with_second_fault {
         words::phrase("then_second_fault", &[("cause", &text)])
     } else {
@@ -101,7 +103,8 @@ fn assign_rows<'a>(
             initiator: stratum.initiator,
             course: Course::Usual,
         };
-        let deviated = (strata.iter())
+        let deviated = strata
+            .iter()
             .filter(|(key, _)| key.initiator == usual.initiator && key.course != Course::Usual);
         let deviated: f64 = deviated.map(|(_, sums)| sums.incidents).sum();
         let (parent, of_parent) = (row(&usual, design), strata[&usual]);
@@ -172,7 +175,10 @@ fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
         manner: Manner::Plain,
         overlaps: false,
     });
-    let mut tasks = (scenario.maintenances.iter()).filter(|task| task.name == initiator.1);
+    let mut tasks = scenario
+        .maintenances
+        .iter()
+        .filter(|task| task.name == initiator.1);
     if initiator.0 == "maintenance" && tasks.any(is_always_bad) {
         initiator.0 = "bad_release";
     }
@@ -211,7 +217,10 @@ fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
         "dependency" => true,
         "component" => {
             let mut components = scenario.components.iter();
-            (scenario.dependencies.iter()).any(|spec| spec.name == subject)
+            scenario
+                .dependencies
+                .iter()
+                .any(|spec| spec.name == subject)
                 || components.any(|spec| {
                     spec.name == subject
                         && spec.redundancy.is_none()
@@ -219,7 +228,7 @@ fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
                 })
         }
         // A rolling release may be rolled back before it reaches the last of many nodes.
-        "bad_release" => (scenario.maintenances.iter()).any(|task| {
+        "bad_release" => scenario.maintenances.iter().any(|task| {
             let is_at_once =
                 task.batch >= task.nodes.len() && (task.batch > 1 || is_always_bad(task));
             task.name == subject && is_at_once

@@ -169,10 +169,10 @@ fn simulate<const W: usize>(
         }
         // The error falls with the square root of the sample size. Add a margin of 10%.
         let needed = (done as f64 * (error / wanted).powi(2) * 1.1).min(1e18) as u64;
-        next_check = (needed
+        next_check = needed
             .clamp(done + done / 4, done * 4)
-            .next_multiple_of(CHUNK))
-        .min(limit);
+            .next_multiple_of(CHUNK)
+            .min(limit);
     }
 }
 
@@ -242,7 +242,10 @@ impl Sum {
         };
         ServiceOutcome {
             request_availability: self.share(&self.failed).complement(),
-            read_only: (spec.read_only.is_some()).then(|| self.share(&self.read_only)),
+            read_only: spec
+                .read_only
+                .is_some()
+                .then(|| self.share(&self.read_only)),
             outages_per_year: outages_per_s.scaled(Nanos::SECONDS_PER_YEAR),
             up_at_end: unavailability.complement(),
             mttf_s: Estimate {

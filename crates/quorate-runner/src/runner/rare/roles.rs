@@ -94,7 +94,8 @@ fn with_exchanges(cuts: &[Vec<Event>], peers: &Peers) -> Vec<Vec<Event>> {
 fn roles_move<const W: usize>(cuts: &[Vec<Event>], peers: &Peers, model: &Model<W>) -> bool {
     let after = |lost| loss::after_return(model, lost, 0).ok();
     let untouched = after(NodeSet::EMPTY);
-    (peers.iter())
+    peers
+        .iter()
         .filter(|(_, failure)| {
             cuts.iter()
                 .flatten()

@@ -258,7 +258,9 @@ impl<'a, const W: usize> Runner<'a, W> {
         let causes = |service: &usize| model.services()[*service].blame.causes().len();
         let tallies = model.tallies().iter().zip(&self.scenario.tallies);
         Pass {
-            services: (group.services.iter())
+            services: group
+                .services
+                .iter()
                 .map(|service| (*service, ServiceSum::new(causes(service))))
                 .collect(),
             tallies: tallies
@@ -273,7 +275,10 @@ impl<'a, const W: usize> Runner<'a, W> {
     }
 
     fn describe(&self, group: &Group, levels: &Levels) -> Diagnostic {
-        let names = (group.services.iter()).map(|service| &self.scenario.services[*service].name);
+        let names = group
+            .services
+            .iter()
+            .map(|service| &self.scenario.services[*service].name);
         if !levels.knows_anything() {
             let note = Diagnostic::note("splitting-not-applicable").services(names);
             return note.value("down_at_start", group.cuts.down_at_start);
@@ -366,7 +371,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         let names = Names::new(&self.whole, self.scenario, &self.sources);
         let mut columns = Vec::new();
         for (index, spec) in self.scenario.services.iter().enumerate() {
-            let (pass, at) = (passes.iter())
+            let (pass, at) = passes
+                .iter()
                 .find_map(|pass| {
                     Some((pass, pass.services.iter().position(|(at, _)| *at == index)?))
                 })

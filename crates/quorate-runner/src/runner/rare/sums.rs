@@ -126,7 +126,10 @@ impl ServiceSum {
         let any_outage = scale.probability(&self.first_outage);
         ServiceOutcome {
             request_availability: scale.share(&self.failed).complement(),
-            read_only: (spec.read_only.is_some()).then(|| scale.share(&self.read_only)),
+            read_only: spec
+                .read_only
+                .is_some()
+                .then(|| scale.share(&self.read_only)),
             outages_per_year: scale.per_year(&self.outages),
             planned: maintained.then(|| self.planned(scale)),
             up_at_end: scale.probability(&self.down_at_end).complement(),
@@ -169,7 +172,9 @@ impl ServiceSum {
 /// Shares of the downtime by the number of nodes that were down when its outage began.
 pub fn nodes_down(seconds: &[f64; LOST_LEVELS]) -> Vec<NodesDown> {
     let total: f64 = seconds.iter().sum();
-    (seconds.iter().enumerate())
+    seconds
+        .iter()
+        .enumerate()
         .filter(|(_, seconds)| **seconds > 0.0)
         .map(|(nodes, seconds)| NodesDown {
             nodes,
@@ -185,7 +190,9 @@ pub fn attribution(causes: &[String], seconds: &[f64]) -> Vec<CauseShare> {
 
 /// The same, as shares of a given total.
 pub fn attribution_of(causes: &[String], seconds: &[f64], total: f64) -> Vec<CauseShare> {
-    let mut shares: Vec<CauseShare> = (causes.iter().zip(seconds))
+    let mut shares: Vec<CauseShare> = causes
+        .iter()
+        .zip(seconds)
         .filter(|(_, seconds)| **seconds > 0.0)
         .map(|(cause, seconds)| CauseShare {
             cause: cause.clone(),

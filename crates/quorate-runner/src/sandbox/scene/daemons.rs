@@ -58,7 +58,8 @@ impl<'a, const W: usize> Scope<'a, W> {
             _ => format!("{}.{name}", self.prefix),
         };
         let mut all = registry.sets();
-        let set = (registry.signal_named(&name))
+        let set = registry
+            .signal_named(&name)
             .or_else(|| all.find(|id| registry.set_info(*id).name == name));
         crate::data::debug_check(
             set.is_some(),
@@ -222,7 +223,9 @@ fn processes_of<'a, const W: usize>(
     let reads = automaton.map(|part| part.reads()).unwrap_or_default();
     let is_named = |name: &&str| match spec.parameters.text(path) {
         Ok(text) => text.trim_start_matches("proc.") == *name,
-        Err(_) => (model.registry().signal_named(&format!("proc.{name}")))
+        Err(_) => model
+            .registry()
+            .signal_named(&format!("proc.{name}"))
             .is_some_and(|id| reads.contains(&id)),
     };
     scenario

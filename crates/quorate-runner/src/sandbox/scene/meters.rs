@@ -173,7 +173,10 @@ fn deserted(last: Option<&Side>) -> Side {
 
 fn describe(sides: &[Side], kind: &str, language: Language) -> Value {
     let text = |key: &str| {
-        let phrase = (words::common().votes.get(key)).or_else(|| words::of(kind).votes.get(key));
+        let phrase = words::common()
+            .votes
+            .get(key)
+            .or_else(|| words::of(kind).votes.get(key));
         crate::data::debug_check(
             phrase.is_some(),
             format_args!("models/{kind}/words.toml lacks votes.{key}"),

@@ -124,7 +124,9 @@ impl<'a, const W: usize> Scene<'a, W> {
     fn detects_split_brain(&self) -> bool {
         let is_protocol = |name: &str| self.scenario.protocols.iter().any(|spec| spec.name == name);
         !self.model.replicated().is_empty()
-            || (self.model.automata())
+            || self
+                .model
+                .automata()
                 .any(|part| part.narrator().is_some() && is_protocol(part.name()))
     }
 

@@ -114,7 +114,9 @@ impl<'a> SinglePoints<'a> {
             }
         }
         let host_of = |node: usize| {
-            (hosts.iter()).find(|host| scenario.components[**host].nodes.contains(&node))
+            hosts
+                .iter()
+                .find(|host| scenario.components[**host].nodes.contains(&node))
         };
         for node in nodes.clone().filter(|node| host_of(*node).is_none()) {
             self.lose(Loss::Path(node, None), &[node]);

@@ -130,7 +130,8 @@ fn per_design(
 
 /// Names the designs whose results record no assumptions; empty if there are none.
 fn unrecorded(subjects: &[(String, &Header)], words: Words) -> String {
-    let (names, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = (subjects.iter())
+    let (names, profiles): (Vec<&String>, BTreeSet<Option<&str>>) = subjects
+        .iter()
         .filter(|(_, result)| result.design.is_none() && result.assumed.is_none())
         .map(|(name, result)| (name, result.profile.as_deref()))
         .unzip();
@@ -186,7 +187,9 @@ fn with_sources(result: &Header) -> Option<Description> {
 }
 
 fn with_profile(text: Diagnostic, profile: &str) -> Diagnostic {
-    (message("report-with-profile").value("text", text)).value("profile", profile)
+    message("report-with-profile")
+        .value("text", text)
+        .value("profile", profile)
 }
 
 fn listed(parts: Vec<Diagnostic>) -> Option<Diagnostic> {
@@ -224,12 +227,15 @@ fn servers(design: &Description, words: Words) -> Option<Diagnostic> {
         if is_uniform {
             text
         } else {
-            (message("report-of-part").value("part", names)).value("text", text)
+            message("report-of-part")
+                .value("part", names)
+                .value("text", text)
         }
     });
     let text = limited(parts.collect())?;
     Some(match (&design.profile, &design.own_rates) {
-        (Some(profile), Some(rates)) => (message("report-with-own-rates").value("text", text))
+        (Some(profile), Some(rates)) => message("report-with-own-rates")
+            .value("text", text)
             .value("own", rates)
             .value("profile", profile),
         (Some(profile), None) => with_profile(text, profile),
@@ -249,7 +255,8 @@ fn shared(design: &Description, all: &[&Description], words: Words) -> Option<Di
         part.value("text", rates(component.mtbf_s, component.mttr_s, words))
     });
     let every = |text: Diagnostic, event: &Recurring| {
-        let events = (all.iter())
+        let events = all
+            .iter()
             .flat_map(|design| design.correlated_failures.iter().chain(&design.partitions));
         let times = events.filter(|other| other.name == event.name);
         let (min, max) = times.fold((event.every_s, event.every_s), |(min, max), other| {
@@ -321,9 +328,12 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
     let is_priced = (0..designs.all.len()).any(|index| designs.cost(index).is_some());
     if let Some(costs) = designs.costs.as_ref().filter(|_| is_priced) {
         let price = |is_witness| costs.per_year(&[(costs.machine_item("", is_witness), 1.0)]);
-        let is_own = (designs.decision.as_ref()).map_or(designs.has_own_prices, |decision| {
-            !decision.has_example_prices
-        });
+        let is_own = designs
+            .decision
+            .as_ref()
+            .map_or(designs.has_own_prices, |decision| {
+                !decision.has_example_prices
+            });
         let site = costs.per_year(&[(SITE.to_owned(), 1.0)]);
         sentences.push(match (is_own, price(false), price(true), site) {
             (false, Ok(node), Ok(witness), Ok(site)) => message("report-built-in-prices")
@@ -333,7 +343,10 @@ fn prices(page: &Composer<'_>, designs: &Designs<'_>) -> String {
             _ => message("report-own-prices"),
         });
     }
-    let mut priced = (page.results.of_kind("plan")).chain(page.results.of_kind("advise"));
+    let mut priced = page
+        .results
+        .of_kind("plan")
+        .chain(page.results.of_kind("advise"));
     if priced.any(|(_, header, _)| header.option("cost").is_empty()) {
         sentences.push(message("report-built-in-change-prices"));
     }

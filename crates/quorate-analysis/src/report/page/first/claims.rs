@@ -37,7 +37,9 @@ pub fn add(sheet: &mut Sheet, page: &Composer<'_>) {
     let parts = counts.map(|(count, text)| if_any(text, count));
     let parts = Vec::from_iter(parts.into_iter().flatten());
     let answer = message("report-claims").value("count", claims.len());
-    (sheet.answers).push(words.answer(tone, answer.value("parts", parts)));
+    sheet
+        .answers
+        .push(words.answer(tone, answer.value("parts", parts)));
     if sheet.tables.is_empty() {
         let labels = [
             (Verdict::Refuted, message("report-refuted"), Tone::Bad),

@@ -109,7 +109,8 @@ impl<'a> Designs<'a> {
         let query = Query {
             services: &self.requested,
             deciding: page.service,
-            downtime_cost_per_hour: (saved.filter(|saved| saved.currency == costs.currency))
+            downtime_cost_per_hour: saved
+                .filter(|saved| saved.currency == costs.currency)
                 .and_then(|saved| saved.downtime_cost_per_hour),
             has_example_prices: priced
                 .map_or(!self.has_own_prices, |saved| saved.has_example_prices),
@@ -235,7 +236,9 @@ impl<'a> Designs<'a> {
     pub fn ranking(&self) -> Ranking {
         let candidates = self.all.iter().map(|design| Candidate {
             is_static: design.is_static(),
-            services: (self.services.iter())
+            services: self
+                .services
+                .iter()
                 .filter_map(|&name| Some((name, self.measure(design, name)?)))
                 .collect(),
         });

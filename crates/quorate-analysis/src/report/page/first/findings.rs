@@ -52,7 +52,8 @@ fn baseline(page: &Composer<'_>) -> Option<Cell> {
         Some(design) => uncertain::downtime((&design.forecast).into(), page.words),
         None => page.words.duration(&report.downtime_s_per_year?),
     };
-    let text = (message("report-baseline").value("design", design))
+    let text = message("report-baseline")
+        .value("design", design)
         .value("service", page.named(&report.service))
         .value("downtime", downtime);
     Some(page.words.answer(Tone::Plain, text))
@@ -68,7 +69,8 @@ fn outage(page: &Composer<'_>) -> Option<Cell> {
         .as_ref()
         .filter(|outage| outage.is_over)?
         .lasted_s?;
-    let answer = (message("report-one-outage").value("design", design))
+    let answer = message("report-one-outage")
+        .value("design", design)
         .value("service", page.named(&report.service))
         .value("time", page.words.time(seconds))
         .value(

@@ -71,7 +71,8 @@ fn effect(page: &Composer<'_>, input: &InputShare) -> String {
 }
 
 fn measure_next(page: &Composer<'_>, input: &InputShare) -> Diagnostic {
-    (message("report-measure-next").value("input", uncertain::input_name(&input.input, page.words)))
+    message("report-measure-next")
+        .value("input", uncertain::input_name(&input.input, page.words))
         .value("range", uncertain::input_range(input, page.words))
         .value("share", input_share(input, page.words.language()))
         .value("downtime", effect(page, input))
@@ -85,13 +86,16 @@ fn target_odds(page: &Composer<'_>, name: &str, report: &Explanation) -> Option<
     if is_judged || odds.target_source == TargetSource::Nines {
         return None;
     }
-    let mut answer = (message("report-target-probability").value("design", name))
+    let mut answer = message("report-target-probability")
+        .value("design", name)
         .value("service", page.named(&report.service))
         .value("target", target(odds.target))
         .value("probability", probability(odds.target_probability));
     if let Some(flip) = odds.break_evens.first() {
         let flip = uncertain::break_even(flip, page.words);
-        answer = (message("report-verdict-flips").value("text", answer)).value("condition", flip);
+        answer = message("report-verdict-flips")
+            .value("text", answer)
+            .value("condition", flip);
     }
     Some(page.words.answer(
         status_by_probability(odds.target_probability).into(),

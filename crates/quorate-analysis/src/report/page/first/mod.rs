@@ -116,7 +116,7 @@ impl<'a> Composer<'a> {
             let none = message("report-no-estimate");
             sheet.answers.push(self.words.answer(Tone::Plain, none));
         }
-        if (self.results.all()).any(|(_, result)| result.interrupted) {
+        if self.results.all().any(|(_, result)| result.interrupted) {
             let partial = message("report-interrupted").value("answer", &sheet.answers[0].text);
             sheet.answers[0] = self.words.answer(Tone::Open, partial);
         }
@@ -221,7 +221,8 @@ impl<'a> Composer<'a> {
         let mut remarks: Vec<(String, Vec<String>)> = Vec::new();
         for (name, result) in self.results.all() {
             let texts: Vec<String> = match &result.diagnostics {
-                Some(all) => (all.iter())
+                Some(all) => all
+                    .iter()
                     .filter(|note| (note.severity == Severity::Note) == notes && shown(note))
                     .map(|note| self.words.text(note.clone()))
                     .collect(),

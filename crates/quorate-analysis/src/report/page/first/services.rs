@@ -30,7 +30,9 @@ impl<'a> Designs<'a> {
         };
         table.foot = self.foot(page);
         if self.has_forecasts() {
-            (table.legend).insert(0, words.sentence(message("report-legend-forecast")));
+            table
+                .legend
+                .insert(0, words.sentence(message("report-legend-forecast")));
         }
         let more_designs = self.all.len() - self.shown.len();
         let omitted = [

@@ -98,7 +98,10 @@ impl Run {
         let mut outcome = RunOutcome::deserialize(migrate::filled("run", saved))?;
         outcome.diagnostics = saved::diagnostics(saved);
         let has_ranges = header.assumed.as_ref().is_some_and(Assumed::has_ranges);
-        (outcome.services.iter_mut()).for_each(|(_, service)| service.has_ranges = has_ranges);
+        outcome
+            .services
+            .iter_mut()
+            .for_each(|(_, service)| service.has_ranges = has_ranges);
         migrate::complete_run(&mut outcome, &header);
         Ok(Run { header, outcome })
     }

@@ -36,7 +36,8 @@ pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet
     let plain = |sentence: &Diagnostic| (Tone::Plain, sentence.clone());
     answers.extend(findings.recommendation.iter().map(plain));
     if findings.done < findings.study.count() {
-        let partial = (message("study-page-partial").value("answer", &answers[0].1))
+        let partial = message("study-page-partial")
+            .value("answer", &answers[0].1)
             .value("done", findings.done)
             .value("points", findings.study.count());
         answers[0] = (Tone::Open, partial);
@@ -60,7 +61,9 @@ pub fn sheet(findings: &Findings<'_>, recorded: &Assumed, words: Words) -> Sheet
         assumed::ranges(recorded, findings.has_forecasts(), words),
     ];
     let before_last = sheet.assumptions.len() - 1;
-    (sheet.assumptions).splice(before_last..before_last, rows.into_iter().flatten());
+    sheet
+        .assumptions
+        .splice(before_last..before_last, rows.into_iter().flatten());
     assumed::add_details(&mut sheet, recorded, words);
     sheet.cautions = cautions(findings)
         .map(|text| words.sentence(text))
@@ -84,7 +87,7 @@ fn nines_target(nines: i32) -> String {
 }
 
 fn about(writer: &Writer<'_>, text: Diagnostic, service: &Service, point: &Point) -> Diagnostic {
-    (text.value("service", quoted(&service.name)))
+    text.value("service", quoted(&service.name))
         .value("design", writer.design(point))
         .value("point", point.index + 1)
         .value("measure", writer.measure())
@@ -181,7 +184,8 @@ fn add_front(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service, front: &
     let mut table = writer.table(title(), service, &thinned(front, FIRST_ROWS));
     let mut legend = message("study-page-front-legend");
     if front.len() > FIRST_ROWS {
-        legend = (message("study-page-front-thinned").value("text", legend))
+        legend = message("study-page-front-thinned")
+            .value("text", legend)
             .value("shown", FIRST_ROWS)
             .value("count", front.len());
         let whole = writer.table(title(), service, &thinned(front, MAX_FRONT));
@@ -205,7 +209,9 @@ fn best(sheet: &mut Sheet, writer: &Writer<'_>, service: &Service) -> Vec<(Tone,
     match findings.services.len() {
         1 => {
             let best = &service.designs[..service.designs.len().min(FIRST_ROWS)];
-            (sheet.tables).push(writer.table(message("study-page-best-designs"), service, best));
+            sheet
+                .tables
+                .push(writer.table(message("study-page-best-designs"), service, best));
         }
         _ => sheet.tables.push(writer.by_service()),
     }
@@ -266,10 +272,13 @@ fn assumptions(writer: &Writer<'_>) -> Vec<(String, String)> {
             message("report-list").value("parts", all)
         };
         let name = settings::name(path, words.language());
-        (message("report-of-part").value("part", name)).value("text", text)
+        message("report-of-part")
+            .value("part", name)
+            .value("text", text)
     };
     let varied: Vec<_> = study.paths().zip(study.values()).map(varied).collect();
-    let scope = (message("study-page-scope").value("count", study.count()))
+    let scope = message("study-page-scope")
+        .value("count", study.count())
         .value("scenarios", &study.scenarios);
     let mut all = vec![(message("study-page-term-scope"), scope)];
     if !varied.is_empty() {

@@ -63,14 +63,18 @@ pub struct Service {
 impl Service {
     /// The designs that are not significantly worse than the first.
     pub fn tied(&self) -> impl Iterator<Item = &Point> {
-        (self.designs.iter()).filter(|point| !point.is_worse_than(&self.designs[0]))
+        self.designs
+            .iter()
+            .filter(|point| !point.is_worse_than(&self.designs[0]))
     }
 
     fn by_cost(&self) -> Vec<Point> {
         let mut all = self.designs.clone();
         all.order_by(|a, b| {
             let cost = |point: &Point| point.cost.unwrap_or(f64::INFINITY);
-            (cost(a).total_cmp(&cost(b))).then(a.expected_loss().total_cmp(&b.expected_loss()))
+            cost(a)
+                .total_cmp(&cost(b))
+                .then(a.expected_loss().total_cmp(&b.expected_loss()))
         });
         all
     }
@@ -160,7 +164,10 @@ impl<'a> Findings<'a> {
             let points: Vec<Point> = points.collect();
             let mut designs = findings.worst_cases(&points);
             designs.retain(|point| !samples.ruled_out.points.contains(&point.index));
-            findings.confidence = (first.made("confidence").parse()).unwrap_or(findings.confidence);
+            findings.confidence = first
+                .made("confidence")
+                .parse()
+                .unwrap_or(findings.confidence);
             if !designs.is_empty() {
                 findings.services.push(Service {
                     name: first.service().to_owned(),
@@ -170,12 +177,16 @@ impl<'a> Findings<'a> {
             }
         }
         let best = |service: &Service| service.designs[0].loss.high;
-        (findings.services).order_by(|a, b| best(b).total_cmp(&best(a)));
+        findings
+            .services
+            .order_by(|a, b| best(b).total_cmp(&best(a)));
         findings
     }
 
     pub fn has_forecasts(&self) -> bool {
-        (self.services.iter()).any(|service| service.designs[0].forecast.is_some())
+        self.services
+            .iter()
+            .any(|service| service.designs[0].forecast.is_some())
     }
 
     pub fn is_availability(&self) -> bool {

@@ -146,7 +146,7 @@ impl Writer<'_> {
         let has_columns = (1..=MAX_COLUMNS).contains(&paths.len());
         let mut header = vec![words.cell(message("study-page-point"))];
         if has_columns {
-            header.extend((paths.iter()).map(|path| Cell::new(heading(path, words))));
+            header.extend(paths.iter().map(|path| Cell::new(heading(path, words))));
         } else {
             header.push(words.cell(message("report-design")));
         }
@@ -170,7 +170,8 @@ impl Writer<'_> {
             let mut cells = vec![Cell::new((point.index + 1).to_string())];
             if has_columns {
                 cells.extend(
-                    (self.choices(point)).map(|(path, value)| Cell::new(self.setting(path, value))),
+                    self.choices(point)
+                        .map(|(path, value)| Cell::new(self.setting(path, value))),
                 );
             } else {
                 cells.push(Cell::new(self.design(point)));

@@ -85,7 +85,9 @@ impl Outlook {
     fn stairs(&self) -> Vec<Rate> {
         let ends = self.capacity.iter().skip(1).map(|next| next.day);
         let steps = self.capacity.iter().zip(ends.chain([self.horizon_days]));
-        (steps.flat_map(|(step, day)| [*step, Rate { day, ..*step }])).collect()
+        steps
+            .flat_map(|(step, day)| [*step, Rate { day, ..*step }])
+            .collect()
     }
 
     fn scene(&self, page: Page) -> Scene {
@@ -157,7 +159,9 @@ impl Outlook {
             is_short && three[1].value > 1.01 * three[2].value
         });
         let spikes = Vec::from_iter(spikes.map(|three| area.at(three[1].day, three[1].value)));
-        (spikes.iter()).for_each(|top| Style::of(1).filled(scene, *top));
+        spikes
+            .iter()
+            .for_each(|top| Style::of(1).filled(scene, *top));
         if !spikes.is_empty() {
             let label = text!("figure-one-off-peak", language);
             key.add(Picture::Marker(Style::of(1)), label);
@@ -196,7 +200,9 @@ impl Outlook {
 /// Returns whether the band has any width.
 fn draw_band(scene: &mut Scene, area: &Area, rates: &[Rate], colour: Colour) -> bool {
     let edge = |end: usize| {
-        (rates.iter()).filter_map(move |rate| Some(area.at(rate.day, rate.band?[end])))
+        rates
+            .iter()
+            .filter_map(move |rate| Some(area.at(rate.day, rate.band?[end])))
     };
     let is_wide = edge(0).zip(edge(1)).any(|(low, high)| low.1 - high.1 > 1.0);
     if is_wide {

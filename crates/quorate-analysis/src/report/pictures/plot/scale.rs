@@ -293,7 +293,10 @@ impl Scale {
 pub(super) fn round_step(min: f64) -> f64 {
     let power = libm::exp10(libm::log10(min).floor());
     let steps = [1.0, 2.0, 5.0].map(|digit| digit * power);
-    (steps.into_iter().find(|step| *step >= min)).unwrap_or(10.0 * power)
+    steps
+        .into_iter()
+        .find(|step| *step >= min)
+        .unwrap_or(10.0 * power)
 }
 
 /// Formats a value with enough decimals to distinguish it from the next step.

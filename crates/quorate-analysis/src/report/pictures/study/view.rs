@@ -191,7 +191,10 @@ impl View<'_> {
         let front = self.pareto_front(costs);
         // The axis also holds the error bars of the front.
         let bars = front.iter().map(dot).filter(|dot| !dot.is_bound);
-        let ys = (self.shown.iter().map(|sample| dot(sample).y))
+        let ys = self
+            .shown
+            .iter()
+            .map(|sample| dot(sample).y)
             .chain(bars.flat_map(|dot| [dot.low, dot.high]));
         let (words, y_unit) = described_in(self.spec.measure, language);
         panels.y = self.scale(1, &words, y_unit, &Vec::from_iter(ys))?;

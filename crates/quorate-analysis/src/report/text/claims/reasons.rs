@@ -106,7 +106,10 @@ fn clauses(facts: &[Fact], verdict: Verdict, style: Style) -> Vec<Diagnostic> {
             About::Loss(loss) => Some(failure_mode(loss)),
             _ => None,
         };
-        match (merged.iter_mut()).find(|(case, other, _)| *case == fact.case && *other == clause) {
+        match merged
+            .iter_mut()
+            .find(|(case, other, _)| *case == fact.case && *other == clause)
+        {
             Some((.., modes)) => {
                 let new = mode.filter(|mode| !modes.contains(mode));
                 modes.extend(new);

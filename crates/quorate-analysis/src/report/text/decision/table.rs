@@ -59,8 +59,13 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     table.add_targets();
     let figures = table.rows.len();
     table.add_costs();
-    (table.rows[figures..].iter_mut()).for_each(|row| row.is_cost = true);
-    (decision.other_services.iter()).for_each(|other| table.add_service(other));
+    table.rows[figures..]
+        .iter_mut()
+        .for_each(|row| row.is_cost = true);
+    decision
+        .other_services
+        .iter()
+        .for_each(|other| table.add_service(other));
     table.mark_panels();
     for cell in table
         .rows
@@ -73,7 +78,10 @@ pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
 }
 
 pub(crate) fn has_ranges(decision: &Decision) -> bool {
-    (decision.designs.iter()).any(|design| design.downtime_range_s.is_some())
+    decision
+        .designs
+        .iter()
+        .any(|design| design.downtime_range_s.is_some())
 }
 
 /// The rule that applies without a price of downtime or an availability target.

@@ -20,7 +20,10 @@ const WORSE: f64 = 1.5;
 
 pub(super) fn of(decision: &Decision, language: Language) -> (Standing, Vec<Diagnostic>) {
     let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
-    let chosen = (decision.recommended.as_ref()).and_then(|name| decision.design(name));
+    let chosen = decision
+        .recommended
+        .as_ref()
+        .and_then(|name| decision.design(name));
     let disagreement = disagreement(decision, language);
     // The later sentences are about the subject: the chosen design, or the one in its place.
     let (standing, mut sentences, subject) = match chosen {
@@ -143,13 +146,13 @@ fn disagreement(decision: &Decision, language: Language) -> Option<Diagnostic> {
         .other_services
         .iter()
         .find(|other| other.prefers.is_some())?;
-    let sentence = (message("compare-disagree-example")
-        .value("design", named(&decision.best_for_service)?))
-    .value(
-        "service",
-        label(&decision.service, &decision.label, language),
-    )
-    .value("other_design", named(&other.prefers)?);
+    let sentence = message("compare-disagree-example")
+        .value("design", named(&decision.best_for_service)?)
+        .value(
+            "service",
+            label(&decision.service, &decision.label, language),
+        )
+        .value("other_design", named(&other.prefers)?);
     Some(sentence.value(
         "other_service",
         label(&other.service, &other.label, language),
@@ -158,10 +161,16 @@ fn disagreement(decision: &Decision, language: Language) -> Option<Diagnostic> {
 
 /// Why the chosen design may not be the right one.
 fn doubts(decision: &Decision) -> impl Iterator<Item = Diagnostic> {
-    let rival = (decision.close_rival.as_ref()).and_then(|rival| decision.design(rival));
+    let rival = decision
+        .close_rival
+        .as_ref()
+        .and_then(|rival| decision.design(rival));
     let close = |rival| message("decision-close-call").value("design", name(rival));
     let may_do = |design: &&DesignFigures| decision.wins_if_targets_are_met(design);
-    let undecided = (decision.designs.iter().find(may_do))
+    let undecided = decision
+        .designs
+        .iter()
+        .find(may_do)
         .map(|design| message("decision-cheaper-undecided").value("design", name(design)));
     rival.map(close).into_iter().chain(undecided)
 }
@@ -174,8 +183,11 @@ fn steps(
 ) -> Vec<Diagnostic> {
     let mut designs = Vec::from_iter(&decision.designs);
     let cost = |design: &DesignFigures| design.cost_per_year.unwrap_or_default();
-    designs
-        .order_by(|a, b| (cost(a).total_cmp(&cost(b))).then(a.judged_s().total_cmp(&b.judged_s())));
+    designs.order_by(|a, b| {
+        cost(a)
+            .total_cmp(&cost(b))
+            .then(a.judged_s().total_cmp(&b.judged_s()))
+    });
     if has_step_row(decision) {
         let next = designs
             .iter()
@@ -189,13 +201,15 @@ fn steps(
         let adds_capacity = loads.is_some_and(|(to, from)| to < ADDS_CAPACITY * from);
         let factor = to.judged_s() / from.judged_s();
         let sentence = match break_even(step, language) {
-            Some(price) => (message("decision-step-pays").value("price", price))
+            Some(price) => message("decision-step-pays")
+                .value("price", price)
                 .value("currency", &decision.currency),
             None if step.saved_s_per_year.estimate != 0.0 && step.saved_s_per_year.high > 0.0 => {
                 message("decision-step-unmeasured").value("capacity", adds_capacity)
             }
             None if step.saved_s_per_year.high < 0.0 && factor.is_finite() && factor >= WORSE => {
-                (message("decision-step-worse").value("capacity", adds_capacity))
+                message("decision-step-worse")
+                    .value("capacity", adds_capacity)
                     .value("factor", forecast::number(factor))
             }
             None => message("decision-step-useless").value("capacity", adds_capacity),

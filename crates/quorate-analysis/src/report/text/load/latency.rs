@@ -55,7 +55,8 @@ pub(crate) fn verdict(service: &str, outcome: &LatencyObjectiveOutcome) -> Diagn
         Some(false) => message("latency-run-misses"),
         None => message("latency-run-undecided"),
     };
-    (sentence.value("service", service))
+    sentence
+        .value("service", service)
         .value("objective", objective(outcome.share, outcome.under_s))
         .value("missed", numbers::percentage(&outcome.judged_share()))
 }
@@ -65,7 +66,7 @@ pub(super) fn cells(service: &ServiceRow) -> impl Iterator<Item = String> {
     let times = [service.latency_s, service.peak_latency_s].into_iter();
     let times =
         times.flat_map(|time| time.map_or([f64::NAN; 3], |time| [time.p50, time.p95, time.p99]));
-    let missed = (service.latency_objective).map_or([f64::NAN; 2], |goal| {
+    let missed = service.latency_objective.map_or([f64::NAN; 2], |goal| {
         [goal.missed_share, goal.peak_missed_share]
     });
     times.chain(missed).map(sweep::number)

@@ -20,7 +20,8 @@ impl PlanReport {
             .any(|design| !design.busiest_hour.is_empty())
         {
             let cheapest = |spares| {
-                (self.designs.iter())
+                self.designs
+                    .iter()
                     .position(|design| design.meets && design.spares >= Some(spares))
             };
             self.best_with_spares = (0..=SPARES).map(cheapest).collect();

@@ -79,7 +79,8 @@ impl DesignReport {
     }
 
     pub(crate) fn probability_cell(&self) -> String {
-        (self.probability()).map_or("-".to_owned(), forecast::probability_cell)
+        self.probability()
+            .map_or("-".to_owned(), forecast::probability_cell)
     }
 
     /// The probability of meeting the target, as a sentence.

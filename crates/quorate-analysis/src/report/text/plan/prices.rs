@@ -9,7 +9,10 @@ impl PlanReport {
     pub fn price_downtime(&mut self, per_hour: f64) {
         self.downtime_cost_per_hour = Some(per_hour);
         self.add_total_costs();
-        let eligible = (self.designs.iter().enumerate())
+        let eligible = self
+            .designs
+            .iter()
+            .enumerate()
             .filter(|(_, design)| design.meets && design.has_effect);
         let totals =
             eligible.filter_map(|(index, design)| Some((index, design.total_cost_per_year?)));

@@ -15,7 +15,10 @@ pub(crate) fn of(report: &PlanReport) -> Vec<&DesignReport> {
 pub(super) fn featured_index(report: &PlanReport) -> Option<usize> {
     // `featured` borrows from `designs`, so its address identifies it.
     let featured = report.featured()?;
-    (report.designs.iter()).position(|design| std::ptr::eq(design, featured))
+    report
+        .designs
+        .iter()
+        .position(|design| std::ptr::eq(design, featured))
 }
 
 /// The recommended or closest design, the Pareto front, and each size of each group without changes.

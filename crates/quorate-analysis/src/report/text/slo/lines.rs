@@ -37,7 +37,8 @@ impl Line<'_> {
 
     /// The range of the expected good share, and the probability that it meets the target.
     pub fn expected(&self, language: Language) -> Option<(String, f64)> {
-        (self.forecast).map(|(entry, odds)| (Spread::from(entry).availability(language), odds))
+        self.forecast
+            .map(|(entry, odds)| (Spread::from(entry).availability(language), odds))
     }
 
     /// The mean of the bad share over the plausible cases.

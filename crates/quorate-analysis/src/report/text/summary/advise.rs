@@ -58,7 +58,11 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
         summary.cause(&message("advise-main-cause").value("cause", cause));
     }
     summary.add_findings(advice.omitted());
-    if (report.diagnostics.iter()).any(|note| note.is("advise-default-service")) {
+    if report
+        .diagnostics
+        .iter()
+        .any(|note| note.is("advise-default-service"))
+    {
         summary.finding(&message("target-chosen-service").value("service", advice.service()));
     }
     if let Some(best) = best {
@@ -222,11 +226,13 @@ impl Advice<'_> {
         let amount = |amount: f64| numbers::money_in(amount, &report.currency);
         if let Some(price) = report.downtime_cost_per_hour {
             let verdict = match report.recommended() {
-                Some(best) => (message("advise-pays").value("change", self.title(best))).value(
-                    "net",
-                    best.net_saving_per_year
-                        .map(|net| amount(numbers::rounded(net, 2))),
-                ),
+                Some(best) => message("advise-pays")
+                    .value("change", self.title(best))
+                    .value(
+                        "net",
+                        best.net_saving_per_year
+                            .map(|net| amount(numbers::rounded(net, 2))),
+                    ),
                 None => message("advise-nothing-pays"),
             };
             return summary.verdict(Tone::Neutral, &verdict.value("price", amount(price)));

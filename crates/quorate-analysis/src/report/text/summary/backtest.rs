@@ -57,7 +57,8 @@ fn headline(result: &Backtest, service: &BacktestService) -> Diagnostic {
             let total = service.downtime_s_per_year.scaled(result.years);
             message("backtest-named").value("downtime", numbers::duration(&total))
         }
-        _ => (message("backtest-average").value("nodes", result.nodes.len()))
+        _ => message("backtest-average")
+            .value("nodes", result.nodes.len())
             .value("downtime", numbers::duration(&service.downtime_s_per_year)),
     };
     sentence.value("from", from).value("to", to)

@@ -31,7 +31,10 @@ pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
         numeric: (1..header.len()).collect(),
         header,
         rows,
-        legend: (text::legend(plan).iter().map(|line| summary.text(line))).collect(),
+        legend: text::legend(plan)
+            .iter()
+            .map(|line| summary.text(line))
+            .collect(),
     });
     summary.finding(&text::basis(plan));
     summary.add_findings(text::findings(plan));

@@ -76,7 +76,9 @@ impl<'a> Claim<'a> {
     }
 
     pub fn by_importance(&self, other: &Claim<'_>) -> Ordering {
-        (self.status.cmp(&other.status)).then(self.availability.total_cmp(&other.availability))
+        self.status
+            .cmp(&other.status)
+            .then(self.availability.total_cmp(&other.availability))
     }
 
     pub fn tone(&self) -> Tone {
@@ -124,7 +126,7 @@ impl<'a> Claim<'a> {
             (ClaimStatus::Fails, count) if count == total => message("claim-fails-for-all"),
             (ClaimStatus::Fails, _) => message("claim-fails-for-several"),
         };
-        (self.named(sentence))
+        self.named(sentence)
             .value("count", services.len())
             .value("total", total)
             .value("service", label(&worst.0))
@@ -165,7 +167,8 @@ impl<'a> Claim<'a> {
             None => message("claim-reached-by-time"),
         };
         let reached = measure.value("availability", Spread::from(range).availability(language));
-        (named(sentence).value("reached", reached))
+        named(sentence)
+            .value("reached", reached)
             .value("probability", forecast::probability(probability))
     }
 
@@ -177,7 +180,8 @@ impl<'a> Claim<'a> {
             .break_evens(1.0 - self.availability);
         let flip = flips.first()?;
         Some(
-            (message("claim-break-even").value("input", settings::input(&flip.input, language)))
+            message("claim-break-even")
+                .value("input", settings::input(&flip.input, language))
                 .value("value", &flip.value),
         )
     }

@@ -90,7 +90,11 @@ pub(super) fn clipped(name: &str, max_width: usize) -> String {
         characters.take_while(fits).collect()
     };
     let (start, end) = (half(&mut name.chars()), half(&mut name.chars().rev()));
-    (start.into_iter().chain(['…']).chain(end.into_iter().rev())).collect()
+    start
+        .into_iter()
+        .chain(['…'])
+        .chain(end.into_iter().rev())
+        .collect()
 }
 
 /// How many leading columns of these rows fit on a line without wrapping.
@@ -239,9 +243,9 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
         Some(design) => {
             let runs = simulated(design.replications, design.horizon_years);
             match design.incidents() {
-                Some(count) => {
-                    (message("method-incidents").value("count", count)).value("runs", runs)
-                }
+                Some(count) => message("method-incidents")
+                    .value("count", count)
+                    .value("runs", runs),
                 None => runs,
             }
         }
@@ -366,13 +370,20 @@ pub(crate) fn request_cause(excess: ExcessFailures, service: &str) -> Diagnostic
 
 /// The largest share of requests that an overload delays without any limit, if there is one.
 pub(super) fn delayed_without_limit(design: &RunOutcome) -> Option<Estimate> {
-    (design.load.as_ref()).filter(|nodes| nodes.overload.estimate > 0.0)?;
+    design
+        .load
+        .as_ref()
+        .filter(|nodes| nodes.overload.estimate > 0.0)?;
     let demands = design
         .services
         .iter()
         .filter_map(|(_, service)| service.load.as_ref());
-    let delayed = (demands.filter(|load| load.waits_without_limit)).map(|load| load.delayed_share);
-    (delayed.filter(|share| share.estimate > 0.0)).max_by(|a, b| a.estimate.total_cmp(&b.estimate))
+    let delayed = demands
+        .filter(|load| load.waits_without_limit)
+        .map(|load| load.delayed_share);
+    delayed
+        .filter(|share| share.estimate > 0.0)
+        .max_by(|a, b| a.estimate.total_cmp(&b.estimate))
 }
 
 /// The systems that lost acknowledged writes, with their losses per year, most frequent first.

@@ -46,7 +46,8 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
             let verdict = if interval.is_empty() {
                 about(message("explain-downtime-exact"))
             } else {
-                (about(message("explain-downtime")).value("interval", interval))
+                about(message("explain-downtime"))
+                    .value("interval", interval)
                     .value("level", trimmed_percent(explanation.confidence))
             };
             let verdict = verdict.value("downtime", numbers::duration(downtime));

@@ -60,7 +60,7 @@ pub fn of(
     labels: Labels<'_>,
     wording: Wording,
 ) -> Summary {
-    let (up, down): (Vec<_>, Vec<_>) = (report.start.iter()).partition(|(_, state)| !stops(*state));
+    let (up, down): (Vec<_>, Vec<_>) = report.start.iter().partition(|(_, state)| !stops(*state));
     let mut services = Vec::from_iter(
         up.iter()
             .map(|(name, _)| (name.as_str(), tolerance(report, name))),
@@ -127,7 +127,10 @@ fn is_of_overload(remark: &Diagnostic) -> bool {
 
 /// Whether overload, which the search does not model, can stop a service.
 pub fn misses_outages(report: &Exploration) -> bool {
-    (report.diagnostics.iter()).any(|note| note.is("explore-overload-can-stop"))
+    report
+        .diagnostics
+        .iter()
+        .any(|note| note.is("explore-overload-can-stop"))
 }
 
 /// Whether the failure of a single node is known to stop a service.
@@ -147,7 +150,8 @@ fn min_lost(report: &Exploration, service: &str, ways: &[LossOrder]) -> Option<u
     let later = report.after_return.iter();
     let later =
         later.filter(|row| is_selected(row.how) && row.service == service && stops(row.ends));
-    (fresh.map(|row| row.lost.len()))
+    fresh
+        .map(|row| row.lost.len())
         .chain(later.map(|row| row.lost.len()))
         .min()
 }
@@ -281,7 +285,9 @@ impl View<'_> {
 
     fn add_verdict(&self, summary: &mut Summary, harm: Option<&HarmSearch>) {
         let has_cuts = harm.is_some();
-        let is_harmed = (harm.iter().flat_map(|search| &search.findings))
+        let is_harmed = harm
+            .iter()
+            .flat_map(|search| &search.findings)
             .any(|case| case.not_modelled.is_empty());
         let is_exhaustive = |search: &HarmSearch| {
             search.complete

@@ -16,7 +16,8 @@ pub fn of(fit: &Fit, wording: Wording) -> Summary {
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
     summary.verdict(Tone::Neutral, &text::subject(fit));
-    let expected = (message("fit-expect").value("mtbf", hours(fit.mtbf_hours.estimate)))
+    let expected = message("fit-expect")
+        .value("mtbf", hours(fit.mtbf_hours.estimate))
         .value("mtbf_range", hours_range(fit.mtbf_hours.future, language))
         .value("mttr", hours(fit.mttr_hours.estimate))
         .value("mttr_range", hours_range(fit.mttr_hours.future, language));
@@ -142,7 +143,8 @@ fn overlap(fit: &Fit) -> Option<Diagnostic> {
     let is_seen = fit.fleet_wide.is_some() || fit.correlated.iter().any(|entry| entry.is_recorded);
     let pair = fit.together.iter().find(|entry| entry.group == 2);
     Some(match pair.filter(|pair| is_seen && pair.recorded > 0.0) {
-        Some(pair) => (message("fit-overlap").value("time", hours(pair.recorded / 60.0)))
+        Some(pair) => message("fit-overlap")
+            .value("time", hours(pair.recorded / 60.0))
             .value("factor", number(pair.recorded / pair.independent)),
         None if is_seen => message("fit-overlap-untimed"),
         None => message("fit-overlap-none"),

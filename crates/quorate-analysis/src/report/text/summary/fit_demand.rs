@@ -10,7 +10,8 @@ use crate::report::text::fit_demand::{self as text, growth, growth_range, rate};
 pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     let language = wording.language();
     let mut summary = Summary::new(wording, LINES);
-    let today = (message("demand-today").value("date", text::last_day(fit)))
+    let today = message("demand-today")
+        .value("date", text::last_day(fit))
         .value("mean", rate(fit.mean_per_s.estimate))
         .value("peak", rate(fit.peak_per_s.estimate));
     summary.verdict(Tone::Neutral, &today);
@@ -22,7 +23,8 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
                 range if range.high < 0.0 => message("demand-falls"),
                 _ => message("demand-flat"),
             };
-            (trend.value("growth", growth(fitted.estimate)))
+            trend
+                .value("growth", growth(fitted.estimate))
                 .value("range", growth_range(fitted.future, language))
         });
     summary.verdict(Tone::Neutral, &trend);
@@ -37,8 +39,10 @@ pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     summary.finding(&text::source(fit));
     summary.add_findings(shown("series-summed"));
     summary.add_findings(text::shape(fit));
-    let (warnings, notes): (Vec<_>, Vec<_>) =
-        (fit.diagnostics.iter()).partition(|note| note.severity == Severity::Warning);
+    let (warnings, notes): (Vec<_>, Vec<_>) = fit
+        .diagnostics
+        .iter()
+        .partition(|note| note.severity == Severity::Warning);
     if !notes.is_empty() {
         summary.finding(&message("demand-notes").value("count", notes.len()));
     }

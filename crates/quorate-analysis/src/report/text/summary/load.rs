@@ -191,7 +191,8 @@ fn add_ranges(summary: &mut Summary, analysis: &CapacityAnalysis, tolerated: Opt
             0 => message("load-over-range"),
             _ => message("load-over-range-after-loss"),
         };
-        let finding = (finding.value("input", forecast::input(&range.input, &range.between)))
+        let finding = finding
+            .value("input", forecast::input(&range.input, &range.between))
             .value("lost", lost)
             .value("limit", percent(analysis.limit))
             .value("low", percent(a.min(*b)));
@@ -227,7 +228,10 @@ fn shortfall(row: &Row, limit: f64, design: &Description, language: Language) ->
 
 fn table(analysis: &CapacityAnalysis, summary: &Summary) -> SummaryTable {
     let has_memory = analysis.rows.iter().any(|row| row.memory.worst > 0.0);
-    let has_latency = (analysis.rows.iter()).any(|row| latency::peak_p99(row).is_some());
+    let has_latency = analysis
+        .rows
+        .iter()
+        .any(|row| latency::peak_p99(row).is_some());
     let header = [
         Some("load-column-lost"),
         Some("load-column-cpu"),

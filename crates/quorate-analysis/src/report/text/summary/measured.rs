@@ -71,7 +71,8 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
         Agreement::Disagrees => (Tone::Bad, message("measured-disagrees")),
         Agreement::Undecided => (Tone::Undecided, message("measured-undecided")),
     };
-    let verdict = (verdict.value("service", service))
+    let verdict = verdict
+        .value("service", service)
         .value("why", &comparison.undecided_because)
         .value("count", count(comparison.verdict));
     summary.verdict(tone, &verdict.value("all", comparison.rows.len()));
@@ -82,7 +83,8 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
     if comparison.verdict == Agreement::Disagrees && in_range > 0 {
         summary.finding(&message("measured-others-in-range").value("count", in_range));
     }
-    let total = (message("measured-total").value("measured", comparison.measured_s))
+    let total = message("measured-total")
+        .value("measured", comparison.measured_s)
         .value("median", comparison.predicted.median_s)
         .value("low", comparison.predicted.low_s);
     summary.finding(&total.value("high", comparison.predicted.high_s));
@@ -96,7 +98,8 @@ fn add_answer(summary: &mut Summary, result: &MeasuredReplay, service: &str) {
                 .value("high", partial.predicted.high_s),
         );
     }
-    let method = (message("measured-method").value("runs", result.replications))
+    let method = message("measured-method")
+        .value("runs", result.replications)
         .value("from", comparison.from_s)
         .value("to", comparison.to_s)
         .value("interval", comparison.probe_interval_s);
@@ -161,7 +164,11 @@ fn legend(comparison: &OutageComparison, wording: Wording) -> Vec<String> {
         rule.value("least", comparison.least_tolerance_s())
             .text(wording),
     ];
-    if (comparison.rows.iter()).any(|row| !row.measured_recovered || !row.predicted_recovered()) {
+    if comparison
+        .rows
+        .iter()
+        .any(|row| !row.measured_recovered || !row.predicted_recovered())
+    {
         lines.push(message("measured-legend-open").text(wording));
     }
     lines

@@ -62,7 +62,10 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
         .featured
         .into_iter()
         .flat_map(|design| &design.diagnostics);
-    let of_plan = (report.diagnostics.iter()).filter(|note| !note.is("plan-target-unknown"));
+    let of_plan = report
+        .diagnostics
+        .iter()
+        .filter(|note| !note.is("plan-target-unknown"));
     targets::add_warnings(&mut summary, of_design.chain(of_plan), design);
     summary
 }
@@ -235,8 +238,10 @@ impl<'a> Plan<'a> {
 
     /// The share of requests that meet the latency objective.
     fn in_time(&self, design: &DesignReport, goal: &LatencyGoal) -> String {
-        let forecast =
-            (design.forecast.as_ref()).and_then(|odds| odds.design.latency_forecast.as_ref());
+        let forecast = design
+            .forecast
+            .as_ref()
+            .and_then(|odds| odds.design.latency_forecast.as_ref());
         match (forecast, design.missed_share) {
             (Some(latency), _) => targets::availability(
                 &forecast::rough(latency.missed_share.mean),
@@ -277,7 +282,9 @@ impl<'a> Plan<'a> {
         // If a cheaper size has these spares too, the extra nodes are due to another target.
         let is_the_reason = |spares: &usize| {
             let at = report.best_with_spares[*spares].unwrap_or(0);
-            (report.designs[..at].iter()).all(|cheaper| cheaper.spares < Some(*spares))
+            report.designs[..at]
+                .iter()
+                .all(|cheaper| cheaper.spares < Some(*spares))
         };
         let levels = (1..report.best_with_spares.len()).filter(is_the_reason);
         let options = Vec::from_iter(levels.map(option));
@@ -320,7 +327,9 @@ impl<'a> Plan<'a> {
         };
         let mut stated = self.stated();
         let last = stated.pop().map(qualified);
-        let at_peak = (self.report.latency_lost)
+        let at_peak = self
+            .report
+            .latency_lost
             .map(|lost| message("plan-latency-at-peak").value("lost", lost));
         let design = self.report.design.as_ref();
         let recovery = design
@@ -446,8 +455,10 @@ impl<'a> Plan<'a> {
             let total = design
                 .total_cost_per_year
                 .map(|total| money(numbers::rounded(total, 3)));
-            let is_known =
-                (design.unknown.iter()).all(|entry| entry.target != TargetKind::Failover);
+            let is_known = design
+                .unknown
+                .iter()
+                .all(|entry| entry.target != TargetKind::Failover);
             let failover = design
                 .failover_p99_s
                 .filter(|_| is_known)
@@ -464,8 +475,12 @@ impl<'a> Plan<'a> {
                 has_p99.then(|| target::latency(design.latency_p99_s)),
                 shows_peak.then(|| design.peak_cell(lost, self.wording)),
                 shows_peak.then(|| design.spares_cell(self.wording)),
-                (goals.failover_p99_s).map(|_| cell(failover.as_ref().map(numbers::duration))),
-                (goals.utilisation).map(|_| cell(busiest.as_ref().map(numbers::percentage))),
+                goals
+                    .failover_p99_s
+                    .map(|_| cell(failover.as_ref().map(numbers::duration))),
+                goals
+                    .utilisation
+                    .map(|_| cell(busiest.as_ref().map(numbers::percentage))),
                 Some(summary.text(&self.result(design))),
             ];
             cells.into_iter().flatten().collect()

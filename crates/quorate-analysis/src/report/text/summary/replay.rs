@@ -77,7 +77,11 @@ impl View<'_> {
         timeline::add_fencing(&mut summary, timeline.incidents());
         self.add_cautions(&mut summary);
         self.add_final_reasons(&mut summary, self.final_reasons(timeline).collect());
-        if (self.services.iter()).any(|name| timeline.course(name).ends_in_outage) {
+        if self
+            .services
+            .iter()
+            .any(|name| timeline.course(name).ends_in_outage)
+        {
             self.add_idle_operators(&mut summary);
         }
 
@@ -124,7 +128,9 @@ impl View<'_> {
         let moments = replay_load::moments(timeline, &self.services);
         let instants = moments.chunk_by(|a, b| a.sample.t_s == b.sample.t_s);
         let busiest = instants.filter_map(|all| {
-            (all.iter().rev()).max_by(|a, b| a.sample.utilisation.total_cmp(&b.sample.utilisation))
+            all.iter()
+                .rev()
+                .max_by(|a, b| a.sample.utilisation.total_cmp(&b.sample.utilisation))
         });
         let is_overloaded = |moment: &Moment<'_>| exceeds(moment.sample.utilisation, 1.0);
         let entry = |moment: &Moment<'_>| Entry {

@@ -122,7 +122,9 @@ fn headline(
                 (Tone::Neutral, sentence, forecast::mean_downtime(forecast))
             }
         };
-        let sentence = (sentence.value("subject", subject).value("mean", mean))
+        let sentence = sentence
+            .value("subject", subject)
+            .value("mean", mean)
             .value("availability", time.availability(language))
             .value("downtime", time.downtime(language));
         return (tone, sentence);
@@ -209,7 +211,9 @@ fn services(summary: &Summary, outcome: &RunOutcome) -> SummaryTable {
             .collect();
         if cells.iter().any(Option::is_some) {
             header.push(title);
-            (rows.iter_mut().zip(cells)).for_each(|(row, cell)| row.push(cell.unwrap_or_default()));
+            rows.iter_mut()
+                .zip(cells)
+                .for_each(|(row, cell)| row.push(cell.unwrap_or_default()));
         }
     }
     rows.insert(0, summary.texts(&header));

@@ -243,7 +243,8 @@ impl<'a> Scores<'a> {
                 .flat_map(|design| &design.services);
             let has_demand =
                 all.any(|service| service.name == row.service() && service.demand.is_some());
-            (self.lacks_requests).push(self.measure.is_of_requests() && !has_demand);
+            self.lacks_requests
+                .push(self.measure.is_of_requests() && !has_demand);
             self.services.push(row.service().to_owned());
             self.services.len() - 1
         });
@@ -274,15 +275,19 @@ impl<'a> Scores<'a> {
 
     pub fn measure_name(&self) -> Diagnostic {
         let lacking = self.lacks_requests.iter().filter(|lacks| **lacks);
-        (self.measure).name_among(lacking.count(), self.services.len())
+        self.measure
+            .name_among(lacking.count(), self.services.len())
     }
 
     /// The display name of a service, unless another design gives it to another service.
     pub fn label(&self, service: usize, language: Language) -> &str {
         let of = |service: usize| {
             let name = self.services[service].as_str();
-            let mut labels =
-                (self.space.scenarios.iter()).map(|design| design.label(name, language));
+            let mut labels = self
+                .space
+                .scenarios
+                .iter()
+                .map(|design| design.label(name, language));
             labels.find(|label| *label != name).unwrap_or(name)
         };
         let label = of(service);

@@ -346,7 +346,9 @@ impl Summary {
             foot.push((cyan, escape::terminal(&text).into()));
         }
         let blank_lines = 1 + usize::from(!foot.is_empty());
-        let room = (self.max_lines).saturating_sub(verdict.len() + foot.len() + blank_lines);
+        let room = self
+            .max_lines
+            .saturating_sub(verdict.len() + foot.len() + blank_lines);
         [verdict, self.table_lines(room), foot]
     }
 

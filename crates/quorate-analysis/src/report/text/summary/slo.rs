@@ -199,7 +199,8 @@ fn add_forecast_verdict(summary: &mut Summary, lines: &[Line<'_>], design: &Desc
         summary.verdict(tone, &sentence.value("target", objective.cell()));
     }
     let headline = match objective.expected(language) {
-        Some((range, odds)) => (objective.latency)
+        Some((range, odds)) => objective
+            .latency
             .map_or(message("slo-forecast"), |goal| {
                 goal.about("slo-forecast-latency")
             })

@@ -169,7 +169,9 @@ fn cell<'a>(
             });
             Vec::from_iter(sizes).join(", ")
         }
-        _ => (message("solve-factor").value("factor", numbers::exact_number(factor))).text(wording),
+        _ => message("solve-factor")
+            .value("factor", numbers::exact_number(factor))
+            .text(wording),
     }
 }
 
@@ -273,7 +275,9 @@ fn table(report: &SolveForReport, summary: &Summary, wording: Wording) -> Summar
     let header = [
         Some(message("solve-column-value").value("what", variable(report, wording))),
         has_availability.then(|| targets::availability_header(report.target_means)),
-        (report.latency).map(|goal| goal.objective.about("target-column-in-time")),
+        report
+            .latency
+            .map(|goal| goal.objective.about("target-column-in-time")),
         Some(message("column-downtime")),
         Some(message("target-column-result")),
     ];

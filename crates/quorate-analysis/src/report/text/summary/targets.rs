@@ -45,10 +45,10 @@ pub(super) fn reached(
     };
     let words = reached_in_time(goal);
     let in_time = self::availability(&missed, goal.objective.share);
-    (words
+    words
         .value("availability", availability)
-        .value("in_time", in_time))
-    .text(wording)
+        .value("in_time", in_time)
+        .text(wording)
 }
 
 /// The phrase of [`reached`] with a latency objective. It takes `in_time` and `availability`.
