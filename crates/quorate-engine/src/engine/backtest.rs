@@ -143,7 +143,7 @@ impl<'m, const W: usize> TraceReplay<'m, W> {
             }
         };
         self.event_loop
-            .obey_without(time, &Command::Nodes(command, nodes), &muted)?;
+            .apply_muted(time, &Command::Nodes(command, nodes), &muted)?;
         if change == Change::Return {
             // The recorded length includes the boot.
             for boot in nodes.iter().filter_map(|node| self.boot.get(node.index())) {

@@ -391,7 +391,7 @@ impl<'m, const W: usize> EventLoop<'m, W> {
     }
 
     /// Like [`EventLoop::obey`], but `muted` timers are cancelled, and the command cannot arm them.
-    pub(super) fn obey_without(
+    pub(super) fn apply_muted(
         &mut self,
         at: Nanos,
         command: &Command<W>,

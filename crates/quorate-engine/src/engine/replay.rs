@@ -529,7 +529,7 @@ pub fn play<const W: usize>(
     };
     run.draw_times();
     run.witness.event(run.event_loop, None);
-    run.play()
+    run.simulate()
 }
 
 struct Run<'a, 'm, const W: usize, O> {
@@ -559,7 +559,7 @@ impl<const W: usize, O: Witness<W>> Run<'_, '_, W, O> {
             .collect();
     }
 
-    fn play(&mut self) -> Result<(), SimulationError> {
+    fn simulate(&mut self) -> Result<(), SimulationError> {
         let mut done = vec![false; self.times.len()];
         loop {
             self.watch_signals(&done);
