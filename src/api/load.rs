@@ -113,7 +113,8 @@ pub fn load(
     }
     add_latency_limits(
         &mut capacity,
-        (design.variant(), scenario),
+        design.variant(),
+        scenario,
         &query,
         progress.stop(),
     )?;

@@ -361,9 +361,11 @@ impl Batch<'_> {
         let mut rows = self.columns.rows(&values, &making, &run);
         record::add_experiments(
             &mut rows,
-            (&self.columns, extras),
+            &self.columns,
+            extras,
             (scenario, files),
-            (&run, effort),
+            &run,
+            effort,
             progress.stop(),
         )
         .map_err(failed)?;

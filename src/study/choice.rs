@@ -50,7 +50,8 @@ pub(crate) fn recommend_sizes(
         .map(|index| points.point(index))
         .zip(candidates);
     let mut survey = Survey::new(
-        (&points.paths(), &points.values()),
+        &points.paths(),
+        &points.values(),
         &|path| is_size(path, &scenario),
         all,
         &record::PRICES.currency,

@@ -44,9 +44,11 @@ fn status_cell(status: Option<TargetStatus>) -> Cells {
 /// Adds the figures that need the design. A cell stays empty if the design is too large to examine.
 pub(super) fn add_experiments(
     rows: &mut [Row],
-    (columns, extras): (&Columns, Extras),
+    columns: &Columns,
+    extras: Extras,
     design: (&Scenario, &dyn Files),
-    (run, config): (&RunOutcome, &RunConfig),
+    run: &RunOutcome,
+    config: &RunConfig,
     stop: &AtomicBool,
 ) -> Result<(), RunError> {
     let (mut load, mut year, mut false_failovers) = (None, None, Vec::new());

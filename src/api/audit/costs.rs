@@ -37,8 +37,8 @@ impl Costs {
             .clone()
             .without_forecast()
             .availability(design, progress)?;
-        let sampling = (evaluator.config(), options.is_sized_by_effort());
-        let mut advice = search_from(None, (design, central), &fixes, sampling, progress)?;
+        let (config, adaptive) = (evaluator.config(), options.is_sized_by_effort());
+        let mut advice = search_from(None, design, central, &fixes, config, adaptive, progress)?;
         let is_often_down = advice
             .baseline
             .services

@@ -119,9 +119,11 @@ pub fn search(
     let record = Evaluator::of_config(config, &[]).availability(design, progress)?;
     search_from(
         service,
-        (design, record),
+        design,
+        record,
         &candidates,
-        (config, adaptive),
+        config,
+        adaptive,
         progress,
     )
 }
@@ -129,17 +131,21 @@ pub fn search(
 /// [`search`] with the record of the baseline.
 pub fn search_from(
     service: Option<&str>,
-    (design, record): (Design<'_>, RunOutcome),
+    design: Design<'_>,
+    record: RunOutcome,
     candidates: &[Candidate],
-    (config, adaptive): (&RunConfig, bool),
+    config: &RunConfig,
+    adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Advice, RunError> {
     let shares = SplitProgress::new(progress, 0, candidates.len()).of_at_least(config.replications);
     let ranked = service.map_or_else(|| worst(&record), str::to_owned);
     let savings = Savings::new(
         design,
-        (&record, &ranked),
-        (config, adaptive),
+        &record,
+        &ranked,
+        config,
+        adaptive,
         &shares.aside("pilot"),
     )?;
     let is_interrupted = record.interrupted;

@@ -490,7 +490,7 @@ impl<'a> Search<'a> {
         let judgement = match (same, self.criteria.required) {
             (Some(base), _) => base.judgement.clone(),
             (None, Some(required)) => required
-                .judge(self.targets, (scenario, &run), base.zip(saved), progress)
+                .judge(self.targets, scenario, &run, base.zip(saved), progress)
                 .map(Some)
                 .map_err(|error| error.to_string())?,
             (None, None) => None,

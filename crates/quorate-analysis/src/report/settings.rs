@@ -190,7 +190,7 @@ pub(crate) fn name(path: &str, language: Language) -> String {
 
 /// Like [`name`], with the unit of its values, if any: a currency, and `/h` or `GiB`.
 #[cfg(feature = "pictures")]
-pub(crate) fn with_unit(path: &str, (currency, unit): (&str, &str), language: Language) -> String {
+pub(crate) fn with_unit(path: &str, currency: &str, unit: &str, language: Language) -> String {
     let name = name(path, language);
     match unit.chars().next() {
         None => name,

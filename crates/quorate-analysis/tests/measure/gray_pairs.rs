@@ -9,11 +9,7 @@ const REPLICATIONS: u64 = 30;
 
 /// `n2` has given up `n1` when its membership of `signal` becomes `is_member`. Returns the
 /// experiments whose rates disagree, with the ratio of the model to the measurement.
-fn compare(
-    kind: &str,
-    settings: &str,
-    (signal, is_member): (&str, bool),
-) -> Vec<(&'static str, f64)> {
+fn compare(kind: &str, settings: &str, signal: &str, is_member: bool) -> Vec<(&'static str, f64)> {
     let lab = Lab::new(&format!(
         "schema = 1\nname = 'pair'\nnode = [{{ name = 'n', count = 2 }}]\n\
          [protocol.pair]\nkind = '{kind}'\n{settings}"
@@ -39,7 +35,7 @@ fn compare(
         let runs = lab.replay(&script(experiment, "n1", "n2", WINDOW_S), REPLICATIONS);
         let counts = runs.iter().map(|run| {
             let changes = run.changes(signal);
-            let has_lost = |nodes: &[String]| nodes.iter().any(|one| one == "n2") == is_member;
+            let has_lost = |nodes: &[String]| nodes.iter().any(|node| node == "n2") == is_member;
             let later = changes.windows(2).filter(|pair| pair[1].0 > START_S);
             later
                 .filter(|pair| !has_lost(&pair[0].1) && has_lost(&pair[1].1))
@@ -72,20 +68,20 @@ fn compare(
 
 #[test]
 fn corosync_loses_its_peer_as_often_as_measured() {
-    let wrong = compare("corosync", "[process.corosync]", ("pair.alone", true));
+    let wrong = compare("corosync", "[process.corosync]", "pair.alone", true);
     assert!(wrong.is_empty(), "{wrong:?}");
 }
 
 #[test]
 fn redis_sentinel_suspects_its_master_as_often_as_measured() {
     let settings = "down_after_milliseconds = '5s'\n[process.redis_server]\non = 'n1'\n[process.redis_sentinel]";
-    let wrong = compare("redis_sentinel", settings, ("pair.suspecting", true));
+    let wrong = compare("redis_sentinel", settings, "pair.suspecting", true);
     assert!(wrong.is_empty(), "{wrong:?}");
 }
 
 #[test]
 fn redis_cluster_stops_too_often_only_at_moderate_loss() {
     let settings = "cluster_node_timeout = '5s'\n[process.redis_server]";
-    let wrong = compare("redis_cluster", settings, ("pair.ok", false));
+    let wrong = compare("redis_cluster", settings, "pair.ok", false);
     assert!(matches!(wrong[..], [("loss_30", 2.0..4.0)]), "{wrong:?}");
 }

@@ -80,10 +80,10 @@ impl ShareSampler<'_> {
             let record = simulator
                 .replicate(number)
                 .map_err(|error| RunError::of_replication(number, error))?;
-            let row = self
-                .measures
-                .iter()
-                .map(|measure| measure.map(|measure| bad_share(&model, &record, measure, horizon)));
+            let row = self.measures.iter().map(|measure| {
+                measure
+                    .map(|(service, measure)| bad_share(&model, &record, service, measure, horizon))
+            });
             Ok((Vec::from_iter(row), record.events + EVENTS_PER_RUN))
         };
         let starts = Vec::from_iter(runs.clone().step_by(CHUNK as usize));
@@ -113,7 +113,8 @@ impl ShareSampler<'_> {
 fn bad_share<const W: usize>(
     model: &Model<W>,
     record: &ReplicationRecord,
-    (service, measure): (usize, Measure),
+    service: usize,
+    measure: Measure,
     horizon: Nanos,
 ) -> f64 {
     let demand = demand_of(model, service)

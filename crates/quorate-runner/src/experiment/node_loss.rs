@@ -27,7 +27,8 @@ const PER_GROUP: usize = 8;
 /// The node losses that `service` tolerates. `crashes` are its measured failovers.
 pub(super) fn tolerance(
     (scenario, files): (&Scenario, &dyn Files),
-    (service, crashes): (usize, &Crashes),
+    service: usize,
+    crashes: &Crashes,
     seed: u64,
     stop: &AtomicBool,
 ) -> Result<Tolerance, RunError> {
@@ -58,7 +59,7 @@ pub fn late_recoveries(
     with_width!(scenario, W => {
         let model: Model<W> = build::model(scenario, files)?;
         let mut injector = Injector::new(&model, seed, stop);
-        let first = |service| first_late(&mut injector, (scenario, service), &losses).transpose();
+        let first = |service| first_late(&mut injector, scenario, service, &losses).transpose();
         services.filter_map(first).collect()
     })
 }
@@ -66,7 +67,8 @@ pub fn late_recoveries(
 /// A warning about the first of these losses from which a service recovers after the deadline.
 pub(super) fn first_late<const W: usize>(
     injector: &mut Injector<'_, W>,
-    (scenario, service): (&Scenario, usize),
+    scenario: &Scenario,
+    service: usize,
     losses: &[Vec<usize>],
 ) -> Result<Option<Diagnostic>, RunError> {
     for lost in losses {
@@ -143,7 +145,8 @@ pub(super) fn after_rounds<const W: usize>(
 }
 
 pub(super) fn fatal_after_rounds_warning(
-    (scenario, service): (&Scenario, usize),
+    scenario: &Scenario,
+    service: usize,
     lost: &[usize],
 ) -> Diagnostic {
     Diagnostic::warning("loss-fatal-after-maintenance")
@@ -220,7 +223,7 @@ impl<'m, const W: usize> Trials<'m, W> {
             may_tolerate_more: more_at_once || more_in_sequence,
             warning: self
                 .is_fatal_after_round
-                .then(|| fatal_after_rounds_warning((self.scenario, self.service), &self.fatal)),
+                .then(|| fatal_after_rounds_warning(self.scenario, self.service, &self.fatal)),
             tier: tier_of(self.scenario, &self.fatal),
         })
     }

@@ -35,7 +35,7 @@ impl RunOutcome {
             .tolerances
             .get_or_init(|| vec![OnceLock::new(); services.len()]);
         let examine = || {
-            node_loss::tolerance(design, (index, crashes), self.seed, stop)
+            node_loss::tolerance(design, index, crashes, self.seed, stop)
                 .map(Some)
                 .map_err(not_examined)
         };

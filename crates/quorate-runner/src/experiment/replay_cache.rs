@@ -123,8 +123,8 @@ impl<'a> ReplayCache<'a> {
             };
             let results = with_width!(
                 &design.scenario,
-                narrow => task.play(&mut self.small, (index, design), observed, &only),
-                wide => task.play(&mut self.large, (index, design), observed, &only),
+                narrow => task.play(&mut self.small, index, design, observed, &only),
+                wide => task.play(&mut self.large, index, design, observed, &only),
             )?;
             self.replays.extend(new.iter().map(key).zip(results));
         }
@@ -176,7 +176,8 @@ impl<const W: usize> SlicedModel<W> {
 
 fn sliced_model<'s, const W: usize>(
     models: &'s mut Models<W>,
-    (index, design): (usize, &Design<'_>),
+    index: usize,
+    design: &Design<'_>,
     observed: &Observed<'_>,
 ) -> Result<&'s SlicedModel<W>, RunError> {
     match models.entry((index, observed.key())) {
@@ -196,7 +197,8 @@ impl Task<'_> {
     fn play<const W: usize>(
         &self,
         models: &mut Models<W>,
-        (index, design): (usize, &Design<'_>),
+        index: usize,
+        design: &Design<'_>,
         observed: &Observed<'_>,
         scripts: &[&FaultScript],
     ) -> Result<Vec<Replayed>, RunError> {
@@ -205,7 +207,7 @@ impl Task<'_> {
         let sliced = if faults.any(|fault| fault.action.gray().is_some()) {
             &SlicedModel::new(design, observed, scripts)?
         } else {
-            sliced_model(models, (index, design), observed)?
+            sliced_model(models, index, design, observed)?
         };
         let SlicedModel { scenario, model } = sliced;
         let plans = scripts

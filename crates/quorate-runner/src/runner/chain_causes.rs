@@ -35,7 +35,9 @@ impl<const W: usize> Traced<W> {
     /// horizon instead of the steady state. Solves the chain unless `solution` is given.
     pub fn causes(
         &self,
-        (model, scenario, config): (&Model<W>, &Scenario, &RunConfig),
+        model: &Model<W>,
+        scenario: &Scenario,
+        config: &RunConfig,
         solution: Option<(&SteadyState, Option<&Span>)>,
         services: &[(usize, bool)],
         stop: &AtomicBool,

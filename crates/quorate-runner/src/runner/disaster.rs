@@ -250,7 +250,7 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
     if lists.is_empty() {
         return Vec::new();
     }
-    let (mut losses, failure) = match failover_loss::sample(design, &lists, (seed, stop)) {
+    let (mut losses, failure) = match failover_loss::sample(design, &lists, seed, stop) {
         Ok(losses) => (losses, None),
         // An empty sample leaves every target undecided.
         Err(reason) => (vec![Some(Losses::default()); lists.len()], Some(reason)),
@@ -275,7 +275,7 @@ pub fn of(design: (&Scenario, &dyn Files), seed: u64, stop: &AtomicBool) -> Vec<
         let disasters = data
             .hazards
             .iter()
-            .map(|hazard| cause(design, data, hazard, (seed, stop)));
+            .map(|hazard| cause(design, data, hazard, seed, stop));
         let causes =
             Vec::from_iter(disasters.chain(losses.as_ref().map(DisasterCause::of_failovers)));
         let targets_s = data
@@ -409,7 +409,8 @@ fn cause(
     design: (&Scenario, &dyn Files),
     data: &DataSet,
     hazard: &Hazard,
-    sampling: (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> DisasterCause {
     let (kind, site) = match &hazard.kind {
         HazardKind::Mistake => (DisasterKind::Mistake, None),
@@ -435,7 +436,7 @@ fn cause(
             .map_or([None; 2], |times| times.map(Some));
         (cause.mean_loss_s, cause.permanent_loss) = (restore.mean_loss_s(), restore.permanent);
     } else if let Some(site) = site {
-        let drills = lose_site(design, data, &site.members, sampling).unwrap_or_default();
+        let drills = lose_site(design, data, &site.members, seed, stop).unwrap_or_default();
         let lost_s = Vec::from_iter(drills.iter().filter_map(|drill| drill.lost_s));
         cause.rpo_s = covered(&lost_s);
         if !lost_s.is_empty() {
@@ -466,7 +467,8 @@ fn lose_site(
     (scenario, files): (&Scenario, &dyn Files),
     data: &DataSet,
     nodes: &[usize],
-    sampling: (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> Option<Vec<Drill>> {
     let mut drilled = scenario.clone();
     let transitions = without_causes::spontaneous_transitions(scenario, files).ok()?;
@@ -482,13 +484,14 @@ fn lose_site(
         battery: None,
         redundancy: None,
     });
-    with_width!(&drilled, W => drills::<W>((&drilled, files), data, sampling))
+    with_width!(&drilled, W => drills::<W>((&drilled, files), data, seed, stop))
 }
 
 fn drills<const W: usize>(
     (scenario, files): (&Scenario, &dyn Files),
     data: &DataSet,
-    (seed, stop): (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> Option<Vec<Drill>> {
     let model: Model<W> = build::model(scenario, files).ok()?;
     let needs_data = |service: &usize| data.services.contains(&model.services()[*service].name);

@@ -69,17 +69,19 @@ impl Losses {
 pub(super) fn sample(
     (scenario, files): (&Scenario, &dyn Files),
     lists: &[&[String]],
-    sampling: (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> Result<Vec<Option<Losses>>, String> {
     let mut part = without_requests(scenario);
     (part.counts_data_loss, part.traces_causes) = (true, false);
-    with_width!(&part, W => simulate::<W>((&part, files), lists, sampling))
+    with_width!(&part, W => simulate::<W>((&part, files), lists, seed, stop))
 }
 
 fn simulate<const W: usize>(
     (scenario, files): (&Scenario, &dyn Files),
     lists: &[&[String]],
-    (seed, stop): (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> Result<Vec<Option<Losses>>, String> {
     let model: Model<W> = build::model(scenario, files).map_err(|error| error.to_string())?;
     let systems_of_list = |names: &&[String]| {

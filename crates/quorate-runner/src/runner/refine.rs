@@ -165,7 +165,8 @@ impl<'a> Refiner<'a> {
         &self,
         outcome: &mut RunOutcome,
         cuts: &[ShortestCut],
-        (replications, events): (u64, u64),
+        replications: u64,
+        events: u64,
     ) -> Result<bool, RunError> {
         let services: Vec<String> = cuts.iter().map(|cut| cut.service.clone()).collect();
         let part = restricted_to(self.scenario, &services);
@@ -173,7 +174,8 @@ impl<'a> Refiner<'a> {
         let result = rare::run_within(
             &part,
             self.files,
-            (&config, Some(events)),
+            &config,
+            Some(events),
             Method::Splitting,
             self.observer,
         );
@@ -206,7 +208,8 @@ impl<'a> Refiner<'a> {
         }
         self.consult_incidents(
             outcome,
-            (&restricted_to(self.scenario, &rare), &rare),
+            &restricted_to(self.scenario, &rare),
+            &rare,
             replications,
             Estimates::correct_splitting,
         )
@@ -226,7 +229,8 @@ impl<'a> Refiner<'a> {
         }
         self.consult_incidents(
             outcome,
-            (&for_incidents(self.scenario, services), services),
+            &for_incidents(self.scenario, services),
+            services,
             replications,
             Estimates::refine_last,
         )
@@ -236,7 +240,8 @@ impl<'a> Refiner<'a> {
     fn consult_incidents(
         &self,
         outcome: &mut RunOutcome,
-        (part, services): (&Scenario, &[String]),
+        part: &Scenario,
+        services: &[String],
         replications: u64,
         merge: fn(Estimates, &mut RunOutcome),
     ) -> Result<(), RunError> {

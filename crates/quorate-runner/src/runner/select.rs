@@ -565,7 +565,8 @@ fn refine_others(
             && refiner.split(
                 outcome,
                 &candidates,
-                (replications, WITH_CLONES * budget.events),
+                replications,
+                WITH_CLONES * budget.events,
             )?
         {
             imprecise.retain(|name| candidates.iter().all(|split| split.service != *name));

@@ -386,8 +386,14 @@ impl<'a, const W: usize> Solver<'a, W> {
                 .iter()
                 .map(|(service, answer)| (*service, numbers::span_of(answer, limits).is_some()))
                 .collect();
-            let of = (&model, self.scenario, self.config);
-            solved.causes = traced.causes(of, solution, &services, stop)?;
+            solved.causes = traced.causes(
+                &model,
+                self.scenario,
+                self.config,
+                solution,
+                &services,
+                stop,
+            )?;
         }
         Ok(solved)
     }
@@ -468,7 +474,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             let causes = self.whole.services()[index].blame.causes();
             services.push((
                 spec.name.clone(),
-                self.service((index, spec), answer, part, causes, &mut notes),
+                self.service(index, spec, answer, part, causes, &mut notes),
             ));
         }
         let mut tallies = BTreeMap::new();

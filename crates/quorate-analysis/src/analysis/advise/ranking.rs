@@ -116,13 +116,28 @@ impl Query<'_> {
         let candidates =
             Vec::from_iter(alternatives.iter().map(|change| change.candidate(scenario)));
         let ranked = Some(service.as_str());
-        let sampling = (config, adaptive);
-        let mut advice = search_from(ranked, (design, record), &candidates, sampling, progress)?;
+        let mut advice = search_from(
+            ranked,
+            design,
+            record,
+            &candidates,
+            config,
+            adaptive,
+            progress,
+        )?;
         let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
             let designs = (scenario, &changed[..]);
-            match requests::add(&mut advice, &service, designs, files, sampling, progress) {
+            match requests::add(
+                &mut advice,
+                &service,
+                designs,
+                files,
+                config,
+                adaptive,
+                progress,
+            ) {
                 Err(RunError::Interrupted) => advice.interrupted = true,
                 other => excess_failures = other?,
             }

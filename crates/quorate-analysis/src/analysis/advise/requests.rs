@@ -29,7 +29,8 @@ pub(crate) fn add(
     service: &str,
     (baseline, changed): (&Scenario, &[Changed<'_>]),
     files: &dyn Files,
-    (config, adaptive): (&RunConfig, bool),
+    config: &RunConfig,
+    adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Option<ExcessFailures>, RunError> {
     let stopping = if adaptive {

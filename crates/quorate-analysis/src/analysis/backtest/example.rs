@@ -46,8 +46,10 @@ pub(super) fn is_stuck(down: &[Interval], recorded: &[NodeOutage], until: Nanos)
 
 /// `recorded` has each outage of the group with its index in the history.
 pub(super) fn describe(
-    (scenario, fleet): (&Scenario, &Fleet<'_>),
-    (group, recorded): (&[Donor], &[(NodeOutage, usize)]),
+    scenario: &Scenario,
+    fleet: &Fleet<'_>,
+    group: &[Donor],
+    recorded: &[(NodeOutage, usize)],
     down: &[Interval],
 ) -> BacktestRun {
     let history = fleet.history;

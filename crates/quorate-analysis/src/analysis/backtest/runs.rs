@@ -213,8 +213,10 @@ impl<'a> Replayer<'a> {
         let mut engine = self.model.player(self.scenario.run.max_events, &never);
         let down = self.replay(engine.as_mut(), &without_indices(&recorded), run)?;
         Ok(example::describe(
-            (self.scenario, self.fleet),
-            (&self.placement.group(&groups.runs[run]), &recorded),
+            self.scenario,
+            self.fleet,
+            &self.placement.group(&groups.runs[run]),
+            &recorded,
             &down[service],
         ))
     }

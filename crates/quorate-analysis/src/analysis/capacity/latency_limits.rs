@@ -17,7 +17,8 @@ const RESOLUTION: f64 = 1e-3;
 /// Sets the `factor` of each latency objective, in the rows in which all services are up.
 pub fn add_latency_limits(
     analysis: &mut CapacityAnalysis,
-    (design, scenario): (Variant<'_>, &Scenario),
+    design: Variant<'_>,
+    scenario: &Scenario,
     query: &Query,
     stop: &AtomicBool,
 ) -> Result<(), RunError> {

@@ -308,7 +308,7 @@ impl Judge<'_> {
         let deadline = self.designs[design].scenario.recovery_deadline;
         Some(Example {
             design,
-            script: script(LossOrder::AtOnce, (&[], &nodes), false, deadline),
+            script: script(LossOrder::AtOnce, &[], &nodes, false, deadline),
             replication: 0,
             services: Vec::new(),
         })

@@ -196,7 +196,7 @@ impl Query<'_> {
             } else {
                 Vec::new()
             };
-            let text = script(how, (&rounds, nodes), returns, scenario.recovery_deadline);
+            let text = script(how, &rounds, nodes, returns, scenario.recovery_deadline);
             let read = faults::script("loss.toml", &text).map_err(RunError::Scenario)?;
             match self.change.map(|change| change.apply(&read)) {
                 None => scripts.push((nodes, text, read)),
@@ -259,7 +259,8 @@ impl Query<'_> {
 /// back.
 pub fn script(
     how: LossOrder,
-    (rounds, nodes): (&[&str], &[String]),
+    rounds: &[&str],
+    nodes: &[String],
     returns: bool,
     deadline: Nanos,
 ) -> String {
@@ -339,7 +340,8 @@ mod tests {
             for returns in [false, true] {
                 let text = script(
                     how,
-                    (&["patching"], &names(&["a", "b"])),
+                    &["patching"],
+                    &names(&["a", "b"]),
                     returns,
                     Nanos::SECOND,
                 );

@@ -94,7 +94,8 @@ pub fn decide(
         )
     };
     let mut decision = among(
-        (&descriptions, outcomes),
+        &descriptions,
+        outcomes,
         query,
         &paired,
         &complete,
@@ -106,7 +107,7 @@ pub fn decide(
         figures.has_witness = candidate.has_witness;
         figures.group_size.clone_from(&candidate.group_size);
         if figures.is_ranked {
-            figures.add_node_loss(candidate, (outcome, &decision.service), stop);
+            figures.add_node_loss(candidate, outcome, &decision.service, stop);
         }
     }
     let target = decision.featured().and_then(|(index, _)| {
@@ -134,7 +135,8 @@ fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> 
 
 /// Decides from the results. `complete` adds the other figures of each ranked design.
 fn among(
-    (descriptions, outcomes): (&[Option<&Description>], &[RunOutcome]),
+    descriptions: &[Option<&Description>],
+    outcomes: &[RunOutcome],
     query: &Query<'_>,
     paired: &Paired<'_>,
     complete: &dyn Fn(usize, &mut DesignFigures),
@@ -268,7 +270,8 @@ impl DesignFigures {
     fn add_node_loss(
         &mut self,
         candidate: &ComparedDesign<'_>,
-        (outcome, service): (&RunOutcome, &str),
+        outcome: &RunOutcome,
+        service: &str,
         stop: &AtomicBool,
     ) {
         let scenario = candidate.scenario;

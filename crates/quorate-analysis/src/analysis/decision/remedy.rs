@@ -111,7 +111,7 @@ impl Search<'_> {
         };
         if let Some(step) = step {
             let service = self.outcomes[index].own_name(&decision.service);
-            decision.remedy = self.of_main_cause((index, design), service, &step, progress)?;
+            decision.remedy = self.of_main_cause(index, design, service, &step, progress)?;
         }
         decision.lost_writes_remedy = of_losses;
         decision.adds_commit_latency = adds_commit_latency;
@@ -142,7 +142,8 @@ impl Search<'_> {
 
     fn of_main_cause(
         &self,
-        (index, design): (usize, &DesignFigures),
+        index: usize,
+        design: &DesignFigures,
         service: &str,
         step: &Baseline,
         progress: &dyn ProgressObserver,

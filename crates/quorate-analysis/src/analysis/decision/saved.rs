@@ -21,7 +21,8 @@ pub(crate) struct SavedDesign<'a> {
 pub(crate) fn decide_again(
     candidates: &[SavedDesign<'_>],
     outcomes: &[RunOutcome],
-    (query, saved): (&Query<'_>, Option<&Decision>),
+    query: &Query<'_>,
+    saved: Option<&Decision>,
     paired: &Paired<'_>,
 ) -> Option<Decision> {
     let mut outcomes = outcomes.to_vec();
@@ -48,7 +49,8 @@ pub(crate) fn decide_again(
         earlier.failures_tolerated
     };
     let mut decision = among(
-        (&descriptions, &outcomes),
+        &descriptions,
+        &outcomes,
         query,
         paired,
         &complete,

@@ -176,7 +176,8 @@ impl Survey {
     /// `points` gives the values of every point, and its figures if it is finished. Paths with a single
     /// value are left out.
     pub fn new(
-        (paths, values): (&[String], &[Vec<String>]),
+        paths: &[String],
+        values: &[Vec<String>],
         is_size: &dyn Fn(&str) -> bool,
         points: impl Iterator<Item = (Vec<String>, Option<Candidate>)>,
         currency: &str,

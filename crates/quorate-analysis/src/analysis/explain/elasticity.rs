@@ -20,8 +20,10 @@ pub(super) type Paired<'a> = dyn Fn(&Scenario) -> Result<Option<DesignForecast>,
 
 /// The statistically significant elasticities, the strongest first.
 pub(super) fn over_ranges(
-    (scenario, source): (&Scenario, &Variant<'_>),
-    (baseline, central): (&Forecast, &[Sensitivity]),
+    scenario: &Scenario,
+    source: &Variant<'_>,
+    baseline: &Forecast,
+    central: &[Sensitivity],
     paired: &Paired<'_>,
     confidence: f64,
 ) -> Result<Vec<Sensitivity>, RunError> {

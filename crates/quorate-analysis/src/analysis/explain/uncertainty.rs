@@ -141,10 +141,11 @@ impl Query<'_> {
         });
         let baseline = &*explanation.forecast.insert(forecasts);
         let paired = |design: &Scenario| forecaster.paired(design, baseline, progress);
-        let central = (&baseline.forecast, &explanation.sensitivity[..]);
         uncertainty.sensitivity = elasticity::over_ranges(
-            (scenario, &self.variant),
-            central,
+            scenario,
+            &self.variant,
+            &baseline.forecast,
+            &explanation.sensitivity,
             &paired,
             record.confidence,
         )?;

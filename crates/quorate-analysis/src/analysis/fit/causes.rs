@@ -15,7 +15,8 @@ pub(super) fn causes(
     history: &History,
     outages: &[&Outage],
     uptime_s: f64,
-    (rate, mean_s): (f64, f64),
+    rate: f64,
+    mean_s: f64,
 ) -> Vec<CauseFit> {
     let mut totals: Vec<Option<f64>> = vec![None; history.causes.len()];
     for outage in outages {

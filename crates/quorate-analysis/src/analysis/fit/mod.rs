@@ -110,7 +110,7 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
             .collect(),
         fleet_wide: model.fleet_wide.map(|outages| recurring(&outages, 1.0)),
         planned: planned.map(|plan| recurring(&plan.work, plan.together)),
-        causes: causes::causes(history, &outages, uptime_s, (rate.centre, mean_s.centre)),
+        causes: causes::causes(history, &outages, uptime_s, rate.centre, mean_s.centre),
         drift: drifts.described(),
         checks: Checks::default(),
         together: together(frame.nodes, recorded_down, &levels, &model),

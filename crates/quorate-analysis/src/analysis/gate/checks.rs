@@ -26,7 +26,7 @@ pub(super) fn list(
             match baseline.service(&spec.name) {
                 Some(old) => {
                     checks.extend(regressions(design, spec, old));
-                    notes.extend(changes((design, spec), (baseline, old), query));
+                    notes.extend(changes(design, spec, baseline, old, query));
                 }
                 None => notes.push(Diagnostic::note("gate-service-new").service(&spec.name)),
             }
@@ -212,8 +212,10 @@ pub(super) fn adopt_objectives(scenario: &mut Scenario, design: &Scenario) {
 
 /// Warnings about changes to what is measured or required, which could hide a regression.
 fn changes(
-    (design, new): (&Scenario, &ServiceSpec),
-    (baseline, old): (&Scenario, &ServiceSpec),
+    design: &Scenario,
+    new: &ServiceSpec,
+    baseline: &Scenario,
+    old: &ServiceSpec,
     query: &Query<'_>,
 ) -> Vec<Diagnostic> {
     let name = &new.name;

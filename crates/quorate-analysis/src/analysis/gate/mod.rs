@@ -313,7 +313,7 @@ impl<'a> Search<'a> {
             return Ok((!is_judged && !self.by_solved_cases(check)?).then_some(estimates));
         }
         for (side, slot) in estimates.iter_mut().enumerate().take(check.sides()) {
-            let solved = self.records.solve((side, None), check, states)?;
+            let solved = self.records.solve(side, None, check, states)?;
             *slot = solved.map(|share| (share, GateMethod::Solve));
         }
         let solved = Vec::from_iter(estimates.iter().flatten().map(|(share, _)| *share));

@@ -108,7 +108,8 @@ impl Records<'_> {
     /// The exact bad share, in a plausible case or at the central values, if the chain is small.
     pub fn solve(
         &self,
-        (side, case): (usize, Option<usize>),
+        side: usize,
+        case: Option<usize>,
         check: &GateCheck,
         states: usize,
     ) -> Result<Option<Estimate>, RunError> {
@@ -137,7 +138,7 @@ impl Records<'_> {
     ) -> Result<bool, RunError> {
         for (side, series) in sides.iter_mut().enumerate() {
             let solved = parallel::try_map(&Vec::from_iter(cases.clone()), |case| {
-                match self.solve((side, Some(*case)), check, cases::CASE_STATES) {
+                match self.solve(side, Some(*case), check, cases::CASE_STATES) {
                     Ok(Some(share)) => Ok(share.estimate),
                     // The other cases are then of no use.
                     other => Err(other.err()),

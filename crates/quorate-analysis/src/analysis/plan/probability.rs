@@ -42,7 +42,8 @@ impl Requirement<'_> {
     pub(super) fn judge(
         &self,
         targets: &Targets,
-        (scenario, run): (&Scenario, &RunOutcome),
+        scenario: &Scenario,
+        run: &RunOutcome,
         change: Option<(&Simulated, Estimate)>,
         progress: &dyn ProgressObserver,
     ) -> Result<Judgement, RunError> {

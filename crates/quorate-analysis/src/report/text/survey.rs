@@ -51,7 +51,7 @@ pub(crate) fn input_name(survey: &Survey, input: &Input, language: Language) -> 
     } else {
         ""
     };
-    settings::with_unit(&input.path, (currency, unit), language)
+    settings::with_unit(&input.path, currency, unit, language)
 }
 
 /// A coordinate to two digits, without that unit.

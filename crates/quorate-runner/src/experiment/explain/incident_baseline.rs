@@ -51,7 +51,9 @@ impl<'a> IncidentBaseline<'a> {
         part: &ServiceModel<W>,
     ) -> Result<Downtimes, RunError> {
         let mut sampler: IncidentSampler<'_, W> = incidents::sampler(
-            (&part.scenario, &part.model, &part.sources),
+            &part.scenario,
+            &part.model,
+            &part.sources,
             self.config,
             false,
         )

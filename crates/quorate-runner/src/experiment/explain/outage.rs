@@ -126,7 +126,8 @@ fn reconstruct<const W: usize>(
         outage_timeline::record(event_loop, replication, from, until).map_err(failed)?;
     let (from_s, until_s) = (from.seconds(), until.seconds());
     let timeline = Timeline::of_recording(
-        (model, scenario),
+        model,
+        scenario,
         None,
         replication.number,
         recording,

@@ -92,7 +92,7 @@ pub fn find(
         // The whole model, as in a replay.
         let model: Model<W> = build::model(&with_working_failovers(scenario), files)?;
         reasons::add(&mut findings, &model, scenario, progress);
-        let warnings = slow::warnings((scenario, &model), &findings, progress.stop());
+        let warnings = slow::warnings(scenario, &model, &findings, progress.stop());
         findings.diagnostics.extend(warnings.unwrap_or_else(failover::not_examined));
         Ok(findings)
     })
@@ -292,9 +292,9 @@ impl<'a, const W: usize> Search<'a, W> {
         let mut windows = Vec::new();
         for Group { services, model } in &self.groups {
             let (seed, stop) = (self.query.limits.seed, self.progress.stop());
-            let part = (model, &services[..]);
             windows.extend(windows::windows(
-                part,
+                model,
+                services,
                 self.scenario,
                 &survivability,
                 seed,

@@ -19,7 +19,8 @@ const MAX_TRIALS: usize = 100;
 
 /// A warning about the smallest such loss of each service.
 pub(super) fn warnings<const W: usize>(
-    (scenario, model): (&Scenario, &Model<W>),
+    scenario: &Scenario,
+    model: &Model<W>,
     findings: &Findings,
     stop: &AtomicBool,
 ) -> Result<Vec<Diagnostic>, RunError> {
@@ -42,7 +43,8 @@ pub(super) fn warnings<const W: usize>(
         let losses = Vec::from_iter(losses.map(|row| row.lost.iter().filter_map(node).collect()));
         warnings.extend(node_loss::first_late(
             &mut injector,
-            (scenario, index),
+            scenario,
+            index,
             &losses,
         )?);
     }
@@ -63,7 +65,8 @@ pub(super) fn warnings<const W: usize>(
             .filter(|(_, service)| warned.insert(*service))
         {
             warnings.push(node_loss::fatal_after_rounds_warning(
-                (scenario, service),
+                scenario,
+                service,
                 &same_size[loss],
             ));
         }

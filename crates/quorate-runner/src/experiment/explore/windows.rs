@@ -21,7 +21,8 @@ const REPLICATIONS: u64 = 4;
 /// The windows of the given services, for the pairs in `rows` that stop them only when lost at
 /// once.
 pub fn windows<const W: usize>(
-    (model, services): (&Model<W>, &[usize]),
+    model: &Model<W>,
+    services: &[usize],
     scenario: &Scenario,
     rows: &[Survival],
     seed: u64,
@@ -47,7 +48,7 @@ pub fn windows<const W: usize>(
         pairs.extend(at_once.take(MAX_PAIRS).map(|row| (*service, row)));
     }
     let windows: Vec<Option<Window>> = parallel::try_map(&pairs, |(service, row)| {
-        let result = window_of(model, *service, scenario, row, rows, (seed, stop));
+        let result = window_of(model, *service, scenario, row, rows, seed, stop);
         // After an interruption the range would be too narrow.
         result.map(|window| window.filter(|_| !stop.load(Ordering::Relaxed)))
     })?;
@@ -60,7 +61,8 @@ fn window_of<const W: usize>(
     scenario: &Scenario,
     row: &Survival,
     rows: &[Survival],
-    (seed, stop): (u64, &AtomicBool),
+    seed: u64,
+    stop: &AtomicBool,
 ) -> Result<Option<Window>, RunError> {
     let number = |name: &String| scenario.nodes.iter().position(|node| node.name == *name);
     let nodes: Vec<Node> = row

@@ -106,7 +106,8 @@ pub(crate) fn timeline_of<const W: usize>(
     let recording = replay::record(model, plan, seed, replication, max_events)?;
     let span = (0.0, plan.until().seconds());
     Ok(Timeline::of_recording(
-        (model, scenario),
+        model,
+        scenario,
         Some(plan),
         replication,
         recording,

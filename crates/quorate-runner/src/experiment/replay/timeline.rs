@@ -139,7 +139,8 @@ impl Timeline {
 
     /// Builds a timeline with its incidents and losses, of a script or else of a random simulation.
     pub(crate) fn of_recording<const W: usize>(
-        (model, scenario): (&Model<W>, &Scenario),
+        model: &Model<W>,
+        scenario: &Scenario,
         plan: Option<&Plan<W>>,
         replication: u64,
         mut recording: Recording<W>,

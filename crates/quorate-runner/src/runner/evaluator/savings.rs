@@ -51,8 +51,10 @@ impl<'a> Savings<'a> {
     /// If `adaptive`, services other than the `ranked` one get only a pilot run.
     pub fn new(
         (baseline, files): Design<'a>,
-        (record, ranked): (&'a RunOutcome, &str),
-        (config, adaptive): (&'a RunConfig, bool),
+        record: &'a RunOutcome,
+        ranked: &str,
+        config: &'a RunConfig,
+        adaptive: bool,
         progress: &dyn ProgressObserver,
     ) -> Result<Savings<'a>, RunError> {
         let mut pilot = *config;

@@ -104,7 +104,8 @@ impl std::fmt::Debug for Response {
 
 impl Response {
     pub fn fit(
-        (points, series): (&[Point], &Series),
+        points: &[Point],
+        series: &Series,
         is_exact: bool,
         cases: Arc<Cases>,
         repeat: &Repeat<'_>,

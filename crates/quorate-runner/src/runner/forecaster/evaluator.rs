@@ -151,34 +151,35 @@ impl PointEvaluator<'_> {
     pub fn evaluate(
         &self,
         scores: &[f64],
-        (number, weight): (usize, f64),
+        number: usize,
+        weight: f64,
         work: &Work,
     ) -> Result<Evaluation, RunError> {
         let scenario = at_scores(self.scenario, self.files, scores)?;
-        let (part, first) = (
-            self.part(&scenario),
-            FIRST_REPLICATION + number as u64 * MAX_ROUNDS,
-        );
-        with_width!(&part, W => self.evaluate_part::<W>(&part, (first, weight), work))
+        let part = self.part(&scenario);
+        let first = FIRST_REPLICATION + number as u64 * MAX_ROUNDS;
+        with_width!(&part, W => self.evaluate_part::<W>(&part, first, weight, work))
     }
 
     fn evaluate_part<const W: usize>(
         &self,
         part: &Scenario,
-        point: (u64, f64),
+        first: u64,
+        weight: f64,
         work: &Work,
     ) -> Result<Evaluation, RunError> {
         let (model, sources) = incidents::model::<W>(part, self.files)?;
         let solved = matches!(work.method, Method::Solve).then(|| self.solve(part));
         let totals = match solved.flatten() {
             Some(solved) => solved,
-            None => self.sample((part, &model, &sources), point, work)?,
+            None => self.sample((part, &model, &sources), first, weight, work)?,
         };
         let shares = |name: &String| {
             let service = index_of(name, part);
             ServiceShares::of(
                 &totals,
-                (service, incidents::demand_of(&model, service)),
+                service,
+                incidents::demand_of(&model, service),
                 sources.list(),
                 self.config.horizon.seconds(),
             )
@@ -226,12 +227,13 @@ impl PointEvaluator<'_> {
     fn sample<const W: usize>(
         &self,
         design: Built<'_, W>,
-        (first, weight): (u64, f64),
+        first: u64,
+        weight: f64,
         work: &Work,
     ) -> Result<IncidentTotals, RunError> {
         // Plain simulation also reports an error of the model if it meets it too.
         if !self.has_common_long_outages(design, first, work)
-            && let Ok(Some(totals)) = self.incidents(design, (first, weight), work)
+            && let Ok(Some(totals)) = self.incidents(design, first, weight, work)
         {
             return Ok(totals);
         }
@@ -288,7 +290,8 @@ impl PointEvaluator<'_> {
     fn incidents<const W: usize>(
         &self,
         (part, model, sources): Built<'_, W>,
-        (first, weight): (u64, f64),
+        first: u64,
+        weight: f64,
         work: &Work,
     ) -> Result<Option<IncidentTotals>, SimulationError> {
         let Method::Incidents {
@@ -302,7 +305,7 @@ impl PointEvaluator<'_> {
         // Other random numbers than those of the plain simulation that may take its place.
         let first = !first;
         let config = self.config.limited_to(work.max_events);
-        let mut sampler = incidents::sampler((part, model, sources), &config, true)
+        let mut sampler = incidents::sampler(part, model, sources, &config, true)
             .measuring(incidents::mask(part, &self.services))
             .cancellable(self.observer.stop());
         if !sampler.begin(first - rounds * u64::from(*has_trial))? {
@@ -334,8 +337,11 @@ impl PointEvaluator<'_> {
                 .any(|totals| totals.stratum != Stratum::UNDIVIDED);
         let mut all = with_width!(&part, W => {
             let (model, sources) = incidents::model::<W>(&part, self.files)?;
-            let design = (&part, &model, &Names::new(&model, &part, &sources));
-            Vec::from_iter(self.services.iter().map(|name| Breakdown::of(runs, index_of(name, &part), design)))
+            let names = Names::new(&model, &part, &sources);
+            let breakdown = |name: &String| {
+                Breakdown::of(runs, index_of(name, &part), &part, &model, &names)
+            };
+            Vec::from_iter(self.services.iter().map(breakdown))
         });
         for (name, breakdown) in self.services.iter().zip(&mut all) {
             main_cause::describe(

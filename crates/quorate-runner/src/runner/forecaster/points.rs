@@ -45,7 +45,8 @@ pub(super) struct ServiceShares {
 impl ServiceShares {
     pub fn of(
         totals: &IncidentTotals,
-        (service, demand): (usize, Option<usize>),
+        service: usize,
+        demand: Option<usize>,
         sources: &[Source],
         horizon_s: f64,
     ) -> ServiceShares {
@@ -134,7 +135,8 @@ pub(in crate::runner) struct Series {
 impl Series {
     pub(super) fn of(
         points: &[Point],
-        (service, measure): (usize, Measure),
+        service: usize,
+        measure: Measure,
         sigmas: Vec<f64>,
     ) -> Series {
         // With two engines, each cause would seem to vanish where the other one takes over.

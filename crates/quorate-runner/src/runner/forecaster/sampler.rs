@@ -151,11 +151,8 @@ impl<'a> Sampler<'a> {
             max_events: u64::MAX,
             rounds: 1,
         };
-        let probe = evaluator.evaluate(
-            &vec![0.0; dimensions.len()],
-            (FIRST_PILOT - 1, 1.0),
-            &minimal,
-        )?;
+        let probe =
+            evaluator.evaluate(&vec![0.0; dimensions.len()], FIRST_PILOT - 1, 1.0, &minimal)?;
         let effort = Effort::new(
             evaluator.scenario,
             evaluator.config.replications,
@@ -206,13 +203,14 @@ impl<'a> Sampler<'a> {
         Some(1.0 - demand.clients.latency?.share)
     }
 
-    pub fn series(&self, points: &[Point], (service, measure): (usize, Measure)) -> Series {
+    pub fn series(&self, points: &[Point], service: usize, measure: Measure) -> Series {
         let scenario = self.evaluator.scenario;
         let reads_load = measure != Measure::Downtime || scenario.load_feeds_back();
         let sigma = |range: &Range| range.sigma() * f64::from(reads_load || !range.is_of_load);
         Series::of(
             points,
-            (service, measure),
+            service,
+            measure,
             scenario.ranges().iter().map(sigma).collect(),
         )
     }
@@ -221,7 +219,7 @@ impl<'a> Sampler<'a> {
         let of_service = |service| {
             self.measures(service)
                 .into_iter()
-                .map(move |measure| self.series(points, (service, measure)))
+                .map(move |measure| self.series(points, service, measure))
         };
         (0..self.evaluator.services.len())
             .flat_map(of_service)
@@ -269,7 +267,7 @@ impl<'a> Sampler<'a> {
     fn resolves_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
         let (mut differences, mut others) = (Moments::new(), Moments::new());
         for (value, other) in sample
-            .weighted(&self.series(&sample.points, (0, measure)))
+            .weighted(&self.series(&sample.points, 0, measure))
             .into_iter()
             .zip(&baseline.values)
         {
@@ -293,7 +291,7 @@ impl<'a> Sampler<'a> {
     pub fn repeat(&self, point: &Point, repetition: usize, plan: &Plan) -> Option<Evaluation> {
         let number = (repetition + 1) * FIRST_REPEAT + point.number;
         self.evaluator
-            .evaluate(&point.scores, (number, point.weight), &plan.work)
+            .evaluate(&point.scores, number, point.weight, &plan.work)
             .ok()
     }
 
@@ -399,9 +397,7 @@ impl<'a> Sampler<'a> {
         parallel::try_count(numbers.len(), &|index| {
             let number = numbers.start + index;
             let (scores, weight) = plan.draw(config.seed, number, self.dimensions);
-            let result = self
-                .evaluator
-                .evaluate(&scores, (number, weight), &plan.work);
+            let result = self.evaluator.evaluate(&scores, number, weight, &plan.work);
             self.check_interrupted()?;
             let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
             observer.progress(done.min(total), total);

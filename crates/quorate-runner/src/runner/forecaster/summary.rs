@@ -110,7 +110,7 @@ impl Summary<'_> {
         let Summary {
             sampler, sample, ..
         } = self;
-        let series = sampler.series(&sample.points, (service, measure));
+        let series = sampler.series(&sample.points, service, measure);
         let baseline = self
             .baseline
             .and_then(|(downtime, requests)| match measure {
@@ -125,7 +125,8 @@ impl Summary<'_> {
             Some(evaluation.services[service].total(measure))
         };
         let response = Response::fit(
-            (&sample.points, &series),
+            &sample.points,
+            &series,
             sample.is_solved(),
             self.cases.clone(),
             &repeat,

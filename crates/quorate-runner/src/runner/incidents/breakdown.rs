@@ -37,7 +37,9 @@ impl Breakdown {
     pub(crate) fn of<const W: usize>(
         runs: Replications<'_>,
         service: usize,
-        (scenario, model, names): (&Scenario, &Model<W>, &Names),
+        scenario: &Scenario,
+        model: &Model<W>,
+        names: &Names,
     ) -> Breakdown {
         let sum = runs.sum(service);
         let systems = data_loss::systems_of(model, service);
@@ -52,7 +54,7 @@ impl Breakdown {
                 &|totals| totals.services[service].outages,
                 runs.largest(|totals| totals.outages[service]),
             )),
-            risks: risks::table(runs, service, (scenario, names)),
+            risks: risks::table(runs, service, scenario, names),
             lost_writes: (!systems.is_empty()).then(|| runs.lost_writes(&systems)),
             data_loss: systems
                 .iter()

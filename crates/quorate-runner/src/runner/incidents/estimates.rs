@@ -49,7 +49,9 @@ pub struct Means {
 
 impl Estimates {
     pub(super) fn of<const W: usize>(
-        (scenario, model, sources): (&Scenario, &Model<W>, &Sources<W>),
+        scenario: &Scenario,
+        model: &Model<W>,
+        sources: &Sources<W>,
         config: &RunConfig,
         plan: Arc<Plan>,
         all: &[IncidentTotals],
@@ -72,7 +74,8 @@ impl Estimates {
             };
             let sample = Sample::of(
                 runs,
-                (service, super::demand_of(model, service)),
+                service,
+                super::demand_of(model, service),
                 share(|sums| sums.down_s),
                 plan.clone(),
             );
@@ -93,7 +96,7 @@ impl Estimates {
                         largest,
                     ),
                 },
-                breakdown: Breakdown::of(runs, service, (scenario, model, &names)),
+                breakdown: Breakdown::of(runs, service, scenario, model, &names),
                 nodes_down: nodes_down(&runs.sum(service).lost_s),
                 sample: Arc::new(sample),
             }

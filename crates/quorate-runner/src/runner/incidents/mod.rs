@@ -129,9 +129,8 @@ impl Incidents<'_> {
         let (model, sources) = model::<W>(self.scenario, self.files)?;
         let (config, stop) = (self.config, self.observer.stop());
         let traces = self.scenario.traces_causes;
-        let design = (self.scenario, &model, &sources);
         let pool = Pool::new(|| {
-            sampler(design, config, traces)
+            sampler(self.scenario, &model, &sources, config, traces)
                 .measuring(measured)
                 .cancellable(stop)
         });
@@ -175,8 +174,14 @@ impl Incidents<'_> {
                 return Ok(Err(reason));
             }
         }
-        let design = (self.scenario, &model, &*sources);
-        Ok(Ok(Estimates::of(design, config, plan, &all)))
+        Ok(Ok(Estimates::of(
+            self.scenario,
+            &model,
+            &sources,
+            config,
+            plan,
+            &all,
+        )))
     }
 
     fn pilot_size(&self) -> (u64, Allocation) {
@@ -205,7 +210,7 @@ impl Incidents<'_> {
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
-            let mut sampler = sampler((self.scenario, &model, &sources), self.config, true)
+            let mut sampler = sampler(self.scenario, &model, &sources, self.config, true)
                 .cancellable(self.observer.stop());
             checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
         })
@@ -224,7 +229,9 @@ pub(crate) fn model<const W: usize>(
 }
 
 pub(crate) fn sampler<'m, const W: usize>(
-    (scenario, model, sources): (&Scenario, &'m Model<W>, &Arc<Sources<W>>),
+    scenario: &Scenario,
+    model: &'m Model<W>,
+    sources: &Arc<Sources<W>>,
     config: &RunConfig,
     traces: bool,
 ) -> IncidentSampler<'m, W> {

@@ -95,7 +95,8 @@ fn sums_by_stratum<'a>(runs: &'a Replications<'_>, service: usize) -> BTreeMap<&
 /// its incidents, so those that deviate are taken from it.
 fn assign_rows<'a>(
     strata: &BTreeMap<&'a Stratum, Sums>,
-    design: (&Scenario, &Names),
+    scenario: &Scenario,
+    names: &Names,
 ) -> (BTreeMap<Row, f64>, BTreeMap<&'a Stratum, Row>) {
     let (mut rows, mut row_of) = (BTreeMap::<Row, f64>::new(), BTreeMap::new());
     for (stratum, sums) in strata {
@@ -107,11 +108,11 @@ fn assign_rows<'a>(
             .iter()
             .filter(|(key, _)| key.initiator == usual.initiator && key.course != Course::Usual);
         let deviated: f64 = deviated.map(|(_, sums)| sums.incidents).sum();
-        let (parent, of_parent) = (row(&usual, design), strata[&usual]);
+        let (parent, of_parent) = (row(&usual, scenario, names), strata[&usual]);
         let usual_incidents = (of_parent.incidents - deviated).max(f64::MIN_POSITIVE);
         let is_costly = sums.down_s > COSTLY * of_parent.down_s * sums.incidents / usual_incidents;
         let target = if is_costly {
-            row(stratum, design)
+            row(stratum, scenario, names)
         } else {
             parent.clone()
         };
@@ -128,9 +129,10 @@ fn assign_rows<'a>(
 pub(super) fn table(
     runs: Replications<'_>,
     service: usize,
-    (scenario, names): (&Scenario, &Names),
+    scenario: &Scenario,
+    names: &Names,
 ) -> Vec<Risk> {
-    let (rows, row_of) = assign_rows(&sums_by_stratum(&runs, service), (scenario, names));
+    let (rows, row_of) = assign_rows(&sums_by_stratum(&runs, service), scenario, names);
     let years = runs.all.len() as f64 * runs.config.horizon.years();
     let risk = |(row, incidents): (Row, f64)| {
         let is_in_row = |totals: &StratumTotals| row_of[&totals.stratum] == row;
@@ -166,7 +168,7 @@ pub(super) fn table(
 
 /// An unlikely branch of the environment is a risk of its own. One inside a protocol is part of
 /// the fault that it reacts to.
-fn row(stratum: &Stratum, (scenario, names): (&Scenario, &Names)) -> Row {
+fn row(stratum: &Stratum, scenario: &Scenario, names: &Names) -> Row {
     if *stratum == Stratum::UNDIVIDED {
         return (("seldom_healthy", String::new()), false);
     }

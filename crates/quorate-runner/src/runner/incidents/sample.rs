@@ -31,7 +31,8 @@ pub struct Sample {
 impl Sample {
     pub(super) fn of(
         runs: Replications<'_>,
-        (service, demand): (usize, Option<usize>),
+        service: usize,
+        demand: Option<usize>,
         mean: Estimate,
         plan: Arc<Plan>,
     ) -> Sample {

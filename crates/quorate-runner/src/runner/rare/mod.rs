@@ -33,14 +33,15 @@ pub fn run(
     method: Method,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
-    run_within(scenario, files, (config, None), method, observer)
+    run_within(scenario, files, config, None, method, observer)
 }
 
-/// Like [`run`], but refuses splitting beyond the budget of events in `work`, clones included.
+/// Like [`run`], but refuses splitting beyond a `budget` of events, clones included.
 pub(super) fn run_within(
     scenario: &Scenario,
     files: &dyn Files,
-    work: (&RunConfig, Option<u64>),
+    config: &RunConfig,
+    budget: Option<u64>,
     method: Method,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
@@ -58,15 +59,15 @@ pub(super) fn run_within(
              write failure = {{ dist = \"exponential\", mean = ... }}, or use the engine `simulate`"
         )));
     }
-    let outcome =
-        with_width!(scenario, W => run_with_width::<W>(scenario, files, work, method, observer));
+    let outcome = with_width!(scenario, W => run_with_width::<W>(scenario, files, config, budget, method, observer));
     Ok(super::requests::withdrawn(outcome?, scenario))
 }
 
 fn run_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
-    (config, budget): (&RunConfig, Option<u64>),
+    config: &RunConfig,
+    budget: Option<u64>,
     method: Method,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
@@ -78,7 +79,7 @@ fn run_with_width<const W: usize>(
         )));
     }
     match method {
-        Method::Splitting => splitting::run::<W>(scenario, files, (config, budget), observer),
+        Method::Splitting => splitting::run::<W>(scenario, files, config, budget, observer),
         Method::Biasing => biasing::run::<W>(scenario, files, config, observer),
     }
 }
@@ -109,7 +110,8 @@ mod tests {
             run_within(
                 &scenario,
                 &NoFiles,
-                (&config, budget),
+                &config,
+                budget,
                 Method::Splitting,
                 &NoProgress::default(),
             )

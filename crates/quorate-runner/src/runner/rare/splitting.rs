@@ -76,7 +76,8 @@ struct Runner<'a, const W: usize> {
 pub fn run<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
-    (config, budget): (&RunConfig, Option<u64>),
+    config: &RunConfig,
+    budget: Option<u64>,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
     let runner = Runner::<W>::new(scenario, files, config, observer)?;
@@ -93,7 +94,8 @@ pub fn run<const W: usize>(
             with_tallies,
             target,
             events_each,
-            (before, count * target),
+            before,
+            count * target,
         )?;
         let interrupted = pass.interrupted;
         if interrupted && pass.rows.is_empty() {
@@ -192,7 +194,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         with_tallies: bool,
         target: u64,
         events_each: Option<u64>,
-        (before, total): (u64, u64),
+        before: u64,
+        total: u64,
     ) -> Result<Pass, RunError> {
         let model = self.model(group.needed)?;
         let levels = self.untuned(group, &model);
@@ -214,7 +217,7 @@ impl<'a, const W: usize> Runner<'a, W> {
             None => target,
         };
         loop {
-            self.simulate_until(&model, &levels, check_at, (before, total), &mut pass)?;
+            self.simulate_until(&model, &levels, check_at, before, total, &mut pass)?;
             let done = pass.rows.len() as u64;
             let worst = self.worst_relative_error(&pass);
             let wanted = self.config.relative_error.unwrap_or(f64::INFINITY);
@@ -303,7 +306,8 @@ impl<'a, const W: usize> Runner<'a, W> {
         model: &Model<W>,
         levels: &Levels,
         until: u64,
-        (before, total): (u64, u64),
+        before: u64,
+        total: u64,
         pass: &mut Pass,
     ) -> Result<(), RunError> {
         let length = CHUNK * 4 * parallel::current_num_threads() as u64;
@@ -379,7 +383,7 @@ impl<'a, const W: usize> Runner<'a, W> {
                 .expect("every service has a pass");
             let causes = self.whole.services()[index].blame.causes();
             let (_, sum) = &pass.services[at];
-            let service = sum.outcome(spec, (causes, &names), maintained, &scale);
+            let service = sum.outcome(spec, causes, &names, maintained, &scale);
             outcome.services.push((spec.name.clone(), service));
             let totals: Vec<f64> = pass.rows.iter().map(|row| row[at].0).collect();
             outcome.diagnose(concentration(&totals).map(|warning| warning.service(&spec.name)));

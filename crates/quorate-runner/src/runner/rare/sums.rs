@@ -118,7 +118,8 @@ impl ServiceSum {
     pub fn outcome(
         &self,
         spec: &ServiceSpec,
-        (causes, names): (&[String], &Names),
+        causes: &[String],
+        names: &Names,
         maintained: bool,
         scale: &Scale,
     ) -> ServiceOutcome {

@@ -40,7 +40,8 @@ impl<const W: usize> Solver<'_, W> {
 
     pub(super) fn service(
         &self,
-        (index, spec): (usize, &ServiceSpec),
+        index: usize,
+        spec: &ServiceSpec,
         answer: &ServiceAnswer,
         solution: &Solution,
         causes: &[String],

@@ -295,7 +295,7 @@ impl<'a> Search<'a> {
                     let is_reported = (case.kind, harm.0) == (FaultKind::Crash, HarmKind::Outage);
                     if all.insert(harm.clone(), seconds).is_none() && !is_reported {
                         let shape = Shape::Single { class: case.class };
-                        self.report(replayer, (shape, harm), (&trial, replication), seconds)?;
+                        self.report(replayer, (shape, harm), &trial, replication, seconds)?;
                     }
                 }
             }
@@ -374,7 +374,7 @@ impl<'a> Search<'a> {
                     let is_expected = at == settled && harm.0 == HarmKind::Outage;
                     if seen.insert(harm.clone(), seconds).is_none() && !is_expected {
                         let shape = Shape::Pair(first.case.kind, second.case.kind);
-                        self.report(replayer, (shape, harm), (&trial, 0), seconds)?;
+                        self.report(replayer, (shape, harm), &trial, 0, seconds)?;
                     }
                 }
             }
@@ -387,7 +387,8 @@ impl<'a> Search<'a> {
         &mut self,
         replayer: &dyn Replayer,
         harm: &Harm,
-        (trial, replication): (&Trial, u64),
+        trial: &Trial,
+        replication: u64,
     ) -> Option<(Trial, f64)> {
         let removable = (0..trial.steps.len()).filter(|_| trial.steps.len() > 1);
         removable.rev().find_map(|index| {
@@ -403,15 +404,16 @@ impl<'a> Search<'a> {
         &mut self,
         replayer: &dyn Replayer,
         key: (Shape, Harm),
-        (trial, replication): (&Trial, u64),
+        trial: &Trial,
+        replication: u64,
         seconds: f64,
     ) -> Option<()> {
         if let Some(index) = self.reported.get(&key) {
             self.result.findings[*index].similar += 1;
             return Some(());
         }
-        if let Some((shorter, seconds)) = self.shorter(replayer, &key.1, (trial, replication)) {
-            return self.report(replayer, key, (&shorter, replication), seconds);
+        if let Some((shorter, seconds)) = self.shorter(replayer, &key.1, trial, replication) {
+            return self.report(replayer, key, &shorter, replication, seconds);
         }
         let ((harm, subject), faults) = (key.1.clone(), words::faults(trial));
         let is_same =

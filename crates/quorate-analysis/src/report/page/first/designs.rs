@@ -119,7 +119,7 @@ impl<'a> Designs<'a> {
         let candidates = Vec::from_iter(self.all.iter().enumerate().map(candidate));
         let paired =
             |a, b, service: &str, by_requests| self.difference([a, b], service, by_requests);
-        decision::decide_again(&candidates, &self.outcomes, (&query, saved), &paired)
+        decision::decide_again(&candidates, &self.outcomes, &query, saved, &paired)
     }
 
     /// All designs: the recommended one, then the others by their downtime, and static models last.

@@ -112,7 +112,8 @@ impl View<'_> {
     /// Panels of the measure against `x`.
     fn panels_against(
         &self,
-        (name, unit): (&str, Unit),
+        name: &str,
+        unit: Unit,
         x: &dyn Fn(&Sample) -> f64,
         panels: Option<usize>,
         joined: bool,
@@ -161,7 +162,8 @@ impl View<'_> {
         let at = |sample: &Sample| amounts[all.level(sample, Some(x))];
         let name = settings::with_unit(
             all.path(x),
-            ("", axis::unit_of(&all.values[x][0])),
+            "",
+            axis::unit_of(&all.values[x][0]),
             all.language,
         );
         let options = PanelOptions {
@@ -169,7 +171,7 @@ impl View<'_> {
             ..PanelOptions::default()
         };
         Some(
-            self.panels_against((&name, unit), &at, panels, !all.study.is_sampled)?
+            self.panels_against(&name, unit, &at, panels, !all.study.is_sampled)?
                 .chart_with(&options),
         )
     }
@@ -182,7 +184,8 @@ impl View<'_> {
             text!("figure-cost-in", language, unit)
         };
         let mut panels = self.panels_against(
-            (&name, Unit::Number),
+            &name,
+            Unit::Number,
             &|sample| costs[sample.point()],
             None,
             false,
