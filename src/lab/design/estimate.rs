@@ -116,7 +116,7 @@ fn leading_cause(result: &ServiceOutcome, stage: Stage, language: &Language) -> 
 }
 
 fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed> {
-    let mut outcome = evaluator::glance((design.scenario(), design.files()), progress)?;
+    let mut outcome = evaluator::first_estimate((design.scenario(), design.files()), progress)?;
     // Advice to simulate more is of no use: the refined estimate follows.
     outcome.diagnostics = design.diagnostics().to_vec();
     Ok(outcome)

@@ -4,7 +4,7 @@
 
 mod allowance;
 pub mod cases;
-mod glance;
+mod first_estimate;
 mod large;
 pub mod savings;
 mod sequential;
@@ -12,7 +12,7 @@ pub mod variants;
 
 pub use super::forecaster::Design;
 pub use allowance::Allowance;
-pub use glance::glance;
+pub use first_estimate::first_estimate;
 
 use super::forecaster::{Baseline, Forecaster, ServiceForecast};
 use super::part::Read;

@@ -8,14 +8,14 @@ use crate::runner::select::{mostly_up, takes_incidents};
 use crate::runner::{self, ProgressObserver, RunConfig, RunError, RunOutcome};
 use crate::scenario::{Files, Scenario};
 
-/// The work of a [`glance`]. It is counted in events, so the result is the same on every machine.
-const GLANCE_EVENTS: u64 = 25_000;
+/// The work of a [`first_estimate`]. It is counted in events, so the result is the same on every machine.
+const EVENT_BUDGET: u64 = 25_000;
 /// The simulation runs that measure the events per run. Fewer give no confidence interval.
 const PILOT_RUNS: u64 = 2;
 
 /// A first estimate of the downtime at the central values: a few incidents, or a plain simulation with
 /// fewer runs. Their length is kept, because downtime can depend on it.
-pub fn glance(
+pub fn first_estimate(
     (scenario, files): Design<'_>,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
@@ -27,7 +27,7 @@ pub fn glance(
     }
     let simulate = |runs: u64| runner::run(&scenario, files, &config(runs), observer);
     let pilot = simulate(PILOT_RUNS)?;
-    let runs = PILOT_RUNS * GLANCE_EVENTS.saturating_sub(pilot.events) / pilot.events.max(1);
+    let runs = PILOT_RUNS * EVENT_BUDGET.saturating_sub(pilot.events) / pilot.events.max(1);
     if runs > PILOT_RUNS {
         simulate(runs)
     } else {
