@@ -75,12 +75,7 @@ impl MeasuredOptions {
         })
     }
 
-    /// The probes of a log, their threshold in seconds, and the time that aligns them.
-    fn read(
-        &self,
-        log: &OutageRecord,
-        timeout_s: f64,
-    ) -> Result<(ProbeLog, f64, Option<Anchor>), Diagnostic> {
+    fn read(&self, log: &OutageRecord, timeout_s: f64) -> Result<Measurement, Diagnostic> {
         let ((name, bytes), reading) = (log.content(), self.reading()?);
         let log = files::probes(name, bytes, &reading, timeout_s)?;
         let threshold_s = analysis::threshold_s(&log, self.min_outage.map(Nanos::seconds))?;
@@ -90,8 +85,21 @@ impl MeasuredOptions {
             (_, Some(text)) => Some(Anchor::FirstFault(time("first_fault", text)?)),
             _ => None,
         };
-        Ok((log, threshold_s, anchor))
+        Ok(Measurement {
+            probes: log,
+            threshold_s,
+            anchor,
+        })
     }
+}
+
+/// A client's log, as read with the [`MeasuredOptions`].
+struct Measurement {
+    probes: ProbeLog,
+    /// The shortest gap that counts as an outage.
+    threshold_s: f64,
+    /// The time that aligns the log with the script.
+    anchor: Option<Anchor>,
 }
 
 /// Replays a `script` many times, and compares the outages of one service with those in the `log`
@@ -113,7 +121,11 @@ pub fn replay_measured(
         .or(main)
         .ok_or_else(|| needs_one_service(design))?;
     let timeout_s = path::timeout_of(design.scenario(), service)?.seconds();
-    let (probes, threshold_s, anchor) = options.read(log, timeout_s).map_err(Error::invalid)?;
+    let Measurement {
+        probes,
+        threshold_s,
+        anchor,
+    } = options.read(log, timeout_s).map_err(Error::invalid)?;
     let replaying = ReplayOptions {
         replications: options.replications.unwrap_or(REPLICATIONS),
         seed: options.seed,
