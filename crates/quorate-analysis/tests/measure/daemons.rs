@@ -112,7 +112,7 @@ fn quantile(values: impl IntoIterator<Item = f64>, share: f64) -> f64 {
 }
 
 fn share<T>(all: &[T], test: impl Fn(&T) -> bool) -> f64 {
-    all.iter().filter(|one| test(one)).count() as f64 / all.len() as f64
+    all.iter().filter(|item| test(item)).count() as f64 / all.len() as f64
 }
 
 fn longest_gap(run: &Timeline<'_>, until: f64) -> f64 {
@@ -163,9 +163,10 @@ impl Table {
             replayed.entry(&trial.copying).or_insert_with(outcome);
         }
         let each = || trials.iter().map(|trial| &replayed[&trial.copying]);
-        let mean = |n: usize| each().map(|one| one.shares[n]).sum::<f64>() / trials.len() as f64;
+        let mean =
+            |n: usize| each().map(|outcome| outcome.shares[n]).sum::<f64>() / trials.len() as f64;
         Outcome {
-            gap_s: quantile(each().map(|one| one.gap_s), 0.5),
+            gap_s: quantile(each().map(|outcome| outcome.gap_s), 0.5),
             shares: [0, 1, 2].map(mean),
         }
     }
@@ -186,12 +187,12 @@ impl Table {
             setup
                 .set
                 .iter()
-                .map(|one| one.replace("{version}", &trial.version)),
+                .map(|setting| setting.replace("{version}", &trial.version)),
         );
         set.extend(chain.iter().flat_map(|chain| chain.set.clone()));
         let set = Vec::from_iter(
             set.iter()
-                .map(|one| one.split_once('=').expect("PATH=VALUE")),
+                .map(|setting| setting.split_once('=').expect("PATH=VALUE")),
         );
         let lab = Lab::with(
             &read(setup.scenario.as_ref().unwrap_or(&system.scenario)),

@@ -20,7 +20,7 @@ pub fn trials(samples: &str, setup: &str, experiment: &str) -> Vec<Trial> {
     let rows = csv::Reader::from_reader(samples.as_bytes()).into_deserialize();
     let all = rows.map(|row| Trial(row.expect("a row")));
     let found = Vec::from_iter(
-        all.filter(|one| one.0["setup"] == setup && one.0["experiment"] == experiment),
+        all.filter(|trial| trial.0["setup"] == setup && trial.0["experiment"] == experiment),
     );
     assert!(found.len() >= 8, "{experiment}: {} trials", found.len());
     found
@@ -51,7 +51,7 @@ pub fn script(experiment: &str, leader: &str, follower: &str, window_s: f64) -> 
 
 /// The time from the fault until a signal first has a member other than `leader`.
 pub fn moved_s(timeline: &Timeline<'_>, signal: &str, leader: &str) -> Option<f64> {
-    let has_other = |members: &[String]| members.iter().any(|one| one != leader);
+    let has_other = |members: &[String]| members.iter().any(|member| member != leader);
     Some(timeline.first_where(signal, START_S, has_other)? - START_S)
 }
 

@@ -58,23 +58,23 @@ fn cuts_and_a_stalled_disk_have_the_measured_outcome() {
                 replay(&lab, experiment, 25.0),
             );
             let what = format!("{setup} {experiment}: new leader");
-            let moved = median(model.iter().map(|one| moved_s(one, "etcd.leader", "n1")));
+            let moved = median(model.iter().map(|run| moved_s(run, "etcd.leader", "n1")));
             assert_close(
                 &what,
-                median(real.iter().map(|one| one.get("moved_s"))),
+                median(real.iter().map(|trial| trial.get("moved_s"))),
                 moved,
                 0.6,
             );
             for (node, role) in [("n1", "leader"), ("n2", "follower"), ("n3", "bystander")] {
                 let down = median(
                     real.iter()
-                        .map(|one| one.get(&format!("down_via_{role}_s"))),
+                        .map(|trial| trial.get(&format!("down_via_{role}_s"))),
                 );
                 let recovers = down.expect("writes were sent") < 20.0;
                 for timeline in &model {
                     let writable = timeline.members("etcd.writable", START_S + 20.0);
                     assert_eq!(
-                        writable.iter().any(|one| one == node),
+                        writable.iter().any(|writer| writer == node),
                         recovers,
                         "{what}, {role}"
                     );
@@ -123,7 +123,7 @@ fn a_stalled_leader_costs_leases_when_the_real_one_does() {
             let lacks = |members: &[String]| members.iter().all(|member| member != node);
             Some(one.first_where("etcd.leases", START_S, lacks)? - START_S)
         };
-        let measured = median(real.iter().map(|one| one.get(column)));
+        let measured = median(real.iter().map(|trial| trial.get(column)));
         assert_close(column, measured, median(model.iter().map(lost)), 1.0);
     }
 }

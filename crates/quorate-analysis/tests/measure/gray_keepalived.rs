@@ -24,7 +24,7 @@ fn overlaps(run: &Timeline<'_>, window_s: f64) -> Vec<f64> {
 }
 
 fn column(trials: &[Trial], name: &str) -> Vec<f64> {
-    trials.iter().filter_map(|one| one.get(name)).collect()
+    trials.iter().filter_map(|trial| trial.get(name)).collect()
 }
 
 #[test]
@@ -41,11 +41,11 @@ fn one_way_cuts_and_a_stalled_disk_end_as_measured() {
     ] {
         let real = trials(SAMPLES, "default", experiment);
         let runs = lab.replay(&script(experiment, "n1", "n2", WINDOW_S), 100);
-        let mut measured = Vec::from_iter(real.iter().map(|one| {
+        let mut measured = Vec::from_iter(real.iter().map(|trial| {
             (
-                one.get("moved_s").is_some(),
-                one.get("two_leaders_s") > Some(WINDOW_S / 2.0),
-                one.get("last_gap_s") < Some(1.0),
+                trial.get("moved_s").is_some(),
+                trial.get("two_leaders_s") > Some(WINDOW_S / 2.0),
+                trial.get("last_gap_s") < Some(1.0),
             )
         }));
         let mut modelled = Vec::from_iter(runs.iter().map(|run| {

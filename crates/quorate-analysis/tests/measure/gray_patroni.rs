@@ -25,7 +25,7 @@ type Event = (&'static str, fn(&Timeline<'_>) -> Option<f64>);
 
 const EVENTS: [Event; 2] = [
     ("stepped_down_s", |run| {
-        let is_demoted = |now: &[String]| now.iter().all(|one| one != "db1");
+        let is_demoted = |now: &[String]| now.iter().all(|node| node != "db1");
         Some(run.first_where("pg.primary", START_S, is_demoted)? - START_S)
     }),
     ("moved_s", |run| moved_s(run, "pg.primary", "db1")),
