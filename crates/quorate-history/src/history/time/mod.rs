@@ -11,9 +11,11 @@ mod zone;
 pub(crate) use stamp::{Stamp, time_of_day_s};
 pub use zone::Zone;
 
+use jiff::civil::Date;
 use serde::{Deserialize, Serialize};
 
 pub const DAY_S: f64 = 86_400.0;
+const EPOCH: Date = Date::constant(1970, 1, 1);
 
 /// The order of the numbers in a date such as `03/04/24`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -47,22 +49,13 @@ pub(crate) fn civil_s(
     minute: u32,
     second: f64,
 ) -> Option<f64> {
-    let is_leap = year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-    let days_in_month = match month {
-        2 => 28 + u32::from(is_leap),
-        4 | 6 | 9 | 11 => 30,
-        1..=12 => 31,
-        _ => return None,
-    };
-    let exists = (1900..=2200).contains(&year) && (1..=days_in_month).contains(&day);
-    if !exists || hour > 23 || minute > 59 || !(0.0..61.0).contains(&second) {
+    let is_time = hour <= 23 && minute <= 59 && (0.0..61.0).contains(&second);
+    if !(1900..=2200).contains(&year) || !is_time {
         return None;
     }
-    // Years are counted from March, so that the leap day comes last.
-    let year = year - i32::from(month <= 2);
-    let in_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
-    let days = year * 365 + year / 4 - year / 100 + year / 400 + in_year as i32 - 719_468;
-    Some(f64::from(days) * DAY_S + f64::from(hour * 3600 + minute * 60) + second)
+    let date = Date::new(year as i16, month.try_into().ok()?, day.try_into().ok()?).ok()?;
+    let midnight_s = date.duration_since(EPOCH).as_secs_f64();
+    Some(midnight_s + f64::from(hour * 3600 + minute * 60) + second)
 }
 
 /// The date of an instant in UTC: `2024-03-05`.
