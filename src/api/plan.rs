@@ -27,6 +27,7 @@ use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::safety::{self, DataRisk};
 use quorate_runner::experiment::loss_scope::LossScope;
 use quorate_runner::runner::description::Description;
+use quorate_runner::runner::evaluator::variants::Sampling;
 use quorate_runner::runner::evaluator::{Allowance, HALVING, Purpose};
 use quorate_runner::runner::inventory::Inventory;
 use quorate_runner::runner::share::SplitProgress;
@@ -225,7 +226,10 @@ pub fn plan(
 
     // Search with rough estimates.
     let config = simulation.request().effort(scenario, SEARCH_REPLICATIONS);
-    let adaptive = simulation.is_sized_by_effort();
+    let sampling = Sampling {
+        config: &config,
+        adaptive: simulation.is_sized_by_effort(),
+    };
     let evaluator = base.evaluator(simulation, Purpose::Baseline)?;
     let forecaster = |evaluator| ServiceForecaster {
         evaluator,
@@ -253,7 +257,7 @@ pub fn plan(
         peak,
         downtime_cost,
     };
-    let mut planned = search(space, (&targets, criteria), &config, adaptive, progress)?;
+    let mut planned = search(space, (&targets, criteria), sampling, progress)?;
 
     // Evaluate the leading designs in full.
     let provenance = Provenance {

@@ -9,6 +9,7 @@ use quorate_engine::estimate::Estimate;
 use quorate_import::configuration::audit::{Finding, Mended};
 use quorate_runner::runner::RunError;
 use quorate_runner::runner::evaluator::savings::MINUTES;
+use quorate_runner::runner::evaluator::variants::Sampling;
 use quorate_runner::runner::evaluator::{self, Evaluator, Purpose};
 
 /// Above this unavailability at the central values, a service is averaged over the ranges. It is a
@@ -37,8 +38,11 @@ impl Costs {
             .clone()
             .without_forecast()
             .availability(design, progress)?;
-        let (config, adaptive) = (evaluator.config(), options.is_sized_by_effort());
-        let mut advice = search_from(None, design, central, &fixes, config, adaptive, progress)?;
+        let sampling = Sampling {
+            config: evaluator.config(),
+            adaptive: options.is_sized_by_effort(),
+        };
+        let mut advice = search_from(None, design, central, &fixes, sampling, progress)?;
         let is_often_down = advice
             .baseline
             .services

@@ -18,6 +18,7 @@ use crate::estimate::Estimate;
 use crate::experiment::inspect;
 pub use crate::runner::evaluator::savings::Saving;
 use crate::runner::evaluator::savings::{MINUTES, Savings};
+use crate::runner::evaluator::variants::Sampling;
 use crate::runner::evaluator::{Design, Evaluator};
 use crate::runner::main_service::least_available;
 use crate::runner::share::SplitProgress;
@@ -117,15 +118,8 @@ pub fn search(
 ) -> Result<Advice, RunError> {
     let design = (baseline, &files_of(baseline, &candidates, files) as _);
     let record = Evaluator::of_config(config, &[]).availability(design, progress)?;
-    search_from(
-        service,
-        design,
-        record,
-        &candidates,
-        config,
-        adaptive,
-        progress,
-    )
+    let sampling = Sampling { config, adaptive };
+    search_from(service, design, record, &candidates, sampling, progress)
 }
 
 /// [`search`] with the record of the baseline.
@@ -134,20 +128,13 @@ pub fn search_from(
     design: Design<'_>,
     record: RunOutcome,
     candidates: &[Candidate],
-    config: &RunConfig,
-    adaptive: bool,
+    sampling: Sampling<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<Advice, RunError> {
-    let shares = SplitProgress::new(progress, 0, candidates.len()).of_at_least(config.replications);
+    let shares =
+        SplitProgress::new(progress, 0, candidates.len()).of_at_least(sampling.config.replications);
     let ranked = service.map_or_else(|| worst(&record), str::to_owned);
-    let savings = Savings::new(
-        design,
-        &record,
-        &ranked,
-        config,
-        adaptive,
-        &shares.aside("pilot"),
-    )?;
+    let savings = Savings::new(design, &record, &ranked, sampling, &shares.aside("pilot"))?;
     let is_interrupted = record.interrupted;
     let is_stopped = || is_interrupted || progress.stop().load(Ordering::Relaxed);
     // Parallel over changes rather than replications, so each variant fills one memoisation cache.

@@ -30,7 +30,7 @@ use super::objective;
 use crate::diagnostic::Diagnostic;
 use crate::estimate::Estimate;
 use crate::runner::evaluator::Allowance;
-use crate::runner::evaluator::variants::{Difference, Evaluation, Stopping, Variants};
+use crate::runner::evaluator::variants::{Difference, Evaluation, Sampling, Stopping, Variants};
 use crate::runner::part::{Read, told};
 use crate::runner::share::SplitProgress;
 use crate::runner::{ProgressObserver, RunConfig, RunError, RunOutcome, paired};
@@ -156,7 +156,7 @@ pub fn search(
     adaptive: bool,
     progress: &dyn ProgressObserver,
 ) -> Result<Planned, RunError> {
-    let mut search = Search::new(files, targets, config, adaptive, progress);
+    let mut search = Search::new(files, targets, Sampling { config, adaptive }, progress);
     search.expected = sizes
         .iter()
         .map(|size| size.changes.len() + MAX_CHANGES)
@@ -253,8 +253,7 @@ impl<'a> Search<'a> {
     fn new(
         files: &'a dyn Files,
         targets: &'a Targets,
-        config: &'a RunConfig,
-        adaptive: bool,
+        Sampling { config, adaptive }: Sampling<'a>,
         progress: &'a dyn ProgressObserver,
     ) -> Search<'a> {
         Search {

@@ -11,6 +11,7 @@ use crate::analysis::uncertain::ServiceForecaster;
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
 use crate::runner::evaluator::Evaluator;
+use crate::runner::evaluator::variants::Sampling;
 use crate::runner::requests::ExcessFailures;
 use crate::runner::{ProgressObserver, RunError, RunOutcome};
 use crate::scenario::advice::{Catalogue, Costs, Overrides, Variant};
@@ -84,7 +85,10 @@ pub struct Alternative {
 impl Query<'_> {
     pub fn rank(&self, progress: &dyn ProgressObserver) -> Result<Ranking, AnalysisError> {
         let (scenario, files) = (self.scenario, self.design.files);
-        let (config, adaptive) = (self.evaluator.config(), self.adaptive);
+        let sampling = Sampling {
+            config: self.evaluator.config(),
+            adaptive: self.adaptive,
+        };
         let design = (scenario, self.files);
         let record = self.evaluator.availability(design, progress)?;
         let named = self
@@ -116,28 +120,12 @@ impl Query<'_> {
         let candidates =
             Vec::from_iter(alternatives.iter().map(|change| change.candidate(scenario)));
         let ranked = Some(service.as_str());
-        let mut advice = search_from(
-            ranked,
-            design,
-            record,
-            &candidates,
-            config,
-            adaptive,
-            progress,
-        )?;
+        let mut advice = search_from(ranked, design, record, &candidates, sampling, progress)?;
         let mut excess_failures = None;
         if !advice.interrupted && objective::has_demand(scenario, &service) {
             let changed: Vec<_> = alternatives.iter().map(Alternative::changed).collect();
             let designs = (scenario, &changed[..]);
-            match requests::add(
-                &mut advice,
-                &service,
-                designs,
-                files,
-                config,
-                adaptive,
-                progress,
-            ) {
+            match requests::add(&mut advice, &service, designs, files, sampling, progress) {
                 Err(RunError::Interrupted) => advice.interrupted = true,
                 other => excess_failures = other?,
             }

@@ -6,9 +6,9 @@
 
 use super::{Advice, Requests};
 use crate::analysis::objective::{failed_share, joint_unavailability, with_demands_only};
-use crate::runner::evaluator::variants::{Evaluation, Stopping, Variants};
+use crate::runner::evaluator::variants::{Evaluation, Sampling, Stopping, Variants};
 use crate::runner::requests::ExcessFailures;
-use crate::runner::{ProgressObserver, RunConfig, RunError, paired};
+use crate::runner::{ProgressObserver, RunError, paired};
 use crate::scenario::{Files, Scenario};
 
 /// A smaller share of failed requests is rounding error.
@@ -29,8 +29,7 @@ pub(crate) fn add(
     service: &str,
     (baseline, changed): (&Scenario, &[Changed<'_>]),
     files: &dyn Files,
-    config: &RunConfig,
-    adaptive: bool,
+    Sampling { config, adaptive }: Sampling<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<Option<ExcessFailures>, RunError> {
     let stopping = if adaptive {
@@ -57,7 +56,7 @@ pub(crate) fn add(
         .load
         .as_ref()
         .is_some_and(|nodes| nodes.overload.estimate > 0.0);
-    // The allowance for unobserved downtime  must not hide what fails while it is up.
+    // The allowance for unobserved downtime must not hide what fails while it is up.
     let fails_while_up = now
         .load
         .as_ref()

@@ -18,8 +18,9 @@ use crate::analysis::sizing::{self, Score};
 use crate::diagnostic::Diagnostic;
 use crate::experiment::error::AnalysisError;
 use crate::experiment::lost::Lost;
+use crate::runner::evaluator::variants::Sampling;
 use crate::runner::inventory::Inventory;
-use crate::runner::{ProgressObserver, RunConfig, RunError};
+use crate::runner::{ProgressObserver, RunError};
 use crate::scenario::Scenario;
 use crate::scenario::advice::{Catalogue, Costs, Variant};
 use crate::sort::Sort;
@@ -66,12 +67,11 @@ struct EvaluatedSize {
     simulated: Simulated,
 }
 
-/// Searches for the cheapest design of a space; `adaptive` as in [`super::search`].
+/// Searches for the cheapest design of a space.
 pub fn search(
     mut space: Space<'_>,
     (targets, criteria): (&Targets, SearchCriteria<'_>),
-    config: &RunConfig,
-    adaptive: bool,
+    sampling: Sampling<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<Planned, AnalysisError> {
     let (design, scenario) = (space.design.clone(), space.scenario);
@@ -80,11 +80,11 @@ pub fn search(
         scenario,
         service: &targets.service,
         surge: planning_year::surge(scenario) * area_factor(scenario, criteria.peak.area),
-        seed: config.seed,
+        seed: sampling.config.seed,
         stop: progress.stop(),
     };
     let now = space.centre.clone();
-    let mut search = Search::new(design.files, targets, config, adaptive, progress);
+    let mut search = Search::new(design.files, targets, sampling, progress);
     search.criteria = criteria;
     if let Some(reason) = sizer.unreachable_objective() {
         space.evaluate(&mut search, &now)?;

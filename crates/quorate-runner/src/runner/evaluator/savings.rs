@@ -3,6 +3,7 @@
 
 use super::Design;
 use super::sequential::ChangeEvaluator;
+use super::variants::Sampling;
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::runner::incidents::{Incidents, Sample};
@@ -53,8 +54,7 @@ impl<'a> Savings<'a> {
         (baseline, files): Design<'a>,
         record: &'a RunOutcome,
         ranked: &str,
-        config: &'a RunConfig,
-        adaptive: bool,
+        Sampling { config, adaptive }: Sampling<'a>,
         progress: &dyn ProgressObserver,
     ) -> Result<Savings<'a>, RunError> {
         let mut pilot = *config;

@@ -25,6 +25,14 @@ const MAX_REPLICATIONS: u64 = 100_000;
 /// A run stops before its last replication only where its interval is this narrow.
 const PRECISE: f64 = 0.1;
 
+/// How a search simulates its variants.
+#[derive(Clone, Copy)]
+pub struct Sampling<'a> {
+    pub config: &'a RunConfig,
+    /// Whether a variant may get more or fewer replications than `config` has.
+    pub adaptive: bool,
+}
+
 /// How many replications a variant gets.
 #[derive(Clone, Copy, PartialEq)]
 pub enum Stopping {
