@@ -25,12 +25,12 @@ const DEMAND: &str =
 
 fn codes(list: &Value) -> Vec<&str> {
     let entries = list.as_array().expect("a list").iter();
-    entries.filter_map(|one| one["code"].as_str()).collect()
+    entries.filter_map(|entry| entry["code"].as_str()).collect()
 }
 
 fn entry<'a>(list: &'a Value, code: &str) -> &'a Value {
     let mut entries = list.as_array().expect("a list").iter();
-    let found = entries.find(|one| one["code"] == code);
+    let found = entries.find(|entry| entry["code"] == code);
     found.unwrap_or_else(|| panic!("no {code} in {list}"))
 }
 
@@ -119,7 +119,7 @@ fn a_cause_is_left_out_exactly_if_the_scenario_lacks_it() {
         let left = codes(&result["not_modelled"]);
         let mut gained = codes(&plain["not_modelled"]);
         gained.retain(|code| !left.contains(code));
-        let expected = Vec::from_iter(expected.iter().map(|one| format!("not-modelled-{one}")));
+        let expected = Vec::from_iter(expected.iter().map(|code| format!("not-modelled-{code}")));
         assert_eq!(gained, expected, "{tables}");
         assert!(left.contains(&"not-modelled-gray-failures"));
     }

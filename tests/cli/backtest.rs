@@ -99,12 +99,12 @@ fn exact(outages: &[Outage], fleet: usize, (down, size): (usize, usize)) -> f64 
     let choose = |n: usize, k: usize| {
         (0..k).fold(1.0, |c, i| c * n.saturating_sub(i) as f64 / (i + 1) as f64)
     };
-    let mut times = Vec::from_iter(outages.iter().flat_map(|one| [one.1, one.2]));
+    let mut times = Vec::from_iter(outages.iter().flat_map(|outage| [outage.1, outage.2]));
     times.sort_by(f64::total_cmp);
     let segment = |pair: &[f64]| {
         let failed = outages
             .iter()
-            .filter(|one| one.1 <= pair[0] && pair[0] < one.2)
+            .filter(|outage| outage.1 <= pair[0] && pair[0] < outage.2)
             .count();
         let groups = (down..=size).map(|k| choose(failed, k) * choose(fleet - failed, size - k));
         (pair[1] - pair[0]) * groups.sum::<f64>() / choose(fleet, size)
@@ -167,7 +167,7 @@ fn named_nodes_get_their_own_outages_and_no_other_cause() {
         outages[0]
             .caused_by
             .iter()
-            .map(|one| &one.node)
+            .map(|cause| &cause.node)
             .eq(["db1", "db2"])
     );
 }
@@ -203,7 +203,7 @@ fn an_extra_node_borrows_outages_and_shares_a_common_failure() {
         result
             .diagnostics
             .iter()
-            .any(|one| one.is("backtest-borrowed"))
+            .any(|diagnostic| diagnostic.is("backtest-borrowed"))
     );
     close(downtime(&result, "one"), HOUR);
 }

@@ -218,7 +218,7 @@ fn every_exercise_belongs_to_one_chapter() {
     let mut shipped = Vec::from_iter(
         list(&menu["exercises"])
             .iter()
-            .map(|one| one["name"].to_string()),
+            .map(|exercise| exercise["name"].to_string()),
     );
     listed.sort();
     shipped.sort();

@@ -16,7 +16,7 @@ const WAVE: &str = "load.day={ shape = 'hours', peak = 2, from = '9h', to = '17h
 /// Each override is `path=value`; a path that begins with a dot is in the demand.
 fn design(text: &str, set: &[&str]) -> Result<Design, api::Error> {
     let mut options = DesignOptions::default();
-    for (path, value) in set.iter().filter_map(|one| one.split_once('=')) {
+    for (path, value) in set.iter().filter_map(|setting| setting.split_once('=')) {
         let demand = if path.starts_with('.') {
             "service.api.demand"
         } else {
@@ -36,7 +36,7 @@ fn assert_load(text: &str, set: &[&str], expected: [f64; 3]) {
     let load = api::load(&design, &LoadOptions::default(), &NoProgress::default());
     let load: Value = serde_json::to_value(load.expect("an analysis")).expect("JSON");
     let busiest = |lost: usize| &load["rows"][lost]["cpu"]["peak_worst"];
-    let found = [&load["requests_per_s"], busiest(0), busiest(1)].map(|one| one.as_f64());
+    let found = [&load["requests_per_s"], busiest(0), busiest(1)].map(|rate| rate.as_f64());
     for (one, expected) in found.iter().zip(expected) {
         assert!(
             (one.expect("a number") / expected - 1.0).abs() < 1e-6,
@@ -180,7 +180,7 @@ fn keys_without_effect_are_pointed_out() {
         let codes = design
             .diagnostics()
             .iter()
-            .map(|one| one.code.trim_start_matches("design-"));
+            .map(|diagnostic| diagnostic.code.trim_start_matches("design-"));
         assert_eq!(String::from_iter(codes), expected, "{set:?}");
     }
 }

@@ -102,8 +102,8 @@ fn survives(drawing: &Value, machines: Value) -> bool {
 
 #[test]
 fn machines_and_sites_of_every_template_can_be_added_moved_and_removed_without_a_trace() {
-    for one in TEMPLATES.iter().filter(|template| template.has_nodes()) {
-        let start = template(one.name, one.nodes);
+    for shipped in TEMPLATES.iter().filter(|template| template.has_nodes()) {
+        let start = template(shipped.name, shipped.nodes);
         let grown = after(&start, "add-machine");
         assert_eq!(
             list(&grown["machines"]).len(),
@@ -137,12 +137,12 @@ fn every_slider_of_every_template_reaches_both_ends() {
     let templates = TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .map(|one| template(one.name, one.nodes));
+        .map(|shipped| template(shipped.name, shipped.nodes));
     for start in templates.chain([replica_set]) {
         let start = after(&start, "add-site");
         let has_timeouts = list(&start["sliders"])
             .iter()
-            .any(|one| one["section"] == "timeouts");
+            .any(|slider| slider["section"] == "timeouts");
         assert_eq!(has_timeouts, text(&start).contains("[protocol."));
         for end in ["min", "max"] {
             let mut drawing = start.clone();
@@ -164,13 +164,13 @@ fn every_slider_of_every_template_reaches_both_ends() {
 #[test]
 fn a_witness_decides_whether_two_machines_survive_the_loss_of_one() {
     let mut refused = Vec::new();
-    for one in TEMPLATES
+    for shipped in TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .filter(|one| one.range.0 <= 2)
+        .filter(|template| template.range.0 <= 2)
     {
-        let mut pair = template(one.name, 2);
-        match one.name {
+        let mut pair = template(shipped.name, 2);
+        match shipped.name {
             "three-tier" => pair = ok(without(&pair, "db3")),
             "proxmox" | "proxmox-zfs" | "wsfc" => pair = after(&pair, "remove-witness"),
             _ => {}
@@ -178,10 +178,10 @@ fn a_witness_decides_whether_two_machines_survive_the_loss_of_one() {
         let with = edit(&pair, json!({ "do": "add-witness" }));
         if let Some(error) = with.get("error") {
             assert_eq!(pair["offers"][1]["why_not"], error["message"]);
-            refused.push(one.name);
+            refused.push(shipped.name);
             continue;
         }
-        let lost = if one.name == "three-tier" {
+        let lost = if shipped.name == "three-tier" {
             json!("db1")
         } else {
             pair["machines"][0]["name"].clone()
@@ -280,24 +280,24 @@ fn first_estimates_contain_the_downtime_of_a_long_simulation() {
     let rates = &known["rates"][0];
     let (mut checked, mut missed) = (0, Vec::new());
     // The template `server` also has process crashes.
-    for one in TEMPLATES
+    for shipped in TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
         .skip(1)
     {
-        let text = text(&template(one.name, one.nodes))
+        let text = text(&template(shipped.name, shipped.nodes))
             .replace("\"1y\"", &rates["fails_every"].to_string());
         let first = estimate(&written(&text), "first");
         contains(&first["scope"], "Only machines fail");
         for service in list(&first["services"]) {
             let name = service["name"].as_str().expect("a name");
-            let truth = rates["downtime"][one.name][name]["estimate"].as_f64();
+            let truth = rates["downtime"][shipped.name][name]["estimate"].as_f64();
             let [low, high] = [1, 2].map(|end| service["downtime_s_per_year"][end].as_f64());
             checked += usize::from(truth.is_some());
             missed.extend(
                 truth
                     .filter(|_| truth < low || truth > high)
-                    .map(|_| one.name),
+                    .map(|_| shipped.name),
             );
         }
     }

@@ -117,7 +117,7 @@ fn is_as_explained(name: &str, variation: usize, expected: &str) -> Result<(), S
     if let Some((low, high)) = bounds {
         let bounds = numbers(low)[0]..=numbers(high)[0];
         return check(
-            numbers(says).iter().all(|one| bounds.contains(one)),
+            numbers(says).iter().all(|number| bounds.contains(number)),
             "seconds",
         );
     }
@@ -158,7 +158,7 @@ fn every_variation_has_the_answer_that_it_explains_and_the_board_agrees() {
         let answers: Vec<&str> = row.expect(name).split(" | ").collect();
         assert_eq!(answers.len(), exercise.variations(), "{name}");
         assert!(
-            answers.iter().any(|one| *one != answers[0]),
+            answers.iter().any(|answer| *answer != answers[0]),
             "{name} can be copied"
         );
         for (index, expected) in answers.into_iter().enumerate() {

@@ -48,7 +48,7 @@ fn choices(text: &str) -> Value {
     let all = asked["choices"]
         .as_array()
         .unwrap_or_else(|| panic!("{asked}"));
-    all.iter().map(|one| one["said"].clone()).collect()
+    all.iter().map(|choice| choice["said"].clone()).collect()
 }
 
 #[test]

@@ -174,7 +174,7 @@ fn the_gate_matters_and_the_spares_do_not() {
     within(&importance[0]["birnbaum"], 1.0 - 1e-4);
     let spare = importance
         .iter()
-        .find(|one| one["component"] == "spare1")
+        .find(|row| row["component"] == "spare1")
         .expect("there");
     within(&spare["birnbaum"], 0.99 * 0.01);
     // The gate alone stops it, and so do both spares.
@@ -185,8 +185,8 @@ fn the_gate_matters_and_the_spares_do_not() {
     // Twice the repair of the gate is nearly twice the downtime, twice its life half of it.
     let of = |name: &str| {
         let times = found["sensitivity"].as_array().expect("a list");
-        let one = times.iter().find(|one| one["parameter"] == name);
-        one.unwrap_or_else(|| panic!("no {name} in {times:?}"))["elasticity"].clone()
+        let row = times.iter().find(|row| row["parameter"] == name);
+        row.unwrap_or_else(|| panic!("no {name} in {times:?}"))["elasticity"].clone()
     };
     assert!((number(&of("node.gate.repair"), "estimate") - 0.98).abs() < 0.06);
     assert!((number(&of("node.gate.failure"), "estimate") + 0.98).abs() < 0.06);
@@ -208,7 +208,7 @@ fn options_are_tried_the_other_way() {
     let times = found["sensitivity"].as_array().expect("a list");
     let suspect = times
         .iter()
-        .find(|one| one["parameter"] == "galera.evs.suspect_timeout");
+        .find(|row| row["parameter"] == "galera.evs.suspect_timeout");
     assert!(
         suspect.expect("it matters")["elasticity"]["low"]
             .as_f64()
@@ -219,7 +219,7 @@ fn options_are_tried_the_other_way() {
     // Whoever ignores quorum is not stopped by its loss.
     let ignored = flips
         .iter()
-        .find(|one| one["parameter"] == "galera.pc.ignore_quorum");
+        .find(|flip| flip["parameter"] == "galera.pc.ignore_quorum");
     let ignored = ignored.unwrap_or_else(|| panic!("{flips:?}"));
     assert_eq!(ignored["to"], "true");
     assert!(
@@ -268,11 +268,11 @@ fn what_is_waited_for_is_told_through_health_checks() {
     let found: Value = serde_json::from_str(&text).expect("JSON");
     let waited = found["waited_for"].as_array().expect("a list");
     let share = |kind: &str, timer: &str| {
-        let one = waited
+        let wait = waited
             .iter()
-            .find(|one| one["kind"] == kind && one["timer"] == timer);
-        let one = one.unwrap_or_else(|| panic!("no {timer} in {waited:?}"));
-        one["share"]["estimate"].as_f64().expect("a number")
+            .find(|wait| wait["kind"] == kind && wait["timer"] == timer);
+        let wait = wait.unwrap_or_else(|| panic!("no {timer} in {waited:?}"));
+        wait["share"]["estimate"].as_f64().expect("a number")
     };
     // An outage begins when the balancer has noticed, up to three checks after the loss.
     let all = 3600.0 + 600.0 + 30.0;
@@ -284,7 +284,7 @@ fn what_is_waited_for_is_told_through_health_checks() {
     assert!(checks > 1.0 / all && checks < 5.0 / all, "{waited:?}");
     let sum: f64 = waited
         .iter()
-        .map(|one| one["share"]["estimate"].as_f64().expect("a number"))
+        .map(|wait| wait["share"]["estimate"].as_f64().expect("a number"))
         .sum();
     assert!((sum - 1.0).abs() < 1e-9, "{sum}");
     // And the same of one outage.
@@ -315,8 +315,8 @@ fn words_and_counts_are_turned_too() {
     let found: Value = serde_json::from_str(&text).expect("JSON");
     let flips = found["flips"].as_array().expect("a list");
     let turned = |parameter: &str| -> Vec<&str> {
-        let of = flips.iter().filter(|one| one["parameter"] == parameter);
-        of.map(|one| one["to"].as_str().expect("text")).collect()
+        let of = flips.iter().filter(|flip| flip["parameter"] == parameter);
+        of.map(|flip| flip["to"].as_str().expect("text")).collect()
     };
     // Half of two disks is no majority: without its peer a node is stopped.
     let mut quorum = turned("r0.quorum.votes");

@@ -38,7 +38,9 @@ fn assert_within(found: &Value, expected: f64, tolerance: f64) {
 #[test]
 #[ignore = "takes more than 15 s"]
 fn in_every_template_the_named_phases_add_up_to_the_mean() {
-    let templates = TEMPLATES.iter().map(|one| template("sum", one.name));
+    let templates = TEMPLATES
+        .iter()
+        .map(|shipped| template("sum", shipped.name));
     let mut timed = 0;
     for path in templates.chain(["@full-copy/3-node".to_owned()]) {
         let run = result(&["run", &path]);
@@ -50,7 +52,7 @@ fn in_every_template_the_named_phases_add_up_to_the_mean() {
             };
             let hint = "a wait in models/*/words.toml lacks its phase";
             assert_eq!(phases["other"], 0.0, "{path}, {name}: {hint}");
-            let sum: f64 = phases.values().map(|one| one.as_f64().unwrap()).sum();
+            let sum: f64 = phases.values().map(|time| time.as_f64().unwrap()).sum();
             assert_within(&time["mean"], sum, 1e-6);
             timed += usize::from(sum > 0.0);
         }

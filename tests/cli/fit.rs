@@ -23,13 +23,13 @@ fn assert_near(value: f64, expected: f64, factor: f64) {
 }
 
 fn warns(fit: &Fit, code: &str) -> bool {
-    fit.diagnostics.iter().any(|one| one.is(code))
+    fit.diagnostics.iter().any(|diagnostic| diagnostic.is(code))
 }
 
 fn row(fit: &Fit, group: (usize, usize)) -> GroupDowntime {
     let mut rows = fit.together.iter();
     *rows
-        .find(|one| (one.down, one.group) == group)
+        .find(|row| (row.down, row.group) == group)
         .expect("a row")
 }
 
@@ -144,7 +144,7 @@ fn the_mean_of_a_long_tail_is_kept_and_independence_is_recognised() {
     let one = row(&fit, (1, 1));
     assert_near(one.fitted, one.recorded, 1.02);
     assert!(fit.repair.parts.len() > 1, "{:?}", fit.repair);
-    assert!(fit.correlated.iter().all(|one| !one.is_recorded));
+    assert!(fit.correlated.iter().all(|mode| !mode.is_recorded));
     // The future is still expected to have some of the overlap that is usual on real fleets.
     let pair = row(&fit, (2, 2));
     assert!((1.1..1.6).contains(&(pair.fitted / pair.independent)));
@@ -169,7 +169,7 @@ fn bursts_and_outages_of_the_fleet_reach_a_cluster_of_three() {
     let outages = fit.fleet_wide.expect("one outage of the fleet");
     assert_eq!(outages.count, 1);
     assert_near(outages.mean_hours.estimate, 6.0, 1.1);
-    let recorded = || fit.correlated.iter().filter(|one| one.is_recorded);
+    let recorded = || fit.correlated.iter().filter(|mode| mode.is_recorded);
     let main = recorded().max_by(|a, b| a.share_of_failures.total_cmp(&b.share_of_failures));
     assert_near(main.expect("bursts").hits, 0.25, 1.5);
     assert_near(row(&fit, (1, 1)).fitted, row(&fit, (1, 1)).recorded, 1.1);

@@ -22,7 +22,7 @@ fn fit(text: &str) -> DemandFit {
 }
 
 fn says(fit: &DemandFit, code: &str) -> bool {
-    fit.diagnostics.iter().any(|one| one.is(code))
+    fit.diagnostics.iter().any(|diagnostic| diagnostic.is(code))
 }
 
 #[track_caller]
@@ -111,9 +111,11 @@ fn one_off_peaks_outages_and_gaps_leave_the_trend_alone() {
     .points();
     let clean = fit(&csv(&points));
     let day = |day: usize| 24 * day..24 * (day + 1);
-    points[day(130)].iter_mut().for_each(|one| one.1 *= 3.0);
-    points[day(100)].iter_mut().for_each(|one| one.1 = 0.0);
-    points[day(90)].iter_mut().for_each(|one| one.1 = f64::NAN);
+    points[day(130)].iter_mut().for_each(|point| point.1 *= 3.0);
+    points[day(100)].iter_mut().for_each(|point| point.1 = 0.0);
+    points[day(90)]
+        .iter_mut()
+        .for_each(|point| point.1 = f64::NAN);
     points.drain(day(50));
     points.extend_from_within(day(20));
     points.reverse();
@@ -343,9 +345,9 @@ fn the_ranges_hold_the_truth() {
                 let (points, levels) = traffic.generate(seed + days as u64 * 100);
                 let (past, future) = points.split_at(24 * days);
                 let found = fit(&csv(past));
-                let growth = found
-                    .growth
-                    .map_or(-1.0..9.0, |one| one.recorded.low..one.recorded.high);
+                let growth = found.growth.map_or(-1.0..9.0, |growth| {
+                    growth.recorded.low..growth.recorded.high
+                });
                 // Deviations that last only a day are not part of the level.
                 let level = match memory {
                     0.0 => 1000.0 * 1.3f64.powf(-35.0 / 365.25),

@@ -76,7 +76,7 @@ fn outages(scenario: &Path, service: &str, fault: &str) -> Vec<f64> {
         let at = |is_up: bool, after: f64| {
             let mut all = course
                 .iter()
-                .map(|one| (one["t_s"].as_f64(), &one["state"]));
+                .map(|change| (change["t_s"].as_f64(), &change["state"]));
             all.find_map(|(t, s)| t.filter(|t| *t > after && (*s == "up") == is_up))
         };
         let down = at(false, 1.0).expect("an outage");
@@ -88,7 +88,7 @@ fn outages(scenario: &Path, service: &str, fault: &str) -> Vec<f64> {
 
 #[track_caller]
 fn assert_within(found: &[f64], low: f64, high: f64) {
-    let is_within = |one: &f64| (low..=high).contains(one);
+    let is_within = |value: &f64| (low..=high).contains(value);
     assert!(
         found.iter().all(is_within),
         "{found:?}, not {low} to {high}"
@@ -188,11 +188,11 @@ fn every_setting_has_its_place_and_its_use() {
     let values = told["values"].as_array().expect("values");
     let one = |file: &str, key: &str| {
         let mut all = values.iter();
-        let is_it = |one: &&Value| {
-            one["file"]
+        let is_it = |entry: &&Value| {
+            entry["file"]
                 .as_str()
                 .is_some_and(|path| path.ends_with(file))
-                && one["key"] == key
+                && entry["key"] == key
         };
         all.find(is_it)
             .unwrap_or_else(|| panic!("{key} is missing"))
@@ -304,7 +304,7 @@ fn a_finding_has_its_line_its_price_and_its_exit_code() {
     let findings = told["findings"].as_array().expect("findings");
     let moves = findings
         .iter()
-        .find(|one| one["code"] == "Q0101")
+        .find(|finding| finding["code"] == "Q0101")
         .expect("Q0101");
     assert_eq!(
         (&moves["line"], &moves["severity"]),
@@ -327,7 +327,7 @@ fn rules_about_several_hosts_speak() {
         let told: Value = serde_json::from_str(&told).expect("JSON");
         let findings = told["findings"].as_array().expect("findings").iter();
         let codes: Vec<String> = findings
-            .map(|one| one["code"].as_str().unwrap_or_default().to_owned())
+            .map(|finding| finding["code"].as_str().unwrap_or_default().to_owned())
             .collect();
         codes
     };

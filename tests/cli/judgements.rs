@@ -30,7 +30,7 @@ fn best(plan: &Value) -> &Value {
 #[track_caller]
 fn check<'a>(gate: &'a Value, measure: &str) -> &'a Value {
     let mut checks = gate["checks"].as_array().unwrap().iter();
-    checks.find(|one| one["measure"] == measure).unwrap()
+    checks.find(|check| check["measure"] == measure).unwrap()
 }
 
 #[track_caller]
@@ -117,7 +117,7 @@ fn load_takes_several_designs() {
     let all = ask("load", SALE, &[&steady[..], &["--set=nodes=3..6"]].concat());
     let designs = all["designs"].as_array().unwrap().iter();
     // 2,900 requests/s at 80% take 4 servers.
-    let spares = Value::from_iter(designs.map(|one| one["spares"].clone()));
+    let spares = Value::from_iter(designs.map(|design| design["spares"].clone()));
     assert_eq!(spares, json!([null, 0, 1, 2]));
 }
 
@@ -140,9 +140,18 @@ fn the_price_of_downtime_decides_in_compare_plan_and_advise() {
 
     let plan = ask("plan", &path, &["--nodes=1..4"]);
     let designs = plan["designs"].as_array().unwrap();
-    let total = |one: &Value| one["total_cost_per_year"].as_f64().unwrap_or(f64::INFINITY);
-    assert!(designs.iter().all(|one| total(one) >= total(best(&plan))));
-    let pair = (designs.iter()).find(|one| one["nodes"] == 2 && one["changes"] == json!([]));
+    let total = |design: &Value| {
+        design["total_cost_per_year"]
+            .as_f64()
+            .unwrap_or(f64::INFINITY)
+    };
+    assert!(
+        designs
+            .iter()
+            .all(|design| total(design) >= total(best(&plan)))
+    );
+    let pair =
+        (designs.iter()).find(|design| design["nodes"] == 2 && design["changes"] == json!([]));
     let expected = 2.0 * SERVER + 20_000.0 * hours(2);
     assert_near(&pair.unwrap()["total_cost_per_year"], expected, 0.1);
     let free = ask("plan", &path, &["--nodes=1..4", "--downtime-cost=0/h"]);
@@ -208,7 +217,8 @@ fn the_other_commands_accept_what_plan_and_compare_recommend() {
         let plan = ask("plan", &path, &["--nodes=2..7"]);
         let decision = &ask("compare", &path, &["--set=nodes=2..7"])["decision"];
         let planned = best(&plan)["set"].as_array().unwrap().iter();
-        let planned = Vec::from_iter(planned.map(|one| format!("--set={}", one.as_str().unwrap())));
+        let planned =
+            Vec::from_iter(planned.map(|setting| format!("--set={}", setting.as_str().unwrap())));
         let chosen = vec![format!(
             "--set={}",
             decision["recommended"].as_str().unwrap()
@@ -231,7 +241,7 @@ fn the_other_commands_accept_what_plan_and_compare_recommend() {
         }
         // The converse: what `compare` rejects does not pass the gate.
         let designs = decision["designs"].as_array().unwrap().iter();
-        if let Some(missed) = designs.rev().find(|one| one["targets"] == "missed") {
+        if let Some(missed) = designs.rev().find(|design| design["targets"] == "missed") {
             let set = format!("--set={}", missed["name"].as_str().unwrap());
             assert_ne!(ask("gate", &path, &[&set])["verdict"], "pass", "{text}");
         }

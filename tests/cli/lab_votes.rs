@@ -230,14 +230,14 @@ fn check_moment(bench: &Value, moment: &Value, context: &str) {
         let name = quorum["protocol"].as_str().unwrap_or_default();
         let protocol = list(&bench["protocols"])
             .iter()
-            .find(|one| one["name"] == name);
+            .find(|protocol| protocol["name"] == name);
         let system = protocol
-            .and_then(|one| one["system"].as_str())
+            .and_then(|protocol| protocol["system"].as_str())
             .unwrap_or_default();
         let signal = NEEDS_QUORUM
             .iter()
-            .find(|one| system.starts_with(one.0))
-            .map_or("", |one| one.1);
+            .find(|rule| system.starts_with(rule.0))
+            .map_or("", |rule| rule.1);
         let sides = list(&moment["votes"][index.to_string()]);
         for side in sides {
             check_side(
@@ -272,10 +272,10 @@ fn votes_and_roles_agree_with_the_model_under_random_faults() {
     let menu = ask(&json!({ "ask": "menu" }));
     let templates = list(&menu["templates"])
         .iter()
-        .map(|one| json!({ "template": one["template"] }));
+        .map(|template| json!({ "template": template["template"] }));
     let designs = list(&menu["designs"])
         .iter()
-        .map(|one| json!({ "design": one["design"] }));
+        .map(|design| json!({ "design": design["design"] }));
     let mut seed = 1_u64;
     let mut below = |limit: usize| {
         seed = seed * 48_271 % 2_147_483_647;

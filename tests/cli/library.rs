@@ -293,7 +293,7 @@ fn a_stopped_comparison_keeps_the_finished_designs() {
     assert!(compared.is_interrupted());
     assert_eq!(compared.comparison.designs[0].replications, 8);
     let mut diagnostics = compared.diagnostics();
-    let missing = diagnostics.find(|one| one.is("compare-interrupted"));
+    let missing = diagnostics.find(|diagnostic| diagnostic.is("compare-interrupted"));
     assert!(missing.expect("a warning").to_string().contains("third"));
 }
 

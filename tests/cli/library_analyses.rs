@@ -69,7 +69,7 @@ fn refusal(design: &Design, function: &str, written: Value) -> Diagnostic {
 fn codes(result: &Value) -> Vec<&str> {
     let diagnostics = result["diagnostics"].as_array().expect("a list").iter();
     diagnostics
-        .map(|one| one["code"].as_str().expect("a code"))
+        .map(|diagnostic| diagnostic["code"].as_str().expect("a code"))
         .collect()
 }
 
@@ -179,7 +179,10 @@ fn an_interrupted_replay_keeps_its_first_replications() {
     let replay = api::replay(&pair(), &script, &many, &progress).expect("a partial result");
     assert!(replay.interrupted && replay.diagnostics[0].is("replay-interrupted"));
     assert_eq!(replay.settings["files"], json!(["pair.toml", "loss.toml"]));
-    let numbers = replay.timelines.iter().map(|one| one.replication());
+    let numbers = replay
+        .timelines
+        .iter()
+        .map(|timeline| timeline.replication());
     assert!(numbers.eq(0..replay.timelines.len() as u64));
     let stopped = api::replay(&pair(), &script, &many, &progress);
     assert!(matches!(stopped, Err(Error::Interrupted)));
@@ -221,7 +224,9 @@ fn omissions_of_an_exploration_are_diagnostics_about_their_services() {
     .expect("an answer");
     assert_eq!(result["complete"], false);
     let diagnostics: Vec<Diagnostic> = options(result["diagnostics"].clone());
-    let own = diagnostics.iter().filter(|one| !one.is_about_input());
+    let own = diagnostics
+        .iter()
+        .filter(|diagnostic| !diagnostic.is_about_input());
     let texts: Vec<String> = own.map(Diagnostic::to_string).collect();
     assert_eq!(result["notes"], json!(texts));
     assert!(
@@ -229,7 +234,9 @@ fn omissions_of_an_exploration_are_diagnostics_about_their_services() {
         "{texts:?}"
     );
     assert!(
-        diagnostics.iter().any(|one| one.services == ["site"]),
+        diagnostics
+            .iter()
+            .any(|diagnostic| diagnostic.services == ["site"]),
         "{texts:?}"
     );
 }

@@ -197,7 +197,8 @@ fn designs_that_are_weighed_at_a_glance_have_intervals_that_cover() {
             serde_json::from_str(&succeeds(&[&first[..], more].concat())).expect("JSON");
         [Value::Null, "service-contract".into()].map(|change| {
             let mut designs = found["designs"].as_array().expect("a list").iter();
-            let design = designs.find(|one| one["nodes"] == 2 && one["changes"][0] == change);
+            let design =
+                designs.find(|design| design["nodes"] == 2 && design["changes"][0] == change);
             let down = &design.expect("it is tried")["unavailability"];
             ["low", "high"].map(|end| down[end].as_f64().expect("a number"))
         })

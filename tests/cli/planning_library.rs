@@ -51,7 +51,7 @@ fn assert_translated_without_flags(diagnostic: &Diagnostic) {
 }
 
 fn find<'d>(diagnostics: &'d [Diagnostic], code: &str) -> &'d Diagnostic {
-    let found = diagnostics.iter().find(|one| one.is(code));
+    let found = diagnostics.iter().find(|diagnostic| diagnostic.is(code));
     let found = found.unwrap_or_else(|| panic!("no {code} in {diagnostics:?}"));
     assert_translated_without_flags(found);
     found
@@ -131,7 +131,7 @@ fn options_without_effect_get_a_warning() {
         let given = options(json!({ "simulation": simulation }));
         let run = api::run(&pair(), &given, &NoProgress::default()).expect("a run");
         let diagnostics = run.outcome.diagnostics.into_iter();
-        let codes = diagnostics.map(|one| one.code);
+        let codes = diagnostics.map(|diagnostic| diagnostic.code);
         codes
             .filter(|code| code.ends_with("-unused"))
             .collect::<Vec<_>>()
@@ -155,8 +155,8 @@ fn a_plan_says_why_a_target_is_unknown() {
     let plan = api::plan(&pair(), &options, &NoProgress::default()).expect("a plan");
     assert_eq!((plan.best, &plan.failure), (None, &None));
     let unknown = &plan.designs[0].unknown;
-    assert!(unknown.iter().any(|one| {
-        one.target == TargetKind::Utilisation && one.diagnostic.is("plan-no-demand")
+    assert!(unknown.iter().any(|unknown| {
+        unknown.target == TargetKind::Utilisation && unknown.diagnostic.is("plan-no-demand")
     }));
     let warning = find(&plan.diagnostics, "plan-target-unknown");
     assert_eq!(warning.values["reason"]["code"], "plan-no-demand");

@@ -27,7 +27,7 @@ fn failed(test: &str, text: &str, set: &[&str]) -> (f64, String) {
     let path = path.to_string_lossy();
     let mut line = vec!["run", &path, "--engine=simulate", "--format=json"];
     line.extend(["--replications=4", "--horizon=5y"]);
-    line.extend(set.iter().flat_map(|one| ["--set", one]));
+    line.extend(set.iter().flat_map(|setting| ["--set", setting]));
     let ran = run(&line);
     assert_eq!(ran.code, Some(0), "{set:?}: {}", ran.stderr);
     let result: Value = serde_json::from_str(&ran.stdout).expect("JSON");

@@ -241,7 +241,7 @@ fn column(rows: &str, name: &str) -> Vec<String> {
         .headers()
         .unwrap()
         .iter()
-        .position(|one| one == name)
+        .position(|header| header == name)
         .expect(name);
     reader
         .records()

@@ -36,7 +36,7 @@ fn exact_and_drawn_agree_on_a_quorum() {
     let of = |quantity: &str| {
         comparisons
             .iter()
-            .find(|one| one["of"] == "quorum" && one["quantity"] == quantity)
+            .find(|comparison| comparison["of"] == "quorum" && comparison["quantity"] == quantity)
             .unwrap_or_else(|| panic!("no {quantity}: {comparisons:?}"))
     };
     for quantity in ["unavailability", "outages_per_year"] {
@@ -64,7 +64,9 @@ fn smaller_copy(name: &str, service: &str) {
     let scenario = format!("tests/data/smaller/{name}.toml");
     let found = verified(&scenario, &["--states", "60000", "--replications", "100"]);
     assert!(answering(&found).contains(&"solve"), "{found:#}");
-    let of = |one: &Value| one["of"] == service && one["quantity"] == "unavailability";
+    let of = |comparison: &Value| {
+        comparison["of"] == service && comparison["quantity"] == "unavailability"
+    };
     let comparisons = found["comparisons"].as_array().expect("a list");
     assert!(comparisons.iter().any(of), "{found:#}");
 }
@@ -141,7 +143,10 @@ fn find_out(scenarios: &[&str]) {
             let mut wrong = answers.clone();
             plant(engine, &mut wrong);
             let found = verify::compare(&scenario, &effort, wrong);
-            let mut reported = found.comparisons.iter().flat_map(|one| &one.disagree);
+            let mut reported = found
+                .comparisons
+                .iter()
+                .flat_map(|comparison| &comparison.disagree);
             assert!(
                 !found.agrees && reported.any(|(a, b)| [*a, *b].contains(&engine)),
                 "{path}: a wrong {engine} is not found: {:#?}",
@@ -197,7 +202,7 @@ fn every_shipped_scenario_agrees_with_its_own_effort() {
         }
         let engines = answering(&found);
         let list = alone();
-        let listed = list.iter().find(|one| one.scenario == path);
+        let listed = list.iter().find(|entry| entry.scenario == path);
         match (&engines[..], listed) {
             ([only], Some(listed)) if *only == listed.engine => {}
             ([_], _) => failures.push(format!("{path}: {engines:?} is alone and not listed")),

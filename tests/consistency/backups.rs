@@ -32,7 +32,9 @@ fn number(value: &Value) -> f64 {
 
 fn cause<'a>(found: &'a Value, kind: &str) -> &'a Value {
     let mut causes = found["causes"].as_array().expect("a list").iter();
-    causes.find(|one| one["cause"] == kind).expect("that cause")
+    causes
+        .find(|cause| cause["cause"] == kind)
+        .expect("that cause")
 }
 
 #[test]
@@ -97,7 +99,7 @@ fn a_pool_that_cannot_heal_waits_for_the_repair() {
     let slower = rate("ceph.recovery_rate=20MiB/s") / healing;
     assert!((slower - 100.0).abs() < 1.0, "{slower}");
     let warnings = codes(&pool, &["--set=ceph.data=7.5TiB"]);
-    assert!(warnings.iter().any(|one| one == "design-pool-too-full"));
+    assert!(warnings.iter().any(|code| code == "design-pool-too-full"));
 }
 
 #[test]
@@ -137,7 +139,9 @@ fn fewer_hosts_than_copies_get_a_warning() {
     let pool = template("ceph", &[]);
     let is_warned = |size| {
         let found = codes(&pool, &["--set", size]);
-        found.iter().any(|one| one == "design-copies-exceed-hosts")
+        found
+            .iter()
+            .any(|code| code == "design-copies-exceed-hosts")
     };
     assert!(is_warned("ceph.size=4") && !is_warned("ceph.size=3"));
 }

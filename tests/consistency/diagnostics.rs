@@ -20,7 +20,9 @@ fn diagnostics(result: &Value) -> Vec<Diagnostic> {
 }
 
 fn find(result: &Value, code: &str) -> Diagnostic {
-    let found = diagnostics(result).into_iter().find(|one| one.is(code));
+    let found = diagnostics(result)
+        .into_iter()
+        .find(|diagnostic| diagnostic.is(code));
     found.unwrap_or_else(|| panic!("no {code} in {}", result["diagnostics"]))
 }
 
@@ -30,7 +32,9 @@ fn every_engine_gives_its_notes_and_warnings_as_diagnostics() {
         let result = json("run", PAIR, &["--engine", engine]);
         for (key, severity) in [("notes", Severity::Note), ("warnings", Severity::Warning)] {
             let all = diagnostics(&result);
-            let of_kind = all.iter().filter(|one| one.severity == severity);
+            let of_kind = all
+                .iter()
+                .filter(|diagnostic| diagnostic.severity == severity);
             let texts: Vec<String> = of_kind.map(Diagnostic::to_string).collect();
             let listed = result[key].as_array().cloned().unwrap_or_default();
             assert_eq!(listed, texts, "{engine}");

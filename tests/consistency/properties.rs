@@ -137,10 +137,14 @@ fn commands_agree(seed: u64) {
         &[&["--target", "50%", "--nodes", &nodes], &asked[..]].concat(),
     );
     let designs = plan["designs"].as_array().expect("designs");
-    let is_unchanged = |one: &&Value| {
+    let is_unchanged = |design: &&Value| {
         let is_resize = |set: &Value| set.as_str().is_some_and(|set| set.starts_with("node."));
-        one["changes"] == serde_json::json!([])
-            && !one["set"].as_array().expect("a list").iter().any(is_resize)
+        design["changes"] == serde_json::json!([])
+            && !design["set"]
+                .as_array()
+                .expect("a list")
+                .iter()
+                .any(is_resize)
     };
     let unchanged = designs
         .iter()

@@ -91,7 +91,7 @@ fn compare_counts_and_prices_hosts_and_not_vms() {
     let compared = json("compare", FULL, &["--set=nodes=3,4", "--effort=quick"]);
     let column = |key: &str| {
         let designs = compared["decision"]["designs"].as_array().expect("a list");
-        Value::from_iter(designs.iter().map(|one| one[key].clone()))
+        Value::from_iter(designs.iter().map(|design| design[key].clone()))
     };
     assert_eq!(column("cost_per_year"), value!([10500.0, 14000.0]));
     assert_eq!(column("failures_tolerated"), value!([0, 1]));

@@ -47,8 +47,8 @@ fn checked(scenario: &str, more: &[&str]) -> Value {
 pub fn codes(scenario: &str, more: &[&str]) -> Vec<String> {
     let checked = checked(scenario, more);
     let all = checked["diagnostics"].as_array().expect("a list").iter();
-    all.filter(|one| one["severity"] == "warning")
-        .filter_map(|one| Some(one["code"].as_str()?.to_owned()))
+    all.filter(|diagnostic| diagnostic["severity"] == "warning")
+        .filter_map(|diagnostic| Some(diagnostic["code"].as_str()?.to_owned()))
         .collect()
 }
 
@@ -105,7 +105,7 @@ fn a_witness_has_a_stated_site_and_advise_prices_a_third() {
     );
     let advice = json("advise", &stretched, &["--effort=quick"]);
     let mut changes = advice["changes"].as_array().expect("a list").iter();
-    let moved = changes.find(|one| one["id"] == "witness-at-third-site");
+    let moved = changes.find(|change| change["id"] == "witness-at-third-site");
     let moved = moved.expect("that change");
     assert_eq!(moved["cost_per_year"], 6700.0);
     // The site of the witness is down for 4 h in 5 years.

@@ -90,7 +90,7 @@ fn get(address: SocketAddr, path: &str) -> String {
 fn fit_finds_the_outages_that_a_real_prometheus_saw() {
     let folder = folder("prometheus");
     let servers = [(); 3].map(|()| Server::start());
-    let targets = servers.each_ref().map(|one| one.address.to_string());
+    let targets = servers.each_ref().map(|server| server.address.to_string());
     let configuration = format!(
         "scrape_configs:\n- job_name: node\n  scrape_interval: 200ms\n  \
          static_configs:\n  - targets: {targets:?}\n"
@@ -109,7 +109,7 @@ fn fit_finds_the_outages_that_a_real_prometheus_saw() {
         return;
     };
 
-    servers.iter().for_each(|one| one.await_scrapes(2));
+    servers.iter().for_each(|server| server.await_scrapes(2));
     let from_s = now_s();
     servers[0].await_scrapes(2);
     let stopped_s = servers[0].stop_for_a_while() + servers[1].stop_for_a_while();

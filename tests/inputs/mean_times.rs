@@ -33,7 +33,7 @@ fn design(top: &str, node: &str) -> String {
 }
 
 fn try_read(text: &str, other: &str, set: &[&str]) -> Result<Scenario, Box<ScenarioError>> {
-    let pairs = set.iter().filter_map(|one| one.split_once('='));
+    let pairs = set.iter().filter_map(|setting| setting.split_once('='));
     let overrides: Vec<_> = pairs.map(|(a, b)| (a.to_owned(), b.to_owned())).collect();
     let around = read::Surroundings {
         files: &Other(other.to_owned()),
@@ -115,7 +115,11 @@ fn an_availability_goes_with_mttr_and_never_is_a_value() {
 fn overrides_say_what_else_they_change() {
     let codes = |top: &str, node: &str, set: &[&str]| {
         let read = try_read(&design(top, node), "", set).expect("valid");
-        Vec::from_iter(read.diagnostics.into_iter().map(|one| one.code))
+        Vec::from_iter(
+            read.diagnostics
+                .into_iter()
+                .map(|diagnostic| diagnostic.code),
+        )
     };
     let [short, _] = spellings(100, 1);
     assert!(codes("", &short, &["node.db.mtbf=1y"]).is_empty());
@@ -184,7 +188,7 @@ fn a_handful_of_gaps_between_failures_gets_a_warning() {
         let gaps = format!("days\n{}", "160\n".repeat(samples));
         let scenario = try_read(&design("", node), &gaps, &[]).expect(node);
         let all = scenario.diagnostics.iter();
-        let found = all.filter(|one| one.is("design-few-failure-samples"));
+        let found = all.filter(|diagnostic| diagnostic.is("design-few-failure-samples"));
         found.map(ToString::to_string).collect()
     };
     let failure = format!("count = 3\nmttr = '1h'\nfailure = {recorded}");

@@ -64,8 +64,14 @@ fn the_command_explains_every_kind() {
 fn parameters_are_shown_with_values_descriptions_and_readable_sources() {
     let all = protocols::all().expect("sound models");
     let parameter = |kind: &str, name: &str| {
-        let protocol = all.iter().find(|one| one.kind == kind).expect(kind);
-        let found = protocol.parameters.iter().find(|one| one.name == name);
+        let protocol = all
+            .iter()
+            .find(|protocol| protocol.kind == kind)
+            .expect(kind);
+        let found = protocol
+            .parameters
+            .iter()
+            .find(|parameter| parameter.name == name);
         found.expect(name)
     };
     let convert = &parameter("redis_sentinel", "convert.time").default;
@@ -77,16 +83,20 @@ fn parameters_are_shown_with_values_descriptions_and_readable_sources() {
         parameter("drbd", "protocol").source,
         "drbd.conf-9.0(5) protocol"
     );
-    for one in all.iter().flat_map(|protocol| &protocol.parameters) {
-        let line = format!("value = {}", one.default);
-        assert!(line.parse::<toml::Table>().is_ok(), "{}: {line}", one.name);
+    for documented in all.iter().flat_map(|protocol| &protocol.parameters) {
+        let line = format!("value = {}", documented.default);
+        assert!(
+            line.parse::<toml::Table>().is_ok(),
+            "{}: {line}",
+            documented.name
+        );
     }
 }
 
 /// A text whose key matches nothing would silently never be shown.
 #[test]
 fn every_replacement_text_has_something_to_replace() {
-    for (one, (kind, model)) in protocols::all()
+    for (described, (kind, model)) in protocols::all()
         .expect("sound models")
         .iter()
         .zip(CATALOGUE)
@@ -99,11 +109,14 @@ fn every_replacement_text_has_something_to_replace() {
             table.into_iter().flat_map(toml::Table::keys)
         };
         for name in keys("descriptions") {
-            let is_known = one.parameters.iter().any(|known| known.name == *name);
+            let is_known = described.parameters.iter().any(|known| known.name == *name);
             assert!(is_known, "{kind} has no parameter `{name}`");
         }
         for name in keys("presets") {
-            assert!(one.kinds().any(|known| known == name), "{kind}: {name}");
+            assert!(
+                described.kinds().any(|known| known == name),
+                "{kind}: {name}"
+            );
         }
         for source in keys("sources") {
             let written = format!("source = {source:?}");
@@ -127,10 +140,11 @@ fn presets_have_names_of_their_own_and_explain_the_parameters_that_they_add() {
             assert!(!kinds.contains(&preset), "{preset}");
             kinds.push(preset);
             // A misspelt default would otherwise pass for a new parameter.
-            let (shared, one) = (paths(""), protocols::named(preset).unwrap().unwrap());
+            let (shared, described) = (paths(""), protocols::named(preset).unwrap().unwrap());
             for path in paths(preset).iter().filter(|path| !shared.contains(path)) {
-                let mut all = one.parameters.iter();
-                let is_explained = all.any(|one| one.name == *path && !one.says.is_empty());
+                let mut all = described.parameters.iter();
+                let is_explained =
+                    all.any(|parameter| parameter.name == *path && !parameter.says.is_empty());
                 assert!(is_explained, "{preset} adds `{path}` without a comment");
             }
         }

@@ -159,7 +159,8 @@ fn links_lead_to_files_and_headings() {
                 file => root().join(&name).with_file_name(file),
             };
             let text = std::fs::read_to_string(&target).unwrap_or_default();
-            let has_anchor = anchor.is_empty() || anchors(&text).iter().any(|one| one == anchor);
+            let has_anchor =
+                anchor.is_empty() || anchors(&text).iter().any(|heading| heading == anchor);
             if !(link.contains("://") || target.exists() && has_anchor) {
                 broken.push(format!("{name}: {link}"));
             }

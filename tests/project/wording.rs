@@ -156,7 +156,7 @@ fn help_schema_and_descriptions_of_systems_use_standard_terms() {
     lines.extend(
         program
             .get_subcommands()
-            .map(|one| vec![one.get_name(), "--help"]),
+            .map(|command| vec![command.get_name(), "--help"]),
     );
     let kinds = quorate::protocol::CATALOGUE.iter();
     lines.extend(kinds.map(|(kind, _)| vec!["protocols", *kind]));

@@ -63,10 +63,13 @@ impl Case {
     pub fn running(&self, process: &str) -> Vec<&str> {
         let runs = |machine: &&Value| {
             let systems = machine["systems"].as_array().expect("a list");
-            systems.iter().any(|one| one["name"] == process)
+            systems.iter().any(|system| system["name"] == process)
         };
         let all = self.json["cluster"].as_array().expect("a list").iter();
-        let mut names = Vec::from_iter(all.filter(runs).filter_map(|one| one["name"].as_str()));
+        let mut names = Vec::from_iter(
+            all.filter(runs)
+                .filter_map(|machine| machine["name"].as_str()),
+        );
         names.sort_unstable();
         names
     }

@@ -33,7 +33,7 @@ fn result(line: &[&str]) -> Value {
 
 fn change<'a>(advice: &'a Value, id: &str) -> Option<&'a Value> {
     let mut changes = advice["changes"].as_array().expect("changes").iter();
-    changes.find(|one| one["id"] == id)
+    changes.find(|change| change["id"] == id)
 }
 
 #[test]

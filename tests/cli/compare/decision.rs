@@ -39,7 +39,9 @@ fn decision(path: &str, more: &[&str]) -> Value {
 
 fn column(decision: &Value, pointer: &str) -> Value {
     let designs = decision["designs"].as_array().unwrap().iter();
-    designs.map(|one| one.pointer(pointer).cloned()).collect()
+    designs
+        .map(|design| design.pointer(pointer).cloned())
+        .collect()
 }
 
 #[track_caller]
@@ -311,7 +313,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         let lab = in_lab(&path);
         let texts = |list: &Value| {
             let all = list.as_array().unwrap().iter();
-            Vec::from_iter(all.map(|one| words(one.as_str().unwrap().to_owned())))
+            Vec::from_iter(all.map(|item| words(item.as_str().unwrap().to_owned())))
         };
         assert!(texts(&lab["verdict"]).join(" ").starts_with(&verdict));
         let lab_rows = lab["table"]["rows"].as_array().unwrap().iter();
@@ -324,7 +326,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
             assert!(terminal.contains(caution), "{caution}: {terminal}");
             assert!(markdown.contains(sentence), "{caution}: {markdown}");
             let in_report = texts(&sheet["cautions"]);
-            assert!(in_report.iter().any(|one| one.contains(sentence)));
+            assert!(in_report.iter().any(|caution| caution.contains(sentence)));
         }
         for file in ["report.html", "decision.svg"] {
             let page = std::fs::read_to_string(format!("{out}/{file}")).unwrap();
@@ -355,7 +357,8 @@ fn a_failover_that_needs_the_power_of_the_failed_node_is_named() {
 #[test]
 #[ignore = "five comparisons of every template take minutes"]
 fn every_template_gets_the_same_short_recommendation_from_five_seeds() {
-    for name in shard(TEMPLATES.iter().filter(|template| template.has_nodes())).map(|one| one.name)
+    for name in shard(TEMPLATES.iter().filter(|template| template.has_nodes()))
+        .map(|template| template.name)
     {
         let mut clear = Vec::new();
         for seed in 1..=5 {

@@ -116,7 +116,7 @@ fn a_swap_keeps_comments_settings_sites_and_the_witness() {
     assert!(
         list(&plain["machines"])
             .iter()
-            .all(|one| one["witness"] == false)
+            .all(|machine| machine["witness"] == false)
     );
     contains(
         &with_part(&template("etcd", 3), "cache", "redis")["error"]["message"],
@@ -183,7 +183,7 @@ fn a_comparison_names_machines_and_sites_and_keeps_all_figures() {
     let two = after(&one, "add-site");
     let three = after(&two, "add-site");
     let larger = after(&three, "add-machine");
-    let designs = [one, two, three, larger].map(|one| json!({ "subject": subject(&one) }));
+    let designs = [one, two, three, larger].map(|drawing| json!({ "subject": subject(&drawing) }));
     let compared = ok(ask(json!({ "ask": "compare", "designs": designs })));
     let table = &compared["summary"]["table"];
     assert_eq!(table["header"][4], "etcd (4 nodes, 3 sites)");
@@ -201,7 +201,7 @@ fn the_profile_can_be_taken_away_and_given_back() {
     for name in TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .map(|one| one.name)
+        .map(|template| template.name)
     {
         let start = under_profile(name);
         let bare = choose(&start, "none");
@@ -341,7 +341,10 @@ fn hosts_have_a_row_beside_the_path_and_each_vm_names_its_host() {
     assert_eq!(rows[2]["machines"], json!(["metal1", "metal2"]));
     let host = |name| {
         let mut machines = list(&drawing["machines"]).iter();
-        machines.find(|one| one["name"] == name).expect(name)["host"].clone()
+        machines
+            .find(|machine| machine["name"] == name)
+            .expect(name)["host"]
+            .clone()
     };
     assert_eq!(
         json!(["web1", "web2", "db1", "metal1"].map(host)),
@@ -368,7 +371,7 @@ fn sites_take_hosts_and_their_vms_follow() {
     let site_warnings = |drawing: &Value| {
         let codes = list(&drawing["diagnostics"])
             .iter()
-            .map(|one| one["code"].clone());
+            .map(|diagnostic| diagnostic["code"].clone());
         Value::from_iter(codes.filter(|code| code.to_string().contains("site")))
     };
     assert_eq!(site_warnings(&grown), json!([]));

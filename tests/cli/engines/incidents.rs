@@ -67,10 +67,10 @@ fn central(scenario: &Scenario, seed: u64, plain: Option<u64>) -> Vec<ServiceOut
 fn assert_covers(text: &str, truth: f64, tolerance: f64) {
     let scenario = scenario(text, None);
     let services = Vec::from_iter((0..20).map(|seed| central(&scenario, seed, None).remove(0)));
-    assert!(services.iter().all(|one| !one.risks.is_empty()));
-    let all = Vec::from_iter(services.iter().map(|one| one.unavailability));
-    let covers = |one: &&Estimate| (one.low..=one.high).contains(&truth);
-    let mean = all.iter().map(|one| one.estimate).sum::<f64>() / 20.0;
+    assert!(services.iter().all(|service| !service.risks.is_empty()));
+    let all = Vec::from_iter(services.iter().map(|service| service.unavailability));
+    let covers = |interval: &&Estimate| (interval.low..=interval.high).contains(&truth);
+    let mean = all.iter().map(|interval| interval.estimate).sum::<f64>() / 20.0;
     assert!(all.iter().filter(covers).count() >= 16, "{truth}: {all:?}");
     assert!((mean / truth - 1.0).abs() < tolerance, "{mean} {truth}");
 }
@@ -105,7 +105,7 @@ fn failed_failovers_and_bad_releases_have_their_own_rows() {
                 power = { mtbf = '10y', mttr = '2h' }";
     let text = nodes(2, "mtbf = '1y'\nmttr = '4h'", "any(proc.app)", rest);
     let service = central(&scenario(&text, None), 1, None).remove(0);
-    let row = |kind: &str| service.risks.iter().find(|one| one.kind == kind).unwrap();
+    let row = |kind: &str| service.risks.iter().find(|risk| risk.kind == kind).unwrap();
     for (kind, per_year, each_s) in [("component", 0.1, 7200.0), ("bad_release", 0.1, 1800.0)] {
         assert!(
             (row(kind).per_year / per_year - 1.0).abs() < 0.005,
@@ -134,7 +134,7 @@ fn a_failed_failover_has_a_row_only_where_it_adds_downtime() {
         let service = central(&scenario(&text, None), 1, None).remove(0);
         assert!(!service.risks.is_empty());
         let mut risks = service.risks.into_iter();
-        risks.find(|one| one.kind == "failed_failover")
+        risks.find(|risk| risk.kind == "failed_failover")
     };
     let frequent = failovers("any(node.up)").unwrap();
     assert!((frequent.per_year / 0.7 - 1.0).abs() < 0.01, "{frequent:?}");
@@ -229,7 +229,7 @@ fn a_row_can_be_shown_as_a_timeline() {
     let explained = json(&["explain", &path]);
     let mut risks = explained["risks"].as_array().unwrap().iter();
     let row = 1 + risks
-        .position(|one| one["kind"] == "failed_failover")
+        .position(|risk| risk["kind"] == "failed_failover")
         .unwrap();
     let failover = json(&["explain", &path, "--risk", &row.to_string()]);
     assert_eq!(failover["outage"]["waited_for"][0]["timer"], "intervention");
@@ -308,11 +308,11 @@ fn downtime_and_lost_writes_agree_with_plain_simulation() {
     let scenario = scenario(&text, None);
     let [sampled, plain] = [None, Some(600)].map(|runs| central(&scenario, 1, runs).remove(0));
     assert!(sampled.unavailability.relative_half_width() < 0.05);
-    let measures = |one: &ServiceOutcome| {
-        let lost = one.lost_writes.unwrap();
+    let measures = |service: &ServiceOutcome| {
+        let lost = service.lost_writes.unwrap();
         [
-            one.unavailability,
-            one.outages_per_year,
+            service.unavailability,
+            service.outages_per_year,
             lost.data_loss_events,
             lost.lost_seconds,
         ]
@@ -375,7 +375,9 @@ fn a_faster_rollback_always_helps() {
         let path = written(&format!("rollback-{name}"), &template(name, &[]));
         let result = json(&["advise", &path]);
         let mut changes = result["changes"].as_array().unwrap().iter();
-        let rollback = changes.find(|one| one["id"] == "faster-rollback").unwrap();
+        let rollback = changes
+            .find(|change| change["id"] == "faster-rollback")
+            .unwrap();
         assert_eq!(rollback["over_ranges"]["helps"], "always", "{name}");
     }
 }
@@ -413,7 +415,8 @@ fn a_gate_decides_by_incidents_what_plain_runs_leave_open() {
 #[ignore = "half an hour of CPU time in a release build"]
 fn incidents_agree_with_plain_simulation_on_every_template() {
     let (mut covered, mut all, mut failures) = (0, 0, Vec::new());
-    for name in shard(TEMPLATES.iter().filter(|template| template.has_nodes())).map(|one| one.name)
+    for name in shard(TEMPLATES.iter().filter(|template| template.has_nodes()))
+        .map(|template| template.name)
     {
         for profile in ["data-centre", "on-premises", "cloud-region"] {
             let scenario = scenario(&template(name, &[]), Some(profile));
@@ -429,10 +432,10 @@ fn incidents_agree_with_plain_simulation_on_every_template() {
                 (1..=20).map(|seed| central(&scenario, seed, None).remove(0).unavailability);
             let found = Vec::from_iter(found);
             // Their mean is far more precise than plain simulation, which checks it for bias.
-            let mean = found.iter().map(|one| one.estimate).sum::<f64>() / 20.0;
+            let mean = found.iter().map(|interval| interval.estimate).sum::<f64>() / 20.0;
             let count = (found
                 .iter()
-                .filter(|one| (one.low..=one.high).contains(&mean)))
+                .filter(|interval| (interval.low..=interval.high).contains(&mean)))
             .count();
             let distance = (mean - plain.estimate) / plain.half_width();
             println!(
@@ -465,7 +468,12 @@ fn at_drawn_inputs(scenario: &Scenario, count: u32, plain: Option<u64>) -> Vec<f
     quorate_runner::runner::parallel::map(&Vec::from_iter(0..count), |&point| {
         let score = |input| normal_quantile(sobol_burley::sample(point, input, 3).into());
         let scores = Vec::from_iter((0..scenario.ranges().len() as u32).map(score));
-        let place = |name: &str| scenario.ranges().iter().position(|one| one.name == name);
+        let place = |name: &str| {
+            scenario
+                .ranges()
+                .iter()
+                .position(|range| range.name == name)
+        };
         let score = |name: &str| place(name).map_or(0.0, |place| scores[place]);
         let drawn = quorate_core::scenario::read::drawn(scenario, &NoFiles, &score).unwrap();
         central(&drawn, point.into(), plain)[0]

@@ -45,7 +45,7 @@ fn changes(replay: &Value) -> Vec<f64> {
 
 fn sample(replay: &Value, t_s: f64, key: &str) -> f64 {
     let mut samples = replay["load"]["api"].as_array().unwrap().iter();
-    let sample = samples.find(|one| one["t_s"].as_f64().unwrap() >= t_s);
+    let sample = samples.find(|sample| sample["t_s"].as_f64().unwrap() >= t_s);
     sample.unwrap()[key].as_f64().unwrap()
 }
 

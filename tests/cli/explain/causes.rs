@@ -31,9 +31,9 @@ fn service(file: &str, more: &[&str]) -> Value {
 
 fn share(list: &Value, is_meant: &dyn Fn(&Value) -> bool) -> f64 {
     let entries = list.as_array().expect("a list").iter();
-    let meant = entries.filter(|one| is_meant(one));
+    let meant = entries.filter(|entry| is_meant(entry));
     meant
-        .map(|one| one["share"].as_f64().expect("a share"))
+        .map(|entry| entry["share"].as_f64().expect("a share"))
         .sum()
 }
 

@@ -57,8 +57,10 @@ impl Expression {
                 format!("{before}{}{after}", inner.spelled(random))
             }
             Expression::Commutative(sign, operands) => {
-                let mut texts: Vec<String> =
-                    operands.iter().map(|one| one.spelled(random)).collect();
+                let mut texts: Vec<String> = operands
+                    .iter()
+                    .map(|operand| operand.spelled(random))
+                    .collect();
                 for last in (1..texts.len()).rev() {
                     texts.swap(last, random.below(last + 1));
                 }

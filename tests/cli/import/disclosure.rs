@@ -64,7 +64,7 @@ fn a_password_is_hidden_under_any_name() {
         let told: Value = serde_json::from_str(&ran.stdout).expect(name);
         for (key, value) in shown {
             let mut values = told["values"].as_array().unwrap().iter();
-            let found = values.find(|one| one["key"] == *key).expect(key);
+            let found = values.find(|entry| entry["key"] == *key).expect(key);
             assert_eq!(found["value"].to_string(), *value, "{key}");
         }
     }

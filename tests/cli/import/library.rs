@@ -17,7 +17,10 @@ fn options(options: Value) -> AuditOptions {
 }
 
 fn codes(diagnostics: &[Diagnostic]) -> Vec<&str> {
-    diagnostics.iter().map(|one| one.code.as_str()).collect()
+    diagnostics
+        .iter()
+        .map(|diagnostic| diagnostic.code.as_str())
+        .collect()
 }
 
 #[track_caller]
@@ -32,9 +35,9 @@ fn invalid_option<T: std::fmt::Debug>(result: Result<T, Error>) -> String {
 fn assert_program_prints(result: &impl serde::Serialize, arguments: &[&str]) {
     let printed = succeeds(&[arguments, &["--format", "json"]].concat());
     let both = [serde_json::from_str(&printed).unwrap(), json!(result)];
-    let [printed, returned] = both.map(|mut one: Value| {
-        assert!(one["settings"].take().is_object());
-        one
+    let [printed, returned] = both.map(|mut result: Value| {
+        assert!(result["settings"].take().is_object());
+        result
     });
     assert_eq!(printed, returned);
 }
@@ -61,7 +64,11 @@ fn an_audit_has_costs_and_equals_what_the_program_prints() {
         "simulation": { "replications": 20, "horizon": "1y" },
     }));
     let audit = api::audit(&files("database"), &asked, &NoProgress::default()).unwrap();
-    let single_proxy = audit.report.findings.iter().find(|one| one.code == "Q0209");
+    let single_proxy = audit
+        .report
+        .findings
+        .iter()
+        .find(|finding| finding.code == "Q0209");
     let cost = single_proxy.unwrap().cost.as_ref().unwrap();
     assert_eq!(cost.service, "orders");
     assert!(cost.minutes_per_year.estimate > 0.0);

@@ -242,7 +242,9 @@ fn the_password_of_pcs_is_not_quoted() {
 /// The single points of failure, each with its message and line.
 fn single_points(case: &Case) -> Vec<String> {
     let report = succeeds(&["audit", &case.path, "--no-cost", "--details"]);
-    let findings = report.split("\n\n").filter(|one| one.contains("[Q9001]"));
+    let findings = report
+        .split("\n\n")
+        .filter(|finding| finding.contains("[Q9001]"));
     findings.map(str::to_owned).collect()
 }
 
@@ -271,7 +273,7 @@ fn gluster_counts_bricks_and_the_peers_of_the_pool() {
         assert!(
             points
                 .iter()
-                .all(|one| one.contains("loss of a stops") && one.contains("setup.sh:1"))
+                .all(|point| point.contains("loss of a stops") && point.contains("setup.sh:1"))
         );
     }
 }
@@ -320,7 +322,7 @@ fn an_nfs_server_is_reported_at_its_mount() {
     assert!(
         single_points(&case)
             .iter()
-            .any(|one| one.contains("setup.sh:4"))
+            .any(|point| point.contains("setup.sh:4"))
     );
     assert_eq!(case.with(&["--address=a=10.0.0.5"]).running("nfs"), ["a"]);
 }

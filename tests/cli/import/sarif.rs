@@ -14,7 +14,8 @@ fn downloaded_schema() -> Option<Value> {
     let home = home.or_else(|| Some(std::env::home_dir()?.join(".cargo")))?;
     let file = format!("{}-{}/src/schema.json", CRATE.0, CRATE.1);
     let mut registries = std::fs::read_dir(home.join("registry/src")).ok()?.flatten();
-    let text = registries.find_map(|one| std::fs::read_to_string(one.path().join(&file)).ok())?;
+    let text = registries
+        .find_map(|registry| std::fs::read_to_string(registry.path().join(&file)).ok())?;
     // The schema's pattern for `language`, which we do not write, has a stray bracket.
     serde_json::from_str(&text.replace("{2}]?$", "{2}$")).ok()
 }

@@ -11,7 +11,10 @@ fn audit(path: &str, option: &str) -> Vec<Value> {
 }
 
 fn with_code<'a>(findings: &'a [Value], code: &str) -> Vec<&'a Value> {
-    findings.iter().filter(|one| one["code"] == code).collect()
+    findings
+        .iter()
+        .filter(|finding| finding["code"] == code)
+        .collect()
 }
 
 fn scenario(name: &str, tables: &str) -> String {
@@ -21,10 +24,17 @@ fn scenario(name: &str, tables: &str) -> String {
 }
 
 fn etcd(members: &[&str]) -> Vec<Value> {
-    let list = Vec::from_iter(members.iter().map(|one| format!("{one}=http://{one}:2380")));
-    let file = |one| {
-        let text = format!("ETCD_NAME={one}\nETCD_INITIAL_CLUSTER={}\n", list.join(","));
-        (format!("{one}/etc/default/etcd"), text)
+    let list = Vec::from_iter(
+        members
+            .iter()
+            .map(|member| format!("{member}=http://{member}:2380")),
+    );
+    let file = |member| {
+        let text = format!(
+            "ETCD_NAME={member}\nETCD_INITIAL_CLUSTER={}\n",
+            list.join(",")
+        );
+        (format!("{member}/etc/default/etcd"), text)
     };
     let files = Vec::from_iter(members.iter().map(file));
     audit(&Case::of(&members.concat(), &files).path, "--no-cost")

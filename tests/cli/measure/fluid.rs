@@ -147,6 +147,6 @@ fn the_fluid_model_agrees_with_single_requests_on_a_fine_grid() {
     let mut wrong = disagreements(&loads, &[2.0, 5.0, 10.0, 30.0], 8);
     // The two limits that README.md describes.
     let known = ["load 0.65, stop 30 s", "budget 10%, load 0.88, stop 5 s"];
-    wrong.retain(|case| !known.iter().any(|one| case.contains(one)));
+    wrong.retain(|case| !known.iter().any(|part| case.contains(part)));
     assert!(wrong.is_empty(), "{wrong:#?}");
 }

@@ -65,7 +65,9 @@ fn github_fails_over_and_back_long_after_the_migration() {
     let (recovered, lost) = outcome(&replay, "site");
     assert!(recovered == f64::INFINITY && lost > 45.0);
     let holders = changes(&replay, "pacemaker.MySQL").iter();
-    let holders: Vec<&str> = holders.filter_map(|one| one["nodes"][0].as_str()).collect();
+    let holders: Vec<&str> = holders
+        .filter_map(|holder| holder["nodes"][0].as_str())
+        .collect();
     assert_eq!(holders[..2], ["db1", "db2"]);
     assert!(holders[2..].contains(&"db1") && holders.len() > 20);
 }

@@ -195,7 +195,7 @@ impl Simulation {
     /// Frees the worker of an attempt; returns whether it had one.
     fn release(&mut self, attempt: usize) -> bool {
         let working = &mut self.servers[self.attempts[attempt].server].working;
-        let worker = working.iter().position(|one| *one == attempt);
+        let worker = working.iter().position(|running| *running == attempt);
         worker.map(|worker| working.swap_remove(worker)).is_some()
     }
 

@@ -41,7 +41,7 @@ fn imported(config: &str, test: &str) -> Design {
         folder(&format!("validation-{test}-{}", config.replace('/', "-"))).join("stack.toml");
     let [input, output] = [&measured(config), &file].map(|path| path.display().to_string());
     succeeds(&["import", &input, "-o", &output]);
-    let design = Design::from_path(file).and_then(|one| one.with("client_timeout", "2s"));
+    let design = Design::from_path(file).and_then(|design| design.with("client_timeout", "2s"));
     let nodes = std::fs::read_dir(measured(config)).expect(config).count();
     let boot = |design: Design, node| design.with(&format!("node.node{node}.boot"), "0s");
     (design.and_then(|design| (1..=nodes).try_fold(design, boot))).expect(config)
@@ -131,9 +131,12 @@ fn single_faults_agree_as_often_as_the_validation_page_says() {
             RUNS,
         );
         let predicted_s = found.predicted.median_s;
-        let recovers = found.predicted_outages.iter().all(|one| one.recovered);
-        let measured_s = median(trials.iter().map(|one| one.down_s).collect());
-        let recovered = median(trials.iter().map(|one| one.recovered.into()).collect()) > 0.0;
+        let recovers = found
+            .predicted_outages
+            .iter()
+            .all(|outage| outage.recovered);
+        let measured_s = median(trials.iter().map(|trial| trial.down_s).collect());
+        let recovered = median(trials.iter().map(|trial| trial.recovered.into()).collect()) > 0.0;
         let agrees = recovers == recovered && is_close(predicted_s, measured_s);
         let row =
             format!("{experiment},{system},{client},{measured_s},{predicted_s:.1},{agrees}\n");
@@ -166,9 +169,14 @@ type LogKey = ([String; 3], u8);
 /// The outages of each client.
 fn soak_logs(file: &str) -> BTreeMap<LogKey, Vec<(f64, f64)>> {
     let mut logs: BTreeMap<_, Vec<_>> = BTreeMap::new();
-    for one in rows::<Outage>(&format!("soak/{file}")) {
-        let key = ([one.design, one.system, one.client], one.part);
-        logs.entry(key).or_default().push((one.start_s, one.end_s));
+    for measured in rows::<Outage>(&format!("soak/{file}")) {
+        let key = (
+            [measured.design, measured.system, measured.client],
+            measured.part,
+        );
+        logs.entry(key)
+            .or_default()
+            .push((measured.start_s, measured.end_s));
     }
     logs
 }
@@ -248,13 +256,13 @@ fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
     save("soak.csv", &table);
     let mut table =
         "group,measured_s,predicted_s,agreeing,in_range,outages,mean_s,inside\n".to_owned();
-    for (group, one) in &totals {
-        let (measured_s, predicted_s) = (one.measured_s, one.predicted_s);
-        let counts = format!("{},{},{}", one.agreeing, one.in_range, one.outages);
+    for (group, total) in &totals {
+        let (measured_s, predicted_s) = (total.measured_s, total.predicted_s);
+        let counts = format!("{},{},{}", total.agreeing, total.in_range, total.outages);
         let _ = writeln!(
             table,
             "{group},{measured_s:.0},{predicted_s:.0},{counts},{:.0},{}",
-            one.mean_s, one.inside
+            total.mean_s, total.inside
         );
     }
     save("soak-totals.csv", &table);

@@ -108,8 +108,8 @@ fn patching_reboots_a_single_node_and_never_two_of_a_cluster() {
 fn zones_follow_the_size_and_yield_to_the_scenarios_sites() {
     let zones = |scenario: &Scenario| -> Vec<usize> {
         let all = scenario.components.iter();
-        let zones = all.filter(|one| one.name.starts_with("zone"));
-        zones.map(|one| one.nodes.len()).collect()
+        let zones = all.filter(|component| component.name.starts_with("zone"));
+        zones.map(|component| component.nodes.len()).collect()
     };
     for (size, expected) in [
         ("1", &[1][..]),
@@ -133,7 +133,7 @@ fn each_section_can_be_changed_or_switched_off() {
     let text = template("pair", &[]);
     let tasks = |set: &[(&str, &str)]| -> Vec<(String, f64)> {
         let tasks = read(&text, None, set).maintenances.into_iter();
-        (tasks.map(|one| (one.name, one.every.mean() / 86_400.0))).collect()
+        (tasks.map(|task| (task.name, task.every.mean() / 86_400.0))).collect()
     };
     let set = [
         ("environment.patching", "false"),
@@ -163,8 +163,8 @@ fn a_profile_extends_another() {
     let design = write("design.toml", &nodes(3, ""));
     let (scenario, _) = load_with_profile(&design, Some(&write("site.toml", site)), &[]);
     assert_eq!(scenario.nodes[0].failure.mean(), 3.6e6);
-    let components = scenario.components.iter().map(|one| &*one.name);
-    let tasks = scenario.maintenances.iter().map(|one| &*one.name);
+    let components = scenario.components.iter().map(|component| &*component.name);
+    let tasks = scenario.maintenances.iter().map(|task| &*task.name);
     let names: Vec<&str> = components.chain(tasks).collect();
     assert_eq!(names, ["switch", "recorded", "deploys"]);
     let cycle = write("cycle.toml", "name = 'c'\nextends = 'cycle.toml'");
@@ -177,7 +177,7 @@ fn every_template_has_three_to_five_nines_and_no_warning() {
     for name in TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .map(|one| one.name)
+        .map(|template| template.name)
     {
         let scenario = read(&template(name, &[]), None, &[]);
         assert_eq!(scenario.profile.as_deref(), Some("data-centre"));
@@ -208,14 +208,14 @@ fn the_application_templates_have_no_warning_at_any_size() {
                 let scenario = read(&text, None, &[("nodes", nodes)]);
                 build::model::<1>(&scenario, &NoFiles).unwrap();
                 let mut remarks = scenario.diagnostics.iter();
-                let warning = remarks.find(|one| !one.is("design-resized"));
+                let warning = remarks.find(|diagnostic| !diagnostic.is("design-resized"));
                 assert_eq!(warning, None, "{name} {zones} {profile} {nodes}");
             }
         }
     }
     let two = read(&template("small-stack", &["--nodes=2"]), None, &[]);
     let three = read(&template("small-stack", &[]), None, &[]);
-    let [two, three] = [two, three].map(|one| minutes(&simulate(&one, &NoFiles, 2)[0]));
+    let [two, three] = [two, three].map(|scenario| minutes(&simulate(&scenario, &NoFiles, 2)[0]));
     assert!(
         two > 3.0 * three,
         "two servers have no quorum: {two} {three}"
@@ -238,7 +238,7 @@ fn no_design_stays_down_under_these_profiles() {
         for name in TEMPLATES
             .iter()
             .filter(|template| template.has_nodes())
-            .map(|one| one.name)
+            .map(|template| template.name)
         {
             let scenario = read(&template(name, &[]), Some(profile), &[]);
             check(name, &scenario, &NoFiles);

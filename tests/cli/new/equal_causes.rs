@@ -27,12 +27,19 @@ fn releases(section: &str, takes: &str) -> String {
 
 /// The processes of a maintenance task.
 fn released<'a>(scenario: &'a Scenario, task: &str) -> Vec<&'a str> {
-    let tasks = scenario.maintenances.iter().filter(|one| one.name == task);
-    (tasks.flat_map(|one| &one.processes).map(String::as_str)).collect()
+    let tasks = scenario
+        .maintenances
+        .iter()
+        .filter(|maintenance| maintenance.name == task);
+    (tasks.flat_map(|task| &task.processes).map(String::as_str)).collect()
 }
 
 fn components(scenario: &Scenario) -> Vec<&str> {
-    scenario.components.iter().map(|one| &*one.name).collect()
+    scenario
+        .components
+        .iter()
+        .map(|component| &*component.name)
+        .collect()
 }
 
 fn write(test: &str, name: &str, text: &str) -> String {
@@ -176,7 +183,7 @@ fn the_arp_cache_is_a_range_unless_the_scenario_sets_it() {
     let has_range = |set: &[(&str, &str)]| {
         let scenario = read(&template("pair", &[]), None, set);
         let cache = scenario.protocols[0].parameters.duration("arp_cache");
-        let mut names = scenario.ranges().iter().map(|one| one.name.as_str());
+        let mut names = scenario.ranges().iter().map(|range| range.name.as_str());
         (
             names.any(|name| name == "ARP cache timeout"),
             cache.unwrap().seconds().round(),
@@ -277,21 +284,24 @@ fn templates_are_ranked_by_their_main_services_with_cautions() {
 
 #[test]
 fn a_resized_template_is_the_design_of_that_size_or_says_how_it_differs() {
-    for one in &quorate::scenario::template::TEMPLATES {
-        for size in (one.range.0.max(2)..=one.range.1.min(4)).filter(|size| *size != one.nodes) {
+    for shipped in &quorate::scenario::template::TEMPLATES {
+        for size in
+            (shipped.range.0.max(2)..=shipped.range.1.min(4)).filter(|size| *size != shipped.nodes)
+        {
             let size = size.to_string();
-            let resized = read(&template(one.name, &[]), None, &[("nodes", &size)]);
-            let written = read(&template(one.name, &["--nodes", &size]), None, &[]);
+            let resized = read(&template(shipped.name, &[]), None, &[("nodes", &size)]);
+            let written = read(&template(shipped.name, &["--nodes", &size]), None, &[]);
             let design = |scenario: &Scenario| {
                 let parameters = scenario.protocols.iter().flat_map(|p| p.parameters.iter());
-                let values = parameters.map(|(path, one)| format!("{path} {}", one.item.toml()));
+                let values =
+                    parameters.map(|(path, parameter)| format!("{path} {}", parameter.item.toml()));
                 (scenario.nodes.len(), Vec::from_iter(values))
             };
             let is_told = (resized.diagnostics.iter()).any(|d| d.is("design-resized-differs"));
             assert!(
                 is_told || design(&resized) == design(&written),
                 "{} {size}",
-                one.name
+                shipped.name
             );
         }
     }

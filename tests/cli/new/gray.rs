@@ -26,8 +26,8 @@ fn result(path: &str, options: &[&str]) -> Value {
 
 fn values<'a>(list: &'a Value, code: &str, key: &str) -> Vec<&'a Value> {
     let entries = list.as_array().expect("a list").iter();
-    let chosen = entries.filter(|one| one["code"] == code);
-    chosen.map(|one| &one["values"][key]).collect()
+    let chosen = entries.filter(|entry| entry["code"] == code);
+    chosen.map(|entry| &entry["values"][key]).collect()
 }
 
 fn omits(result: &Value, cause: &str) -> bool {
@@ -76,7 +76,7 @@ fn a_section_yields_only_to_a_fault_of_the_whole_node() {
         );
         let mut warnings = scenario.diagnostics.iter();
         assert_eq!(
-            warnings.any(|one| one.is("design-environment-unused")),
+            warnings.any(|diagnostic| diagnostic.is("design-environment-unused")),
             yields,
             "{key}"
         );

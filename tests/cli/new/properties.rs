@@ -13,7 +13,7 @@ fn for_each_design(check: impl Fn(&str, &str, &str)) {
     for name in TEMPLATES
         .iter()
         .filter(|template| template.has_nodes())
-        .map(|one| one.name)
+        .map(|template| template.name)
     {
         let text = template(name, &[]);
         for profile in PROFILES {
@@ -38,7 +38,7 @@ fn an_unused_process_changes_nothing() {
             ""
         };
         let more = format!("{text}\n[process.exporter]\nstart = '80s'\n{on}\n");
-        let [before, after] = [text, &more].map(|one| results(one, profile, &[], 2));
+        let [before, after] = [text, &more].map(|source| results(source, profile, &[], 2));
         for (before, after) in before.iter().zip(&after) {
             for key in ["unavailability", "outages_per_year", "root_causes"] {
                 assert_eq!(before[key], after[key], "{key} of {what}");
@@ -66,15 +66,17 @@ fn an_added_risk_removes_no_cause_and_does_not_lower_the_downtime() {
         let assumed = |text: &str| {
             let all = Assumed::of(&read(text, Some(profile), &[]), Basis::Central).assumptions;
             let has_rate = |key: &str| ["mtbf_s", "every_s", "probability"].contains(&key);
-            Vec::from_iter((all.into_iter()).filter(|one| one.values.keys().any(|k| has_rate(k))))
+            Vec::from_iter(
+                (all.into_iter()).filter(|entry| entry.values.keys().any(|k| has_rate(k))),
+            )
         };
         let more = format!("{text}\n{}\n", RISKS.join("\n"));
         let after = assumed(&more);
         // The rate of restores follows from the other rates.
-        for cause in (assumed(text).into_iter()).filter(|one| !one.is("assumed-restores")) {
+        for cause in (assumed(text).into_iter()).filter(|entry| !entry.is("assumed-restores")) {
             assert!(after.contains(&cause), "{what} loses {cause:?}");
         }
-        let [before, after] = [text, &more].map(|one| results(one, profile, &[], 3));
+        let [before, after] = [text, &more].map(|source| results(source, profile, &[], 3));
         for (before, after) in before.iter().zip(&after) {
             // The same random numbers give both nearly the same outages.
             let [before, after] = [before, after].map(minutes);
@@ -117,19 +119,28 @@ fn each_assumed_cause_reaches_a_service_or_is_listed_as_not_applying() {
             "process-without-restart",
             "hangs",
         ];
-        let is_of_software = |code: &str| codes.iter().any(|one| code == format!("assumed-{one}"));
-        for entry in assumed.iter().filter(|one| is_of_software(&one.code)) {
+        let is_of_software = |code: &str| {
+            codes
+                .iter()
+                .any(|suffix| code == format!("assumed-{suffix}"))
+        };
+        for entry in assumed.iter().filter(|entry| is_of_software(&entry.code)) {
             let signal = format!("proc.{}", entry.values["name"].as_str().expect("a name"));
             assert!(
                 signals.contains(&signal),
                 "nothing in {what} reads {signal}"
             );
         }
-        let skipped = assumed.iter().find(|one| one.is("assumed-not-applying"));
+        let skipped = assumed
+            .iter()
+            .find(|entry| entry.is("assumed-not-applying"));
         for section in ["deploys", "upgrades"] {
-            let task = scenario.maintenances.iter().find(|one| one.name == section);
-            let is_skipped = skipped.is_some_and(|one| {
-                (one.values["sections"].as_array().expect("a list")).contains(&section.into())
+            let task = scenario
+                .maintenances
+                .iter()
+                .find(|task| task.name == section);
+            let is_skipped = skipped.is_some_and(|entry| {
+                (entry.values["sections"].as_array().expect("a list")).contains(&section.into())
             });
             assert_ne!(task.is_some(), is_skipped, "{section} of {what}");
             for process in task.iter().flat_map(|task| &task.processes) {

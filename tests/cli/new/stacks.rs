@@ -52,9 +52,9 @@ fn every_stack_that_fits_survives_the_loss_of_a_machine_in_each_tier() {
                 let warnings = design
                     .diagnostics()
                     .iter()
-                    .filter(|one| one.severity == api::Severity::Warning);
+                    .filter(|diagnostic| diagnostic.severity == api::Severity::Warning);
                 assert_eq!(
-                    Vec::from_iter(warnings.map(|one| &one.code)),
+                    Vec::from_iter(warnings.map(|diagnostic| &diagnostic.code)),
                     [""; 0],
                     "{name}"
                 );

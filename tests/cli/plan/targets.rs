@@ -19,7 +19,7 @@ fn best(plan: &Value) -> &Value {
 
 fn unchanged(plan: &Value, nodes: u64) -> &Value {
     let mut designs = plan["designs"].as_array().expect("a list").iter();
-    let found = designs.find(|one| one["nodes"] == nodes && one["changes"] == json!([]));
+    let found = designs.find(|design| design["nodes"] == nodes && design["changes"] == json!([]));
     found.expect("it is tried")
 }
 
@@ -30,8 +30,8 @@ fn number(value: &Value) -> f64 {
 /// Runs a command on a design of a plan.
 fn reproduced(command: &str, file: &str, design: &Value, more: &[&str]) -> Value {
     let mut arguments = vec![command, file, "--format=json"];
-    for one in design["set"].as_array().expect("a list") {
-        arguments.extend(["--set", one.as_str().expect("PATH=VALUE")]);
+    for setting in design["set"].as_array().expect("a list") {
+        arguments.extend(["--set", setting.as_str().expect("PATH=VALUE")]);
     }
     serde_json::from_str(&succeeds(&[&arguments, more].concat())).expect("JSON")
 }
@@ -163,9 +163,9 @@ fn the_setting_behind_the_downtime_is_changed_and_nothing_is_padding() {
     let designs = plan["designs"].as_array().expect("a list");
     let idle: Vec<&Value> = designs
         .iter()
-        .filter(|one| one["has_effect"] == false)
+        .filter(|design| design["has_effect"] == false)
         .collect();
-    assert!(!idle.is_empty() && idle.iter().all(|one| one["pareto"] == false));
+    assert!(!idle.is_empty() && idle.iter().all(|design| design["pareto"] == false));
 }
 
 #[test]

@@ -26,9 +26,9 @@ fn replay(name: &str, is_prevented: bool) -> Value {
 /// The minutes at which a service enters a state, rounded.
 fn minutes(replay: &Value, service: &str, state: &str) -> Vec<f64> {
     let changes = replay["services"][service].as_array().expect(service);
-    let entered = changes.iter().filter(|one| one["state"] == state);
+    let entered = changes.iter().filter(|change| change["state"] == state);
     entered
-        .map(|one| (one["t_s"].as_f64().expect("a time") / 60.0).round())
+        .map(|change| (change["t_s"].as_f64().expect("a time") / 60.0).round())
         .collect()
 }
 
@@ -73,7 +73,7 @@ fn github_fails_over_and_back_unless_the_check_is_ignored() {
             .expect("changes");
         changes
             .iter()
-            .filter_map(|one| one["nodes"][0].as_str())
+            .filter_map(|change| change["nodes"][0].as_str())
             .collect()
     }
     let reported = replay("github-2012", false);

@@ -20,7 +20,10 @@ fn design(kind: &'static str, set: &[(&str, &str)]) -> Design {
 }
 
 fn remarks(design: &Design) -> Vec<&str> {
-    let codes = design.diagnostics().iter().map(|one| one.code.as_str());
+    let codes = design
+        .diagnostics()
+        .iter()
+        .map(|diagnostic| diagnostic.code.as_str());
     codes
         .filter(|code| code.starts_with("design-release") || code.starts_with("design-option"))
         .collect()
@@ -36,12 +39,12 @@ fn every_kind_and_preset_has_evidence_and_a_checked_default_release() {
                 .expect("a kind")
                 .protocols
                 .remove(0);
-            let basis = described.basis.iter().find(|one| one.kind == kind);
+            let basis = described.basis.iter().find(|basis| basis.kind == kind);
             let basis = basis.unwrap_or_else(|| panic!("{kind} has no [basis]"));
             let release = described
                 .parameters
                 .iter()
-                .find(|one| one.name == "release");
+                .find(|parameter| parameter.name == "release");
             let release = &release.expect("a release").default;
             assert_eq!(
                 release == "\"\"",
@@ -95,7 +98,10 @@ fn options_name_parameters_and_presets_that_exist() {
                 let mut options = ProtocolsOptions::default();
                 options.kind = Some(kind.to_owned());
                 let all = api::protocols(&options).expect("a kind").protocols;
-                all[0].parameters.iter().any(|one| one.name == name)
+                all[0]
+                    .parameters
+                    .iter()
+                    .any(|parameter| parameter.name == name)
             };
             assert!(described.kinds().any(has_it), "{option}");
             let presets = option.get("presets").and_then(toml::Value::as_array);

@@ -20,7 +20,7 @@ fn codes(kind: &Case, set: &[&str]) -> Vec<String> {
         .unwrap_or_else(|error| panic!("{error}"))
         .report
         .findings;
-    findings.into_iter().map(|one| one.code).collect()
+    findings.into_iter().map(|finding| finding.code).collect()
 }
 
 fn finds_each_trap_in_its_example(kind: &Case) {
@@ -50,7 +50,12 @@ fn finds_each_trap_in_its_example(kind: &Case) {
         if !example.is_empty() && plain.contains(&code) {
             wrong.push(format!("{code} is found without its example"));
         }
-        let is_known = |id: &toml::Value| changes.iter().chain(&common).any(|one| one["id"] == *id);
+        let is_known = |id: &toml::Value| {
+            changes
+                .iter()
+                .chain(&common)
+                .any(|change| change["id"] == *id)
+        };
         if !trap.get("change").is_none_or(is_known) {
             wrong.push(format!("{code} names an unknown change"));
         }

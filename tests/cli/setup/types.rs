@@ -39,7 +39,7 @@ fn every_parameter_has_the_type_that_its_protocol_reads() {
         let instance = scenario
             .protocols
             .iter()
-            .find(|one| one.kind == case.kind)
+            .find(|protocol| protocol.kind == case.kind)
             .unwrap();
         // The cluster may use a preset, which has names and units of its own.
         let written: toml::Table = toml::from_str(&text).unwrap();
@@ -88,7 +88,7 @@ fn every_parameter_has_the_type_that_its_protocol_reads() {
         fields
             .unwrap()
             .values()
-            .all(|one: &Value| one["description"].is_string())
+            .all(|field: &Value| field["description"].is_string())
     );
 }
 

@@ -48,12 +48,15 @@ fn assert_near(found: &Value, expected: f64, tolerance: f64) {
 
 fn column(plan: &Value, key: &str) -> Value {
     let purchases = plan["purchases"].as_array().expect("purchases");
-    purchases.iter().map(|one| one[key].clone()).collect()
+    purchases
+        .iter()
+        .map(|purchase| purchase[key].clone())
+        .collect()
 }
 
 fn has(plan: &Value, code: &str) -> bool {
     let all = plan["diagnostics"].as_array().expect("diagnostics");
-    all.iter().any(|one| one["code"] == code)
+    all.iter().any(|diagnostic| diagnostic["code"] == code)
 }
 
 #[test]

@@ -105,9 +105,9 @@ fn every_cut_has_the_reason_that_its_replay_gives() {
             let runs = (run + 2).to_string();
             let replayed = json(&["replay", design, &script, "--replications", &runs]);
             let reasons = replayed["replications"][run as usize]["reasons"].as_array();
-            let is_final = |one: &&Value| {
-                one["at_end"] == true
-                    && one["services"]
+            let is_final = |reason: &&Value| {
+                reason["at_end"] == true
+                    && reason["services"]
                         .as_array()
                         .expect("a list")
                         .contains(&cut["service"])

@@ -37,12 +37,12 @@ fn list(value: &Value) -> &[Value] {
 
 fn findings<'v>(found: &'v Value, harm: &str) -> Vec<&'v Value> {
     let all = list(&found["findings"]).iter();
-    all.filter(|one| one["harm"] == harm).collect()
+    all.filter(|finding| finding["harm"] == harm).collect()
 }
 
 fn coverage<'v>(found: &'v Value, kind: &str) -> &'v Value {
     let mut all = list(&found["faults"]).iter();
-    all.find(|one| one["kind"] == kind).expect("a kind")
+    all.find(|fault| fault["kind"] == kind).expect("a kind")
 }
 
 /// The timeline of a script in the simulation run of a finding, as JSON text.
@@ -68,7 +68,7 @@ fn one_broken_path_pauses_one_rabbitmq_node() {
     let design = file("harm-rabbitmq.toml", &text);
     let found = harm(&design, "1", &[]);
     let mut outages = findings(&found, "outage");
-    outages.retain(|one| one["kinds"] == json!(["path"]));
+    outages.retain(|finding| finding["kinds"] == json!(["path"]));
     assert!(!outages.is_empty(), "{found}");
     for outage in outages {
         // The queue goes on with the other two.
@@ -127,7 +127,7 @@ fn galera_survives_two_crashes_only_if_the_first_failover_is_over() {
     let galera = design("galera", text);
     let found = harm(&galera, "2", &[]);
     let mut outages = findings(&found, "outage").into_iter();
-    let race = outages.find(|one| one["kinds"] == json!(["crash", "crash"]));
+    let race = outages.find(|finding| finding["kinds"] == json!(["crash", "crash"]));
     assert_replays("galera", &galera, race.expect("a finding"));
 }
 
@@ -165,7 +165,7 @@ fn a_fault_that_the_model_ignores_is_unknown_and_not_survived() {
     assert!(
         outages
             .iter()
-            .any(|one| one["kinds"][0] == "full_disk" && one["similar"] == 1)
+            .any(|finding| finding["kinds"][0] == "full_disk" && finding["similar"] == 1)
     );
     assert_eq!(
         coverage(&found, "client_path")["not_modelled"],

@@ -18,8 +18,11 @@ fn every_assumption_is_shown_in_both_languages() {
     let guesses = json["guesses"].as_array().expect("a list").len();
     let shown = unwrapped(&text) + &run(&arguments).stderr;
     let details = run(&[&arguments[..], &["--details"]].concat()).stderr;
-    for one in assumed.iter().filter_map(|one| one.as_str()) {
-        assert!(shown.contains(one) && details.contains(one), "{one}");
+    for assumption in assumed.iter().filter_map(|assumption| assumption.as_str()) {
+        assert!(
+            shown.contains(assumption) && details.contains(assumption),
+            "{assumption}"
+        );
     }
     assert_eq!(
         korean(&arguments, 30).matches("\n가정: ").count(),

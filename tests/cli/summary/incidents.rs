@@ -34,7 +34,7 @@ pub(super) fn script(name: &str, faults: &str) -> String {
 
 fn replay(design: &str, faults: &str, set: &[&str]) -> Value {
     let mut arguments = vec!["replay", design, faults, "--format", "json"];
-    arguments.extend(set.iter().flat_map(|one| ["--set", one]));
+    arguments.extend(set.iter().flat_map(|setting| ["--set", setting]));
     serde_json::from_str(&succeeds(&arguments)).expect("JSON")
 }
 
@@ -45,8 +45,11 @@ fn list<'a>(replay: &'a Value, key: &str) -> &'a [Value] {
 /// The first event of a kind whose sentence has these words.
 fn event<'a>(replay: &'a Value, kind: &str, words: &str) -> &'a Value {
     let events = list(replay, "events");
-    let says = |one: &&Value| one["text"]["en"].as_str().expect("text").contains(words);
-    let found = events.iter().filter(|one| one["kind"] == kind).find(says);
+    let says = |event: &&Value| event["text"]["en"].as_str().expect("text").contains(words);
+    let found = events
+        .iter()
+        .filter(|event| event["kind"] == kind)
+        .find(says);
     let found = found.unwrap_or_else(|| panic!("no {kind} with `{words}` in {events:#?}"));
     let korean = found["text"]["ko"].as_str().expect("text");
     assert!(korean.ends_with('다') || korean.ends_with(')'), "{korean}");
@@ -56,13 +59,15 @@ fn event<'a>(replay: &'a Value, kind: &str, words: &str) -> &'a Value {
 /// When a signal first has exactly these nodes.
 fn time_of(replay: &Value, signal: &str, nodes: &[&str]) -> Value {
     let changes = list(&replay["signals"], signal);
-    let found = changes.iter().find(|one| one["nodes"] == json!(nodes));
+    let found = changes
+        .iter()
+        .find(|change| change["nodes"] == json!(nodes));
     found.unwrap_or_else(|| panic!("{changes:?}"))["t_s"].clone()
 }
 
 fn reasons(replay: &Value) -> Vec<&str> {
     let all = list(replay, "reasons").iter();
-    all.filter_map(|one| one["says"].as_str()).collect()
+    all.filter_map(|reason| reason["says"].as_str()).collect()
 }
 
 #[test]
@@ -318,7 +323,7 @@ fn a_proxy_writes_to_an_old_primary_that_is_not_read_only() {
         faults,
         &["protocol.sql.restarts_as=read_only"],
     );
-    let kinds = list(&safe, "events").iter().map(|one| &one["kind"]);
+    let kinds = list(&safe, "events").iter().map(|event| &event["kind"]);
     assert_eq!(Vec::from_iter(kinds), ["lost_writes"]);
 }
 

@@ -52,7 +52,7 @@ struct Script {
     faults: Vec<String>,
     #[serde(default)]
     later: Vec<String>,
-    #[serde(default, rename = "mended")]
+    #[serde(default)]
     after_repair: bool,
 }
 
@@ -67,7 +67,6 @@ struct Trial {
     write_gap_s: f64,
     ended_by_itself: String,
     leader_changed: String,
-    #[serde(rename = "gap_after_mending_s")]
     gap_after_repair_s: Option<f64>,
     back_to_write_s: Option<f64>,
     lost_writes: Option<u64>,

@@ -90,9 +90,10 @@ fn false_failovers_under_loss_are_within_a_factor_of_two() {
     for setup in ["prevote", "noprevote"] {
         let lab = lab(setup);
         for (experiment, window_s) in [("loss_10", 180.0), ("loss_30", 60.0), ("loss_60", 30.0)] {
-            let first = |one: &Trial| (one.get("moved_s"), value(one, "fault_s"));
+            let first = |trial: &Trial| (trial.get("moved_s"), value(trial, "fault_s"));
             let real = Rate::of_first(trials(SAMPLES, setup, experiment).iter().map(first));
-            let first = |one: &Timeline<'_>| (moved_s(one, "etcd.leader", "n1"), window_s);
+            let first =
+                |timeline: &Timeline<'_>| (moved_s(timeline, "etcd.leader", "n1"), window_s);
             let model = Rate::of_first(replay(&lab, experiment, window_s).iter().map(first));
             let row = format!(
                 "{setup:9} {experiment}: real {:6.1}/h ({:2} events), model {:6.1}/h",
@@ -119,9 +120,9 @@ fn a_stalled_leader_costs_leases_when_the_real_one_does() {
         ("n1", "lease_via_leader_lost_s"),
         ("n2", "lease_via_follower_lost_s"),
     ] {
-        let lost = |one: &Timeline<'_>| {
+        let lost = |timeline: &Timeline<'_>| {
             let lacks = |members: &[String]| members.iter().all(|member| member != node);
-            Some(one.first_where("etcd.leases", START_S, lacks)? - START_S)
+            Some(timeline.first_where("etcd.leases", START_S, lacks)? - START_S)
         };
         let measured = median(real.iter().map(|trial| trial.get(column)));
         assert_close(column, measured, median(model.iter().map(lost)), 1.0);

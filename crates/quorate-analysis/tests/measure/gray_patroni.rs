@@ -34,7 +34,7 @@ const EVENTS: [Event; 2] = [
 /// The real and the modelled rate of each event.
 fn rates(experiment: &str, real: &[Trial], runs: &[Timeline<'_>], window_s: f64) -> [[Rate; 2]; 2] {
     EVENTS.map(|(column, time)| {
-        let observed = |one: &Trial| (one.get(column), one.get("fault_s").expect("a length"));
+        let observed = |trial: &Trial| (trial.get(column), trial.get("fault_s").expect("a length"));
         let measured = Rate::of_first(real.iter().map(observed));
         let model = Rate::of_first(runs.iter().map(|run| (time(run), window_s)));
         let cell = |rate: Rate, trials: usize| {

@@ -497,7 +497,7 @@ fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
         );
         let found = findings(&ClusterConfig::new(files_of("", &all)), &rules).expect("findings");
         assert_eq!(
-            found.iter().any(|one| one.code == "Q3526"),
+            found.iter().any(|finding| finding.code == "Q3526"),
             is_blocked,
             "{text}"
         );

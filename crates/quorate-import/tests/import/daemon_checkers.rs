@@ -249,11 +249,11 @@ fn complaints(daemon: &Daemon, text: &str) -> Vec<String> {
     let rules = Rules::built_in().expect("rules");
     let file = File::read(&Source::new("", daemon.file, text.to_owned())).expect("recognised");
     let found = audit::findings(&ClusterConfig::new(vec![file]), &rules).expect("findings");
-    let tells = found
-        .into_iter()
-        .filter(|one| one.severity == Severity::Error || REFUSALS.contains(&one.code.as_str()));
+    let tells = found.into_iter().filter(|finding| {
+        finding.severity == Severity::Error || REFUSALS.contains(&finding.code.as_str())
+    });
     tells
-        .map(|one| format!("{} {}", one.code, one.message))
+        .map(|finding| format!("{} {}", finding.code, finding.message))
         .collect()
 }
 

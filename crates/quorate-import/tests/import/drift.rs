@@ -13,9 +13,9 @@ fn drift(name: &str, lines: [&str; 3]) -> Vec<String> {
         .as_array()
         .unwrap()
         .iter()
-        .filter(|one| one["code"] == "Q0004");
-    all.map(|one| {
-        one["message"]
+        .filter(|finding| finding["code"] == "Q0004");
+    all.map(|finding| {
+        finding["message"]
             .as_str()
             .unwrap()
             .replace("configuration drift: ", "")

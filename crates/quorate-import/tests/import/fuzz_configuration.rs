@@ -244,7 +244,8 @@ fn mangled_files_are_read_for_long() {
     let samples = samples();
     let fails = |format: &&'static Format| {
         let is_own = |(path, text): &&(String, String)| {
-            path == format.name || recognise(path, text).is_some_and(|one| one.says == format.says)
+            path == format.name
+                || recognise(path, text).is_some_and(|recognised| recognised.says == format.says)
         };
         let own = Vec::from_iter(samples.iter().filter(is_own));
         !survives(format.name, |dice| {

@@ -314,7 +314,7 @@ fn a_server_without_files_does_not_displace_the_primary() {
         ],
     );
     let mut machines = case.json["cluster"].as_array().expect("a list").iter();
-    let primary = machines.find(|one| one["systems"][0]["role"] == "primary");
+    let primary = machines.find(|machine| machine["systems"][0]["role"] == "primary");
     assert_eq!(primary.expect("a primary")["name"], "master");
     assert!(!case.guesses().contains(&"machine-for-each-file"));
 }

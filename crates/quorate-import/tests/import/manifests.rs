@@ -9,8 +9,8 @@ const HASTY: &str = "sentinel down-after-milliseconds m 100";
 
 pub(super) fn lines(case: &Case, code: &str) -> Vec<u64> {
     let all = case.json["findings"].as_array().expect("a list").iter();
-    all.filter(|one| one["code"] == code)
-        .filter_map(|one| one["line"].as_u64())
+    all.filter(|finding| finding["code"] == code)
+        .filter_map(|finding| finding["line"].as_u64())
         .collect()
 }
 

@@ -13,7 +13,7 @@ const GALERA: &str = "[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://";
 fn haproxy(port: u16, servers: &[&str]) -> String {
     let lines = servers
         .iter()
-        .map(|one| format!(" server {one} {one}:{port} check\n"));
+        .map(|server| format!(" server {server} {server}:{port} check\n"));
     format!(
         "defaults\n mode tcp\nlisten database\n bind *:3306\n{}",
         String::from_iter(lines)
@@ -177,7 +177,7 @@ fn a_plugin_or_a_list_makes_containers_members() {
         ("group", "plugin-load=group_replication.so"),
         ("galera", "wsrep-cluster-address=gcomm://a"),
     ] {
-        let [b, c] = ["b", "c"].map(|one| format!("{one}: image: mysql, command: '--{flag}'"));
+        let [b, c] = ["b", "c"].map(|name| format!("{name}: image: mysql, command: '--{flag}'"));
         let case = compose(&format!("bare-{name}"), &[SERVERS[0], &b, &c], &[]);
         assert_eq!(
             case.scenario()["protocol"][name]["on"],

@@ -21,12 +21,17 @@ fn beside_routers(name: &str, others: &[(&str, &str)]) -> Case {
 /// `FILE:LINE=VALUE` of each setting whose key has this end.
 pub fn settings(case: &Case, key: &str) -> Vec<String> {
     let all = case.json["values"].as_array().expect("a list").iter();
-    all.filter(|one| one["key"].as_str().expect("a key").ends_with(key))
-        .map(|one| {
-            let file = one["file"]
+    all.filter(|entry| entry["key"].as_str().expect("a key").ends_with(key))
+        .map(|entry| {
+            let file = entry["file"]
                 .as_str()
                 .and_then(|path| path.rsplit('/').next());
-            format!("{}:{}={}", file.expect("a file"), one["line"], one["value"])
+            format!(
+                "{}:{}={}",
+                file.expect("a file"),
+                entry["line"],
+                entry["value"]
+            )
         })
         .collect()
 }

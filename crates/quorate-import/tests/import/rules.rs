@@ -95,7 +95,7 @@ fn mistyped_addresses_are_reported() {
         );
         let found = findings(&ClusterConfig::new(files), &rules).expect("findings");
         assert_eq!(
-            found.iter().any(|one| one.code == "Q0003"),
+            found.iter().any(|finding| finding.code == "Q0003"),
             is_wrong,
             "{address}"
         );
@@ -135,7 +135,7 @@ fn every_rule_speaks_of_its_example() {
         }
         let files = files_of(&rule.format, &rule.example);
         let found = findings(&ClusterConfig::new(files), &rules).unwrap_or_else(|e| panic!("{e}"));
-        if !found.iter().any(|one| one.code == rule.code) {
+        if !found.iter().any(|finding| finding.code == rule.code) {
             silent.push(&rule.code);
         }
     }
@@ -276,7 +276,7 @@ fn rules_speak_with_a_reason_and_not_without() {
     for (code, speaks, example) in CASES {
         let found = findings(&ClusterConfig::new(files_of("", example)), &rules);
         let found = found.unwrap_or_else(|error| panic!("{error}"));
-        let is_there = found.iter().any(|one| one.code == code);
+        let is_there = found.iter().any(|finding| finding.code == code);
         assert_eq!(is_there, speaks, "{code}: {example}\n{found:?}");
     }
 }
@@ -285,8 +285,8 @@ fn severity(rules: &Rules, code: &str, format: &str, example: &str) -> Option<Se
     let found = findings(&ClusterConfig::new(files_of(format, example)), rules).expect("findings");
     found
         .iter()
-        .find(|one| one.code == code)
-        .map(|one| one.severity)
+        .find(|finding| finding.code == code)
+        .map(|finding| finding.severity)
 }
 
 #[test]

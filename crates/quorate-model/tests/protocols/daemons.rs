@@ -225,7 +225,9 @@ fn check(path: &Path, text: &str) -> Vec<String> {
             let lab = Lab::with(text, set);
             let runs = lab.replay(&script, REPLICATIONS);
             let what = format!("{}: {}{side}", path.display(), case.what);
-            let checked = expected.iter().map(|one| one.check(&what, &runs, until));
+            let checked = expected
+                .iter()
+                .map(|expectation| expectation.check(&what, &runs, until));
             wrong.extend(checked.filter_map(Result::err));
         }
     }

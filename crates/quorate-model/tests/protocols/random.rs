@@ -303,7 +303,7 @@ impl<'a> Cluster<'a> {
                     script.add(&format!("do = \"power_off\", nodes = {all:?}"));
                     undo.extend(
                         all.iter()
-                            .map(|one| format!("do = \"start\", nodes = [{one:?}]")),
+                            .map(|node| format!("do = \"start\", nodes = [{node:?}]")),
                     );
                     continue;
                 }
@@ -414,7 +414,7 @@ impl<'a> Cluster<'a> {
 fn recoveries(scenario: &Scenario) -> Vec<(String, String)> {
     let mut all = Vec::new();
     for protocol in &scenario.protocols {
-        let kind = catalogue::cases().find(|one| one.kind == protocol.kind);
+        let kind = catalogue::cases().find(|case| case.kind == protocol.kind);
         let operations = kind.expect("a kind").data("operations.toml");
         let listed = operations.get("recovery").and_then(toml::Value::as_array);
         for recovery in listed.into_iter().flatten() {
@@ -429,7 +429,7 @@ fn recoveries(scenario: &Scenario) -> Vec<(String, String)> {
             let each = text("each").map_or(&once[..], |of| protocol.parameters.names(of));
             all.extend(
                 each.iter()
-                    .map(|one| (when.replace("EACH", one), fault.clone())),
+                    .map(|instance| (when.replace("EACH", instance), fault.clone())),
             );
         }
     }

@@ -74,12 +74,12 @@ up = "any(pair)"
 /// The same by the balance of the chain. The number of nodes that are up is a
 /// birth and death process of its own; `x` are the states of an uncovered group.
 fn pair_unavailability(c: f64) -> f64 {
-    let (fail, mend, reboot) = (1.0 / 100.0, 1.0 / 10.0, 1.0 / 2.0);
-    let up = mend / (fail + mend);
+    let (fail, repair, reboot) = (1.0 / 100.0, 1.0 / 10.0, 1.0 / 2.0);
+    let up = repair / (fail + repair);
     let (both, none) = (up * up, (1.0 - up) * (1.0 - up));
-    let to_two = mend / (2.0 * fail + reboot);
-    let to_none = fail / (2.0 * mend + reboot);
-    let leaves = fail + mend + reboot - 2.0 * fail * to_two - 2.0 * mend * to_none;
+    let to_two = repair / (2.0 * fail + reboot);
+    let to_none = fail / (2.0 * repair + reboot);
+    let leaves = fail + repair + reboot - 2.0 * fail * to_two - 2.0 * repair * to_none;
     let enters = 2.0 * fail * (1.0 - c);
     let x1 = enters * both / (leaves + enters * to_two);
     none + x1 + to_two * x1
@@ -160,7 +160,7 @@ fn under_a_script_every_take_over_works_unless_it_says_otherwise() {
 }
 
 #[test]
-fn the_return_of_the_lost_node_mends_it_too_and_a_move_needs_no_luck() {
+fn the_return_of_the_lost_node_repairs_it_too_and_a_move_needs_no_luck() {
     let lab = Lab::new(ADDRESS);
     let script = r#"
 [[fault]]

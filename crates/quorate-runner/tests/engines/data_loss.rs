@@ -13,7 +13,7 @@ struct Cluster<'a> {
     group: &'a str,
     processes: &'a [&'a str],
     whole: &'a [&'a str],
-    mending: &'a str,
+    repairs: &'a str,
 }
 
 impl Cluster<'_> {
@@ -27,7 +27,7 @@ impl Cluster<'_> {
                 &[set, &[(&size.0, &size.1)]].concat(),
             );
             for seed in 0..500 {
-                let script = storm(seed, self.group, count, self.processes, self.mending);
+                let script = storm(seed, self.group, count, self.processes, self.repairs);
                 let run = &lab.replay(&script, 1)[0];
                 let well: Vec<String> = self
                     .whole
@@ -55,8 +55,8 @@ impl Cluster<'_> {
     }
 }
 
-/// Faults seconds or minutes apart; then everything is mended.
-fn storm(seed: u64, group: &str, count: usize, processes: &[&str], mending: &str) -> String {
+/// Faults seconds or minutes apart; then everything is repaired.
+fn storm(seed: u64, group: &str, count: usize, processes: &[&str], repairs: &str) -> String {
     let mut dice = Xoshiro256PlusPlus::seed_from_u64(seed);
     let mut script = "until = \"6h\"\nfault = [\n".to_owned();
     let mut at = 10;
@@ -92,7 +92,7 @@ fn storm(seed: u64, group: &str, count: usize, processes: &[&str], mending: &str
             );
         }
     }
-    for (hour, action) in (2..).zip(mending.split_whitespace()) {
+    for (hour, action) in (2..).zip(repairs.split_whitespace()) {
         script += &format!("{{ at = '{hour}h', do = 'operator', action = '{action}' }},\n");
     }
     script + "{ at = '1h', do = 'heal' }]"
@@ -105,7 +105,7 @@ fn patroni_loses_nothing_in_strict_modes() {
         group: "db",
         processes: &["patroni", "postgres", "etcd"],
         whole: &["pg.writable", "pg.streaming"],
-        mending: "",
+        repairs: "",
     };
     cluster.loses_often(&[]);
     cluster.loses_often(&[
@@ -133,7 +133,7 @@ fn a_group_loses_nothing() {
         group: "db",
         processes: &["mysql"],
         whole: &["group.online"],
-        mending: "recover",
+        repairs: "recover",
     };
     cluster.loses_nothing(&[]);
     cluster.loses_nothing(&[
@@ -149,7 +149,7 @@ fn kafka_loses_nothing_with_acks_all() {
         group: "broker",
         processes: &["kafka"],
         whole: &["topic.isr"],
-        mending: "",
+        repairs: "",
     };
     cluster.loses_nothing(&[]);
     cluster.loses_often(&[
@@ -165,7 +165,7 @@ fn mongodb_loses_no_majority_write() {
         group: "db",
         processes: &["mongod"],
         whole: &["set.writable", "set.streaming"],
-        mending: "",
+        repairs: "",
     };
     cluster.loses_nothing(&[]);
     cluster.loses_often(&[("set.w", "1")]);
@@ -178,7 +178,7 @@ fn consensus_loses_nothing() {
         group: "n",
         processes: &["server"],
         whole: &["store.writable"],
-        mending: "",
+        repairs: "",
     };
     for kind in ["etcd", "consul"] {
         cluster.loses_nothing(&[("store.kind", kind)]);
@@ -192,7 +192,7 @@ fn galera_loses_nothing_without_a_bootstrap() {
         group: "db",
         processes: &["mariadb"],
         whole: &[],
-        mending: "",
+        repairs: "",
     };
     cluster.loses_nothing(&[]);
 }
@@ -204,19 +204,19 @@ fn gluster_loses_nothing_with_a_quorum() {
         group: "n",
         processes: &["glusterfsd"],
         whole: &[],
-        mending: "",
+        repairs: "",
     };
     cluster.loses_nothing(&[]);
 }
 
 #[test]
-fn a_person_mends_what_a_manager_leaves() {
+fn an_operator_repairs_what_a_manager_leaves() {
     let cluster = Cluster {
         name: "failover_manager",
         group: "db",
         processes: &["mysql"],
         whole: &["sql.writable", "sql.streaming"],
-        mending: "promote rejoin",
+        repairs: "promote rejoin",
     };
     for kind in ["orchestrator", "maxscale", "cloudnativepg"] {
         cluster.loses_often(&[("sql.kind", kind)]);

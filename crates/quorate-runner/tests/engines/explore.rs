@@ -102,7 +102,7 @@ fn galera_counts_from_the_last_view() {
 
 /// A whole cluster that was shut down in good order waits for `galera_new_cluster`.
 #[test]
-fn what_a_person_has_to_mend_is_a_dead_end() {
+fn what_an_operator_has_to_repair_is_a_dead_end() {
     let found = explored(&galera(3));
     let all = ["n1", "n2", "n3"];
     let stays = |how| &row(&found, &all, how).stays_after_repair;

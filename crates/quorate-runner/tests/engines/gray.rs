@@ -256,7 +256,7 @@ fn a_fault_without_a_rule_or_an_effect_gets_a_warning() {
             .scenario()
             .diagnostics
             .iter()
-            .map(|one| one.code.as_str());
+            .map(|diagnostic| diagnostic.code.as_str());
         assert_eq!(
             codes.find(|code| code.starts_with("gray-")),
             expected,

@@ -117,7 +117,7 @@ fn a_rule_of_one_instant_is_not_told() {
     let at = |t_s: f64| {
         reasons
             .iter()
-            .filter(|one| one["t_s"].as_f64() == Some(t_s))
+            .filter(|reason| reason["t_s"].as_f64() == Some(t_s))
             .count()
     };
     assert_eq!(at(7200.0), 1, "{reasons:#?}");
@@ -138,18 +138,18 @@ fn waited_for(scenario: &str, replications: u64) -> Vec<(String, String, f64)> {
     let found = importance::run(&scenario, &NoFiles, "work", &[], &effort, &alone);
     let waited = found.unwrap_or_else(|e| panic!("{e}")).waited.into_iter();
     waited
-        .map(|one| {
-            let (kind, timer) = one
+        .map(|wait| {
+            let (kind, timer) = wait
                 .rule
                 .map_or_else(Default::default, |rule| (rule.kind, rule.timer));
-            (kind, timer, one.share.estimate)
+            (kind, timer, wait.share.estimate)
         })
         .collect()
 }
 
 fn share(waited: &[(String, String, f64)], kind: &str, timer: &str) -> f64 {
-    let of = waited.iter().find(|one| one.0 == kind && one.1 == timer);
-    of.map_or(0.0, |one| one.2)
+    let of = waited.iter().find(|wait| wait.0 == kind && wait.1 == timer);
+    of.map_or(0.0, |wait| wait.2)
 }
 
 #[test]

@@ -69,7 +69,7 @@ fn check_words<const W: usize>(path: &str, scenario: Scenario, files: DiskFiles)
         let there = part
             .services
             .iter()
-            .position(|one| one.name == service.name);
+            .position(|other| other.name == service.name);
         let there = there.expect("the service is in its part");
         let ways = [
             ("slice", &*slice, place),
@@ -194,8 +194,8 @@ fn a_memory_changes_nothing_in_the_copies_of_splitting() {
     let (mut with, mut without) = (new(levels.clone()), new(levels).without_memory());
     let mut trajectories = 0;
     for replication in 0..40 {
-        let [one, other] =
-            [&mut with, &mut without].map(|one| one.replicate(replication).expect("it plays"));
+        let [one, other] = [&mut with, &mut without]
+            .map(|simulator| simulator.replicate(replication).expect("it plays"));
         assert_eq!(format!("{one:?}"), format!("{other:?}"));
         trajectories += one.trajectories;
     }

@@ -287,7 +287,7 @@ fn every_row_has_a_source_and_a_scenario() {
 /// of the others up), and `None` in place of the last two where it serves.
 fn primary_component(nodes: u32, bootstrap: f64) -> f64 {
     type State = (u32, Option<(u32, u32)>);
-    let (fails, mends) = (1.0 / 990.0, 1.0 / 10.0);
+    let (fails, repairs) = (1.0 / 990.0, 1.0 / 10.0);
     let steps = |&(size, lost): &State| -> Vec<(State, f64)> {
         let Some((inside, outside)) = lost else {
             let after = if size >= 3 {
@@ -297,7 +297,7 @@ fn primary_component(nodes: u32, bootstrap: f64) -> f64 {
             };
             return vec![
                 (after, f64::from(size) * fails),
-                ((size + 1, None), f64::from(nodes - size) * mends),
+                ((size + 1, None), f64::from(nodes - size) * repairs),
             ];
         };
         let back = |inside: u32, outside: u32| {
@@ -308,10 +308,13 @@ fn primary_component(nodes: u32, bootstrap: f64) -> f64 {
             }
         };
         let mut next = vec![
-            (back(inside + 1, outside), f64::from(size - inside) * mends),
+            (
+                back(inside + 1, outside),
+                f64::from(size - inside) * repairs,
+            ),
             (
                 back(inside, outside + 1),
-                f64::from(nodes - size - outside) * mends,
+                f64::from(nodes - size - outside) * repairs,
             ),
         ];
         if inside > 0 {

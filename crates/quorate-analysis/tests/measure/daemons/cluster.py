@@ -91,7 +91,7 @@ class Cluster(Hosts, ABC):
 
     def form(self) -> None:
         """Makes a cluster of empty nodes."""
-        self.mend()
+        self.repair()
 
     def has_voter_only(self) -> bool:
         """Whether the third node is an arbiter or a witness."""
@@ -108,7 +108,7 @@ class Cluster(Hosts, ABC):
         self.reconnect(node)
         self.start(node)
 
-    def mend(self) -> None:
+    def repair(self) -> None:
         for node in self.nodes:
             self.reconnect(node)
             self.send(node, signal.SIGCONT)

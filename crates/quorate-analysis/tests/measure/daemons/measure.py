@@ -23,7 +23,7 @@ from network import in_namespaces, wait
 SYSTEMS = {name.lower(): name for name in ("Etcd", "MongoDB", "RabbitMQ", "Repmgr", "ZooKeeper")}
 COLUMNS = (
     "system,version,setup,experiment,trial,fault_s,write_gap_s,down_s,ended_by_itself,"
-    "leader_changed,listening,gap_after_mending_s,writers_after_mending,start_s,back_to_write_s,"
+    "leader_changed,listening,gap_after_repair_s,writers_after_repair,start_s,back_to_write_s,"
     "lost_writes,lost_span_s,copying,client_late_s"
 )
 # A longer gap between acknowledged writes is an outage.
@@ -151,9 +151,9 @@ def trial(cluster: Cluster, experiment: str) -> tuple[dict[str, object], bool]:
     row["ended_by_itself"] = t.until_it_flows(cluster.limit)
     row["listening"] = sum(map(cluster.listens, cluster.nodes))
     row["leader_changed"] = wait(lambda: cluster.leader() != leader, 0.1)
-    mended = client.mark()
-    during = gaps(cluster, began, mended)
-    row["fault_s"], row["write_gap_s"] = mended - began, max(during)
+    repaired = client.mark()
+    during = gaps(cluster, began, repaired)
+    row["fault_s"], row["write_gap_s"] = repaired - began, max(during)
     row["down_s"] = sum((gap for gap in during if gap > OUTAGE), 0.0)
     if t.listened and (after := cluster.writes(t.listened, *cluster.nodes)):
         row["back_to_write_s"] = min(after)
@@ -162,17 +162,17 @@ def trial(cluster: Cluster, experiment: str) -> tuple[dict[str, object], bool]:
         wait(lambda: not cluster.processes(leader, cluster.program), 5)
         t.kill(leader)
         time.sleep(0.5)
-    cluster.mend()
+    cluster.repair()
     time.sleep(4)
     whole = cluster.reusable and wait(cluster.is_whole, 120)
     t.until_it_flows(10)
     now = time.monotonic()
     client.end()
-    row["gap_after_mending_s"] = max(gaps(cluster, mended, now))
-    row["writers_after_mending"] = sum(bool(cluster.writes(now - 1, n)) for n in cluster.nodes)
+    row["gap_after_repair_s"] = max(gaps(cluster, repaired, now))
+    row["writers_after_repair"] = sum(bool(cluster.writes(now - 1, n)) for n in cluster.nodes)
     row["client_late_s"] = client.late
     # What a former primary accepts after the repair is no write that the fault lost.
-    written = {number: at for at, _, number in cluster.acknowledged if at < mended}
+    written = {number: at for at, _, number in cluster.acknowledged if at < repaired}
 
     def count_lost() -> bool:
         lost = [written[number] for number in written.keys() - cluster.kept(min(written))]

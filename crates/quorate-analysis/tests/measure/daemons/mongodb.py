@@ -58,7 +58,7 @@ class MongoDB(Cluster):
             return call(link, command, database)
 
     def form(self) -> None:
-        self.mend()
+        self.repair()
         members = [
             {"_id": n, "host": f"10.0.0.{n}", "arbiterOnly": self.has_voter_only() and n == 3}
             for n in self.nodes

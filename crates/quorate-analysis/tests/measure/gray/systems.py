@@ -87,7 +87,7 @@ class GrayEtcd(Etcd, System):
         return ["env", "TZ=UTC", *super().command(node), *more]
 
     def launch(self) -> None:
-        self.mend()
+        self.repair()
         assert wait(self.is_whole, 60), "the cluster does not start"
         if self.setup != "idle":
             write_steadily(self)

@@ -116,7 +116,11 @@ fn misses(experiments: &[Experiment]) -> Vec<&'static str> {
         println!("{},{model:.1},{:.1}", experiment.0, mean(&real));
         real.len() < 5 || (mean(&real) - model).abs() > (0.25 * model).max(1.5)
     };
-    experiments.iter().filter(misses).map(|one| one.0).collect()
+    experiments
+        .iter()
+        .filter(misses)
+        .map(|experiment| experiment.0)
+        .collect()
 }
 
 #[test]

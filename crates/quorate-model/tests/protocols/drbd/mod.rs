@@ -155,12 +155,12 @@ fn both_sides_of_a_partition_diverge_and_wait_for_a_person() {
     assert_eq!(members(t, "r0.writable", 150.0), ["node1", "node2"]);
     assert_eq!(members(t, "r0.split", 1000.0), ["node1", "node2"]);
     // Somebody discards the changes of node 2.
-    let mut mended = faults.to_vec();
-    mended.push((
+    let mut repaired = faults.to_vec();
+    repaired.push((
         "2000s",
         "\"operator\"\naction = \"discard\"\nnodes = [\"node2\"]",
     ));
-    let t = &lab.replay(&script(&mended), 1)[0];
+    let t = &lab.replay(&script(&repaired), 1)[0];
     assert!(members(t, "r0.split", 2001.0).is_empty());
     assert!(t.first("r0.discarding", &["node2"], 2000.0).is_some());
     assert_eq!(members(t, "r0.promotable", 3000.0), ["node1", "node2"]);

@@ -379,7 +379,7 @@ fn a_split_brain_needs_quorum_none_and_stays_until_somebody_decides() {
 }
 
 /// Two nodes that do not see each other, and everybody else sees both: no side, so
-/// everybody writes, around one brick each, and that is mended when the path is back.
+/// everybody writes, around one brick each, and that is repaired when the path is back.
 #[test]
 fn one_broken_path_leaves_two_copies_behind() {
     let link = "link = [\"server2\", \"server4\"]";

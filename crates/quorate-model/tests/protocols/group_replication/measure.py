@@ -62,7 +62,7 @@ class Group(Network):
         for n in NODES:
             (folder / f"my{n}.cnf").write_text(OPTIONS.format(folder=folder, n=n, single=single))
             run(f"{self.mysqld(n)} --initialize-insecure --init-file={folder}/init.sql")
-        self.mend()
+        self.repair()
         assert wait(lambda: all(query(n, "select 1") for n in NODES), 120), "no server starts"
         for n in NODES:
             query(
@@ -93,7 +93,7 @@ class Group(Network):
                 self.acknowledged.append((time.monotonic(), node, number))
             time.sleep(0.2)
 
-    def mend(self) -> None:
+    def repair(self) -> None:
         for n in NODES:
             self.reconnect(n)
             if not self.processes(n, "mysqld"):
@@ -124,10 +124,10 @@ def trial(group: Group, experiment: str) -> dict[str, object]:
     time.sleep(40)
     if experiment == "primary_stopped":
         wait(lambda: not group.processes(primary, "mysqld"), 120)
-    mended = time.monotonic()
-    gap = longest_gap([*group.writes(began, *NODES), mended - began])
-    group.mend()
-    whole = time.monotonic() - mended if wait(group.is_whole, 600) else "never"
+    repaired = time.monotonic()
+    gap = longest_gap([*group.writes(began, *NODES), repaired - began])
+    group.repair()
+    whole = time.monotonic() - repaired if wait(group.is_whole, 600) else "never"
     acknowledged = list(group.acknowledged)
     time.sleep(3)
     kept = {number for (number,) in query(others[0], "select id from d.t")}

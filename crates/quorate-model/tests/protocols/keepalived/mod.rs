@@ -923,7 +923,7 @@ mod anything_goes {
         }
     }
 
-    /// A script of random faults, everything mended after 50 s.
+    /// A script of random faults, everything repaired after 50 s.
     fn trouble(mut faults: Vec<(usize, usize, usize, u32)>) -> String {
         faults.sort_by_key(|f| f.3);
         let lines: String = faults

@@ -80,7 +80,7 @@ class Cluster(Network):
         run("chown postgres", str(folder))
         (folder / "haproxy.cfg").write_text(HAPROXY)
         subprocess.Popen(["haproxy", "-q", "-f", folder / "haproxy.cfg"])
-        self.mend()
+        self.repair()
         table = "create table t (id int)"
         assert wait(lambda: query(BALANCER, table) == [], 300), "the cluster does not start"
         for node in (*NODES, BALANCER):
@@ -152,7 +152,7 @@ class Cluster(Network):
             },
         }
 
-    def mend(self) -> None:
+    def repair(self) -> None:
         for node in NODES:
             self.reconnect(node)
             self.send(node, signal.SIGCONT, "patroni", "postgres")
@@ -209,16 +209,16 @@ def trial(cluster: Cluster, experiment: str) -> dict[str, object]:
     time.sleep(25 if experiment in ("primary_killed", "switchover") else 45)
     if not experiment.endswith("store_without_quorum"):
         wait(lambda: cluster.writes(time.monotonic() - 1, BALANCER), 60)
-    mended = time.monotonic()
+    repaired = time.monotonic()
     old, new = cluster.writes(began, primary), cluster.writes(began, *others)
-    cluster.mend()
+    cluster.repair()
     time.sleep(0.5)
     whole = wait(cluster.is_whole, 300)
     found: dict[str, object] = {
-        "fault_s": mended - began,
+        "fault_s": repaired - began,
         "old_last_write_s": max(old, default=0.0),
         "new_first_write_s": min(new, default="never"),
-        "whole_again_s": time.monotonic() - mended if whole else "never",
+        "whole_again_s": time.monotonic() - repaired if whole else "never",
     }
     wait(lambda: cluster.writes(time.monotonic() - 1, BALANCER), 60)
     time.sleep(1)
@@ -227,7 +227,7 @@ def trial(cluster: Cluster, experiment: str) -> dict[str, object]:
     return found | {
         "write_gap_s": longest_gap(cluster.writes(began, *NODES)),
         "haproxy_gap_s": longest_gap(cluster.writes(began, BALANCER)),
-        "write_after_mending_s": min(cluster.writes(mended, *NODES)),
+        "write_after_repair_s": min(cluster.writes(repaired, *NODES)),
         "lost_rows": sum(number not in kept for _, _, number in acknowledged),
         "same_primary": cluster.primary() == primary,
     }

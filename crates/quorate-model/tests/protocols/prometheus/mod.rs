@@ -89,7 +89,7 @@ fn what_is_over_is_resolved_and_a_blink_is_seldom_seen() {
     let timelines = lab.replay(&script("1000s", &events), 50);
     let seen = timelines
         .iter()
-        .filter(|one| one.changes("prometheus.alert").len() > 1);
+        .filter(|timeline| timeline.changes("prometheus.alert").len() > 1);
     assert!(seen.count() <= 3);
 }
 

@@ -19,8 +19,9 @@ fn downtimes(name: &str, service: &str) -> [Vec<f64>; 2] {
     ]
     .map(|lab| {
         let timelines = lab.replay(&script, 20);
-        Vec::from_iter(timelines.iter().map(|one| {
-            let [down, up] = ["down", "up"].map(|state| one.service_changes(service, state, 1.0));
+        Vec::from_iter(timelines.iter().map(|timeline| {
+            let [down, up] =
+                ["down", "up"].map(|state| timeline.service_changes(service, state, 1.0));
             assert_eq!(down.len(), up.len(), "{name}: {service} does not recover");
             up.iter().zip(down).map(|(up, down)| up - down).sum::<f64>()
         }))

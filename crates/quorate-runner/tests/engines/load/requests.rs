@@ -199,7 +199,7 @@ impl Simulation<'_> {
             Event::Done(..) => {}
             Event::Timeout(tier, index) => {
                 let waiting = &mut self.servers[tier][index].waiting;
-                if let Some(&(_, request)) = waiting.front().filter(|one| one.0 <= self.now) {
+                if let Some(&(_, request)) = waiting.front().filter(|queued| queued.0 <= self.now) {
                     waiting.pop_front();
                     self.fail(request);
                 }
