@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn every_option_that_was_given_is_a_setting_unless_nothing_depends_on_it() {
+    fn settings_record_only_options_that_affect_the_result() {
         let run = "quorate run a.toml --set nodes=3 --threads 1 --set x.y=2s --out there --seed 7";
         assert_eq!(
             settings_of(run),

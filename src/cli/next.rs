@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_design_is_kept_and_quoted() {
+    fn the_suggested_command_keeps_scenario_options_and_quotes_the_path() {
         let options = ScenarioOptions {
             profile: Some("cloud-vm".to_owned()),
             set: vec![("nodes".to_owned(), "3".to_owned())],

@@ -266,7 +266,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_path_is_the_fastest_and_single_values_stay_in_their_place() {
+    fn the_last_axis_varies_fastest_and_fixed_values_keep_their_order() {
         let grid = grid(&[("a", "x,y"), ("b", "only"), ("nodes", "2..4")]).unwrap();
         assert_eq!((grid.count(), grid.paths().len()), (6, 2));
         assert_eq!(grid.point(0), ["x", "2"]);
@@ -286,7 +286,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_swept_is_refused() {
+    fn invalid_or_oversized_grids_are_refused() {
         let cases: [&[(&str, &str)]; 8] = [
             &[("nodes", "3")],
             &[("nodes", "5..2")],

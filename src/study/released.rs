@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[test]
-    fn equal_files_had_equal_wording() {
+    fn files_with_equal_content_have_the_same_released_wording() {
         for file in FILES.iter() {
             let expected = file.released().unwrap_or(file.current);
             assert!(

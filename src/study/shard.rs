@@ -111,7 +111,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn parts_have_all_points_once_and_take_about_the_same_time() {
+    fn shards_cover_each_point_once_and_have_balanced_costs() {
         let costs: Vec<u64> = (0..100).map(|index| 1 + index * index).collect();
         let parts: Vec<Vec<usize>> = (1..=7).map(|part| part_of(&costs, part, 7)).collect();
         let mut all: Vec<usize> = parts.concat();

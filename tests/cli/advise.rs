@@ -116,7 +116,7 @@ fn redis_without_replicas_costs_most_and_three_with_replicas_beat_four_without()
 }
 
 #[test]
-fn what_does_not_fit_is_said_and_does_not_stop_the_rest() {
+fn an_inapplicable_change_is_reported_and_the_others_are_evaluated() {
     let report = advise(&[
         "scenarios/pacemaker-drbd/as-printed.toml",
         "--service",
@@ -136,7 +136,7 @@ fn what_does_not_fit_is_said_and_does_not_stop_the_rest() {
 }
 
 #[test]
-fn a_price_list_of_ones_own() {
+fn a_custom_price_list_is_used_and_a_missing_item_is_an_error() {
     let prices = folder("advise-prices").join("cost.toml");
     let item = |name: &str, once: u32| {
         format!("[item.{name}]\ntext = \"x\"\nonce = {once}\nper_year = 0\nsource = \"mine\"\n")
@@ -166,7 +166,7 @@ fn a_price_list_of_ones_own() {
 }
 
 #[test]
-fn a_change_is_played_until_its_worth_is_clear() {
+fn evaluation_of_a_change_stops_early_once_its_effect_is_clear() {
     let ask = |more: &[&str]| -> Value {
         let galera = "scenarios/galera-3/with-operator.toml";
         let fixed = [
@@ -261,7 +261,7 @@ fn changes_find_the_files_that_a_protocol_names() {
 }
 
 #[test]
-fn tables_and_wrong_usage() {
+fn text_output_is_reproducible_and_an_unknown_change_is_an_error() {
     let galera = "scenarios/galera-3/with-operator.toml";
     let arguments = ["advise", galera, "--replications", "24", "--details"];
     let text = succeeds(&arguments);
@@ -605,7 +605,7 @@ fn shipped() -> Vec<Below> {
 }
 
 #[test]
-fn every_change_suits_some_design_and_can_be_laid_over_it() {
+fn every_change_applies_to_some_design_and_gives_a_valid_model() {
     let catalogue = Catalogue::built_in().expect("sound");
     let costs = Costs::built_in().expect("sound");
     let lacking = LACKING.map(|text| Below {
@@ -653,7 +653,7 @@ fn saves(path: &str, id: &str) -> f64 {
 }
 
 #[test]
-fn what_gets_up_by_itself_saves_most() {
+fn automating_recovery_removes_most_of_the_downtime() {
     let galera = nodes(3)
         + "[process.mariadb]\nrestart = \"on-abnormal\"\nready = \"galera.ready\"\n\
            [protocol.galera]\nkind = \"galera\"\n\
@@ -674,7 +674,7 @@ fn what_gets_up_by_itself_saves_most() {
 
 /// The people of this design notice after a time that is not exponential.
 #[test]
-fn people_and_repairs_get_quicker_whatever_their_distribution() {
+fn faster_operators_and_repairs_help_with_non_exponential_times() {
     let design = "[[node]]\nname = \"n\"\nfailure = { dist = \"exponential\", mean = \"500h\" }\n\
         repair = { dist = \"lognormal\", median = \"20h\", sigma = 0.8 }\n\
         [process.nginx]\nfailure = { dist = \"exponential\", mean = \"50h\" }\n\
@@ -692,7 +692,7 @@ fn people_and_repairs_get_quicker_whatever_their_distribution() {
 }
 
 #[test]
-fn changes_count_where_outages_are_too_rare_to_be_seen() {
+fn changes_are_evaluated_even_if_outages_are_too_rare_to_simulate() {
     let design = written(
         "rare",
         r#"

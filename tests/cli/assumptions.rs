@@ -131,7 +131,7 @@ fn a_cause_is_left_out_exactly_if_the_scenario_lacks_it() {
 }
 
 #[test]
-fn a_profile_brings_its_causes_and_an_override_takes_them_away() {
+fn a_profile_adds_failure_causes_and_an_override_removes_them() {
     let files = written("assumed-profile", &[("pair.toml", PAIR)]);
     let omitted = |more: &[&str]| {
         let audit = ["audit", &files[0], "--no-cost", "--profile", "data-centre"];

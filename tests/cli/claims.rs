@@ -53,7 +53,7 @@ fn verdict_of(expected: &str) -> &'static str {
 }
 
 #[test]
-fn every_claim_of_the_documents_is_bound_and_judged_as_by_hand() {
+fn every_documented_claim_is_evaluated_and_gets_its_expected_verdict() {
     let (code, report) = check("scenarios", &["--replications", "60"]);
     assert_eq!(code, 1, "some are refuted");
     let found = by_id(&report);
@@ -121,7 +121,7 @@ fn every_refuted_claim_has_a_counterexample_that_replay_reproduces() {
 }
 
 #[test]
-fn the_claims_of_one_document_have_the_same_bytes_again() {
+fn claims_output_is_byte_identical_between_runs() {
     let once = || {
         run(&[
             "claims",
@@ -139,7 +139,7 @@ fn the_claims_of_one_document_have_the_same_bytes_again() {
 }
 
 #[test]
-fn what_nobody_reads_changes_no_number() {
+fn simulating_only_the_relevant_part_gives_the_availability_of_run() {
     // The user interface does not depend on the 16 hosts, whose machines are most of the work.
     let design = "scenarios/mold/as-described.toml";
     let place = folder("claims-part").join("claims.toml");
@@ -172,7 +172,7 @@ fn one(id: &str, holds: &str) -> String {
 }
 
 #[test]
-fn what_holds_and_what_does_not_is_told_apart() {
+fn true_claims_are_supported_and_false_ones_refuted() {
     let claims = [
         one("nines", "availability(portal) == 99.999999%"),
         one("more", "availability(portal) >= 99.9999991%"),
@@ -203,7 +203,7 @@ fn what_holds_and_what_does_not_is_told_apart() {
 }
 
 #[test]
-fn an_interval_that_leaves_it_open_says_what_would_decide() {
+fn an_undecided_claim_suggests_more_replications() {
     // 20 replications see no outage: the bound is no better than a few hours.
     let claims = "slow = { scenario = \"textbook.toml\", set = [\"node.server.repair=10h\"] }\n"
         .to_owned()
@@ -221,7 +221,7 @@ fn an_interval_that_leaves_it_open_says_what_would_decide() {
 }
 
 #[test]
-fn a_file_of_claims_is_known_when_it_is_taken_for_a_scenario() {
+fn a_claims_file_given_as_a_scenario_suggests_the_claims_command() {
     let output = run(&["check", "scenarios/galera-3/claims.toml"]);
     assert_eq!(output.code, Some(2));
     assert!(
@@ -232,7 +232,7 @@ fn a_file_of_claims_is_known_when_it_is_taken_for_a_scenario() {
 }
 
 #[test]
-fn errors_point_into_the_claim() {
+fn claim_errors_report_the_cause_and_the_line() {
     for (name, holds, wanted) in [
         (
             "service",
@@ -340,7 +340,7 @@ fn text<'v>(value: &'v Value, path: &str) -> &'v str {
 }
 
 #[test]
-fn an_ordinary_circumstance_makes_a_claim_depend() {
+fn a_claim_broken_by_a_common_condition_gets_the_verdict_depends() {
     let stop = "do = \"stop\"\nprocess = \"mariadb\"\nnodes = [\"db3\"]";
     let crash = "do = \"crash\"\nnodes = [\"n1\"]";
     let split = "do = \"partition\"\ngroups = [[\"n1\", \"clients\"], [\"n2\"]]";
@@ -468,7 +468,7 @@ fn a_claim_that_holds_names_the_nearest_change_that_breaks_it() {
 }
 
 #[test]
-fn what_nothing_breaks_says_what_it_withstands() {
+fn a_robust_claim_lists_the_extra_faults_it_withstands() {
     let nodes = NODES.replace("count = 2", "count = 4");
     let scenario = format!("{nodes}[service.web]\nup = \"any(node.running)\"\n");
     let off = "do = \"power_off\"\nnodes = [\"n1\"]";
@@ -488,7 +488,7 @@ fn what_nothing_breaks_says_what_it_withstands() {
 }
 
 #[test]
-fn an_open_time_is_decided_by_more_plays() {
+fn an_undecided_interruption_time_suggests_more_runs_of_the_script() {
     let off = "do = \"power_off\"\nnodes = [\"db3\"]";
     // The median of 16 plays is known to some tenths of a second.
     let open = "holds = \"interruption('it', write).p50 <= MEDIAN s\"";
@@ -506,7 +506,7 @@ fn an_open_time_is_decided_by_more_plays() {
 }
 
 #[test]
-fn texts_of_others_stay_text() {
+fn user_text_is_escaped_in_every_output_format() {
     let claims = "[[claim]]\nid = \"a b\"\ntext = \"\\u001b[31mred\\nline\"\n\
                   holds = \"survives(portal, any 4 at once)\"\n\
                   [[claim]]\nid = \"=1+1\"\ntext = \"a | b <i>\"\nunbound = \"@x\"\n";
@@ -579,7 +579,7 @@ fn cpu_seconds(id: u32) -> f64 {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn ctrl_c_keeps_the_verdicts_that_are_there() {
+fn ctrl_c_keeps_the_finished_verdicts() {
     // The first claim is not bound; the second one would be played for hours.
     let played = [
         "claims",

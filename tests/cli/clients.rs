@@ -45,7 +45,7 @@ fn the_timers_of_dns_are_stated_or_said_to_have_no_effect() {
 }
 
 #[test]
-fn the_clients_are_no_system_on_the_servers() {
+fn clients_are_not_listed_as_a_system_of_the_design() {
     let ran = run(&[
         "run",
         "@galera-3/with-haproxy",

@@ -54,7 +54,7 @@ fn each_value_is_a_design_as_if_it_had_been_run_alone() {
 }
 
 #[test]
-fn the_summary_has_requests_and_targets_and_goes_on_with_the_chosen_value() {
+fn the_summary_shows_requests_targets_and_a_command_for_the_choice() {
     let (path, target) = (design("compare-summary"), "--set=service.site.target=99.9%");
     let text = succeeds(&["compare", &path, "--set=nodes=2,3,4", target]);
     assert!(

@@ -62,7 +62,7 @@ fn with_id<'a>(advice: &'a Value, id: &str) -> &'a Value {
 }
 
 #[test]
-fn slo_tells_the_expected_availability_from_a_single_month() {
+fn slo_reports_target_and_monthly_breach_probabilities_over_ranges() {
     let path = design("slo", 1, MTBF);
     let found = json(&["slo", &path, "--target", "99.5%"]);
     let site = &found["services"]["site"];
@@ -104,7 +104,7 @@ fn a_required_probability_asks_for_a_larger_design() {
 }
 
 #[test]
-fn options_for_ranges_warn_without_any() {
+fn options_that_need_ranges_warn_if_there_are_none() {
     let path = design("certain", 1, "\"300d\"");
     for arguments in [
         ["plan", &path, "--target=99%", "--probability=90%"],
@@ -121,7 +121,7 @@ fn options_for_ranges_warn_without_any() {
 }
 
 #[test]
-fn advice_says_on_which_input_it_depends() {
+fn advice_reports_whether_a_change_helps_over_the_whole_range() {
     let (path, other) = (design("advise", 2, MTBF), design("known", 2, "\"200d\""));
     let found = json(&["advise", &path, "--designs", &other]);
     let more = &with_id(&found, "one-more-node")["over_ranges"];
@@ -145,7 +145,7 @@ fn advice_says_on_which_input_it_depends() {
 }
 
 #[test]
-fn changes_scale_ranges_and_texts_do_not_show_them() {
+fn a_change_scales_a_range_and_reports_print_its_central_value() {
     let path = design("scaled", 1, "\"30d\"");
     let profile = path.replace("design.toml", "site.toml");
     let text = std::fs::read_to_string(&path).expect("read");

@@ -46,7 +46,7 @@ fn assert_load(text: &str, set: &[&str], expected: [f64; 3]) {
 }
 
 #[test]
-fn rates_shapes_and_growth_give_the_utilisation_of_arithmetic() {
+fn utilisation_with_rates_shapes_and_growth_matches_the_closed_form() {
     let peak = SHOP.replace("rate =", "peak =");
     let even = |rate: f64, peak: f64| [rate, peak / 6000.0, peak / 4500.0];
     assert_load(SHOP, &[], even(3000.0, 3000.0));
@@ -76,7 +76,7 @@ fn rates_shapes_and_growth_give_the_utilisation_of_arithmetic() {
 }
 
 #[test]
-fn tiers_writes_and_sizes_give_the_utilisation_of_arithmetic() {
+fn utilisation_with_tiers_writes_and_sizes_matches_the_closed_form() {
     let db = ".tiers.db={ on = 'node.up & db', per_server = '2000/s', calls = 1.5 }";
     assert_load(SHOP, &[db], [3000.0, 0.75, 1.125]);
     let written = |nodes: f64| 2.25 * (0.2 + 0.8 / nodes);

@@ -9,7 +9,7 @@ mod overload;
 mod storms;
 
 #[test]
-fn a_check_says_what_a_constant_life_means() {
+fn check_explains_that_a_plain_duration_is_a_fixed_lifetime() {
     let path = std::path::Path::new(env!("CARGO_TARGET_TMPDIR")).join("constant-lives.toml");
     let lines = |first_line: &str| {
         let text = format!(

@@ -149,7 +149,7 @@ fn is_as_explained(name: &str, variation: usize, expected: &str) -> Result<(), S
 }
 
 #[test]
-fn every_variation_has_the_answer_that_it_explains_and_the_board_agrees() {
+fn every_variation_has_its_explained_answer() {
     let mut wrong = Vec::new();
     for (name, exercise) in shipped().unwrap() {
         let row = ANSWERS
@@ -169,7 +169,7 @@ fn every_variation_has_the_answer_that_it_explains_and_the_board_agrees() {
 }
 
 #[test]
-fn what_the_texts_say_besides_the_answer_happens() {
+fn facts_stated_in_exercise_texts_match_the_simulation() {
     let mut wrong = Vec::new();
     for row in FACTS.lines() {
         let cells: Vec<&str> = row.split(" | ").collect();

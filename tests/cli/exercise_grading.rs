@@ -103,7 +103,7 @@ fn a_database_that_refuses_writes_may_be_called_read_only() {
 }
 
 #[test]
-fn where_timing_decides_every_outcome_is_right_and_is_collected() {
+fn every_timing_dependent_outcome_is_graded_as_correct() {
     let race = "until = '10s'\nfault = [{ at = ['1s', '9s'], do = 'power_off', nodes = ['a1'] },\
                 { after = { signal = 'node.up', is = ['a2'], plus = '5s' }, do = 'start', nodes = ['a1'] }]";
     let text = file(
@@ -170,7 +170,7 @@ fn a_small_loss_is_not_the_same_as_none() {
 }
 
 #[test]
-fn nines_come_with_arithmetic_precision_and_cause() {
+fn a_nines_answer_explains_the_static_model_precision_and_cause() {
     let exact = file(&STATE.replace("state", "nines"), "up = 'any(node.up)'", "");
     let notes = judged(&exact, "2")["notes"].to_string();
     for words in ["(0.010) = 2.0 nines", "exact", "down at once"] {
@@ -227,7 +227,7 @@ fn a_question_without_a_single_answer_warns_and_accepts_every_true_one() {
 }
 
 #[test]
-fn other_words_for_starting_a_node_lead_to_the_verb() {
+fn synonyms_of_the_start_action_get_a_suggestion() {
     for verb in ["power_on", "repair", "restore"] {
         let text = file(STATE, READ_ONLY, &ONE_OFF.replace("power_off", verb));
         let error = judged(&text, "up").to_string();

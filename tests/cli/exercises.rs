@@ -22,7 +22,7 @@ impl ProgressObserver for Nobody {
 }
 
 #[test]
-fn texts_are_whole_in_both_languages() {
+fn exercise_texts_are_complete_in_both_languages() {
     let is_korean = |text: &str| text.chars().any(|c| ('\u{ac00}'..='\u{d7a3}').contains(&c));
     for (name, exercise) in shipped().expect("exercises") {
         for variation in 1..=exercise.variations() {
@@ -46,7 +46,7 @@ fn texts_are_whole_in_both_languages() {
 }
 
 #[test]
-fn answers_are_understood_as_people_give_them() {
+fn free_form_answers_are_parsed_and_graded() {
     let nodes = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect();
     let seconds = Answer::Seconds {
         low: 3.1,
@@ -93,7 +93,7 @@ fn answers_are_understood_as_people_give_them() {
 }
 
 #[test]
-fn a_class_answers_and_is_collected() {
+fn student_answers_are_graded_saved_and_collected() {
     let list = succeeds(&["exercise"]);
     let second = list.split("\n\n").find(|part| part.starts_with("2. "));
     assert!(
@@ -137,7 +137,7 @@ fn a_class_answers_and_is_collected() {
 }
 
 #[test]
-fn an_exercise_of_ones_own_is_a_file() {
+fn a_custom_exercise_is_loaded_from_a_file() {
     let folder = folder("own-exercise");
     let file = folder.join("mine.toml");
     let text = std::fs::read_to_string("exercises/majority.toml").expect("text");
@@ -151,7 +151,7 @@ fn an_exercise_of_ones_own_is_a_file() {
 }
 
 #[test]
-fn neighbours_have_other_numbers() {
+fn different_students_get_different_variations() {
     let all: BTreeSet<usize> = ["Kim", "Lee", "Park", "Choi", "Jung", "Ana", "Bob"]
         .iter()
         .map(|name| variation_of(name, 4))
@@ -160,7 +160,7 @@ fn neighbours_have_other_numbers() {
 }
 
 #[test]
-fn an_answer_is_never_booked_to_another_student() {
+fn an_answer_is_never_saved_to_the_file_of_another_student() {
     let file = folder("exercise-owner").join("a.json");
     let say = |who: &[&str]| {
         let words = ["exercise", "majority", "--answer", "up", "--save"];
@@ -176,7 +176,7 @@ fn an_answer_is_never_booked_to_another_student() {
 }
 
 #[test]
-fn collect_skips_foreign_files_and_believes_no_grade() {
+fn collect_skips_unrelated_files_and_regrades_every_answer() {
     let folder = folder("exercise-collect");
     let put = |file: &str, student: &str, exercise: &str, said: &str, correct: bool| {
         let answer = serde_json::json!({ "exercise": exercise, "variation": 1, "said": said, "correct": correct });

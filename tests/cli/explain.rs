@@ -18,7 +18,7 @@ fn story(more: &[&str]) -> Value {
 }
 
 #[test]
-fn the_story_is_that_of_the_run() {
+fn explained_outages_are_those_that_run_counted() {
     // The first outage of the run with this seed, as `run` has counted it.
     let one = ["--service", "database_write", "--set", "run.replications=1"];
     let text = succeeds(
@@ -51,7 +51,7 @@ fn the_story_is_that_of_the_run() {
 }
 
 #[test]
-fn a_story_begins_before_the_trouble_and_ends_after_it() {
+fn an_outage_timeline_starts_and_ends_with_the_service_up() {
     let told = story(&["--service", "sessions", "--outage", "2"]);
     let lines = told["outage"]["timeline"].as_array().expect("a list");
     let states: Vec<&str> = lines
@@ -152,7 +152,7 @@ up = "any(node.up & gate) and any(node.up & spare)"
 "#;
 
 #[test]
-fn the_gate_matters_and_the_spares_do_not() {
+fn importance_measures_rank_a_series_node_above_redundant_ones() {
     let file = folder("explain-reasons").join("series.toml");
     std::fs::write(&file, SERIES).expect("written");
     let text = succeeds(&["explain", file.to_str().expect("UTF-8"), "--format", "json"]);
@@ -193,7 +193,7 @@ fn the_gate_matters_and_the_spares_do_not() {
 }
 
 #[test]
-fn options_are_tried_the_other_way() {
+fn explain_reports_the_effect_of_timeouts_and_toggled_options() {
     let text = succeeds(&[
         "explain",
         "scenarios/galera-3/with-operator.toml",
@@ -260,7 +260,7 @@ up = "any(haproxy.serving)"
 "#;
 
 #[test]
-fn what_is_waited_for_is_told_through_health_checks() {
+fn the_critical_path_is_traced_through_health_checks() {
     let file = folder("explain-waits").join("checked.toml");
     std::fs::write(&file, CHECKED).expect("written");
     let file = file.to_str().expect("UTF-8");
@@ -303,7 +303,7 @@ fn what_is_waited_for_is_told_through_health_checks() {
 }
 
 #[test]
-fn words_and_counts_are_turned_too() {
+fn enum_and_integer_options_are_varied_too() {
     let file = "scenarios/pacemaker-drbd/as-printed.toml";
     let text = succeeds(&[
         "explain",

@@ -202,7 +202,7 @@ fn planned_work_is_fitted_apart() {
 }
 
 #[test]
-fn a_record_that_changes_widens_the_future_and_warns() {
+fn a_trend_in_the_failure_rate_sets_the_drift_and_warns() {
     let (mut tickets, mut random) = (Tickets::new(50, 2), Random(4));
     tickets.fail(&mut random, 20_000.0, |_| 2.0);
     assert!(!tickets.fit().drift.from_record);

@@ -81,7 +81,7 @@ fn series_that_total_or_repeat_others_are_refused() {
 }
 
 #[test]
-fn growth_may_be_negative_doubtful_or_unknown() {
+fn growth_may_be_negative_uncertain_or_unknown() {
     let growth = |days, growth| {
         fit(&csv(&Traffic {
             days,
@@ -239,7 +239,7 @@ fn the_week_is_that_of_the_time_zone() {
 }
 
 #[test]
-fn doubts_are_errors_that_say_what_to_do() {
+fn ambiguous_or_invalid_series_get_actionable_errors() {
     let points = Traffic { days: 2, ..STEADY }.points();
     let rows = |header, row: &dyn Fn(f64, f64) -> String| table(header, &points, row);
     for (text, expected) in [

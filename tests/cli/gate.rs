@@ -119,7 +119,7 @@ fn mistakes_are_errors_and_never_verdicts() {
 }
 
 #[test]
-fn a_regression_is_held_against_the_tolerance() {
+fn a_regression_fails_only_beyond_the_tolerance() {
     let case = Case::new("tolerance");
     // 3% more of 88 h a year.
     for baseline in [ONE.to_owned(), simulated()] {
@@ -166,7 +166,7 @@ fn a_service_that_is_gone_fails() {
 }
 
 #[test]
-fn outages_that_were_not_seen_decide_nothing() {
+fn a_gate_is_undecided_if_outages_are_too_rare_to_observe() {
     let case = Case::new("rare");
     let of = |text: &str, count: u32| text.replace("count = 1", &format!("count = {count}"));
     let (four, five) = (of(&simulated(), 4), of(&simulated(), 5));
@@ -188,7 +188,7 @@ fn outages_that_were_not_seen_decide_nothing() {
 }
 
 #[test]
-fn a_probability_counts_plausible_cases() {
+fn the_probability_option_judges_a_quantile_instead_of_the_mean() {
     let case = Case::new("probability");
     // 99% in half of the cases, and 96.2% in 95% of them.
     let design = ONE.replace("\"990h\"", "{ between = [\"250h\", \"3920h\"] }");

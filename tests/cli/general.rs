@@ -47,7 +47,7 @@ fn fault_script(name: &str) -> PathBuf {
 }
 
 #[test]
-fn success_is_zero() {
+fn success_exits_with_code_0() {
     let text = succeeds(&["check", TWO, THREE]);
     assert_eq!(text.lines().filter(|l| l.contains(" is valid")).count(), 2);
     succeeds(&["--help"]);
@@ -55,7 +55,7 @@ fn success_is_zero() {
 }
 
 #[test]
-fn bad_usage_is_two() {
+fn bad_usage_exits_with_code_2() {
     for arguments in [
         &[][..],
         &["fly"],
@@ -89,7 +89,7 @@ fn bad_usage_is_two() {
 }
 
 #[test]
-fn a_scenario_error_points_at_its_place() {
+fn a_scenario_error_reports_its_location_and_a_suggestion() {
     let ran = run(&["check", "tests/data/broken/26-unknown-signal.toml"]);
     assert!(
         ran.stderr.contains("26-unknown-signal.toml:"),
@@ -100,7 +100,7 @@ fn a_scenario_error_points_at_its_place() {
 }
 
 #[test]
-fn missed_precision_is_three_and_the_result_is_there() {
+fn missed_precision_exits_with_code_3_and_prints_the_result() {
     // The second has only a tally: its precision counts as well.
     for path in [
         "scenarios/textbook/two-of-three.toml",
@@ -152,7 +152,7 @@ fn catches_interrupt(id: u32) -> bool {
 
 #[cfg(target_os = "linux")]
 #[test]
-fn an_interrupt_keeps_what_is_done() {
+fn an_interrupt_keeps_the_partial_result() {
     use std::process::{Command, Stdio};
     use std::time::{Duration, Instant};
     for format in ["json", "human"] {
@@ -257,7 +257,7 @@ fn json_of_run_has_the_published_names() {
 }
 
 #[test]
-fn nothing_seen_is_a_bound_and_not_a_certainty() {
+fn no_observed_outage_gives_an_upper_bound_and_not_100_percent() {
     let found = json(&with(&["run", TEXTBOOK], &["--format", "json"]));
     let service = &found["services"]["portal"];
     assert_eq!(service["unavailability"]["estimate"], 0.0);
@@ -269,7 +269,7 @@ fn nothing_seen_is_a_bound_and_not_a_certainty() {
 }
 
 #[test]
-fn a_second_decides_nothing() {
+fn a_one_second_horizon_leaves_the_verdict_undecided() {
     let second = ["run", TWO, "--replications", "1", "--horizon", "1s"];
     assert!(succeeds(&second).contains("is undecided"));
     let text = succeeds(&[&second[..], &["--details"]].concat());
@@ -431,7 +431,7 @@ fn markdown_is_a_table() {
 }
 
 #[test]
-fn no_colour_codes_and_no_bar_where_nobody_looks() {
+fn piped_output_has_no_colour_codes_or_progress_bar() {
     for color in [None, Some("1")] {
         for arguments in [
             &["run", TWO, "--replications", "20", "--horizon", "1y"][..],
@@ -565,7 +565,7 @@ fn check_lists_signals_and_parameters() {
 }
 
 #[test]
-fn help_texts() {
+fn help_texts_match_their_snapshots() {
     for command in [
         "", "run", "compare", "sweep", "load", "verify", "explore", "replay", "check",
     ] {

@@ -87,7 +87,7 @@ fn links_do_not_lead_out_of_an_imported_folder() {
 }
 
 #[test]
-fn a_long_chain_of_operators_leaves_a_template_unread() {
+fn a_template_with_a_very_long_expression_does_not_overflow_the_stack() {
     let template = format!("{BALANCER}# {{{{{}1}}}}\n", "1+".repeat(30_000));
     let play = "- hosts: all\n  tasks:\n    - template: {src: haproxy.cfg.j2, dest: /etc/haproxy/haproxy.cfg}\n";
     let folder = folder(
@@ -106,7 +106,7 @@ fn a_long_chain_of_operators_leaves_a_template_unread() {
 }
 
 #[test]
-fn csv_passes_no_escape_sequence_on() {
+fn csv_output_escapes_terminal_control_sequences() {
     let folder = folder(
         "escapes",
         &[("lb/\u{1b}[2Jhaproxy.cfg", &BALANCER.replace(" check", ""))],
@@ -119,7 +119,7 @@ fn csv_passes_no_escape_sequence_on() {
 }
 
 #[test]
-fn exports_of_traffic_give_the_same_rate_or_a_refusal() {
+fn traffic_exports_give_the_same_rate_in_any_unit_or_are_refused() {
     let hours =
         || (0..24 * 14).map(|hour| format!("2024-03-{:02}T{:02}:00:00Z", 4 + hour / 24, hour % 24));
     let table = |header: &str, rows: &[&str]| {

@@ -96,7 +96,7 @@ fn assert_within(found: &[f64], low: f64, high: f64) {
 }
 
 #[test]
-fn an_address_moves_after_three_advertisements_and_the_skew() {
+fn the_virtual_ip_moves_after_three_advertisements_plus_skew_time() {
     let file = imported("web-pair");
     let found = outages(&file, "pages", "do = \"power_off\"\nnodes = [\"lb1\"]");
     // advert_int 1, priority 140: 3 s + 116/256 s after the last advertisement.
@@ -134,7 +134,7 @@ fn databases_and_pods_fail_over_in_the_times_of_their_files() {
 }
 
 #[test]
-fn a_balancer_leaves_a_dead_database_after_three_checks() {
+fn a_balancer_removes_a_dead_database_after_three_health_checks() {
     let file = imported("database");
     let found = outages(&file, "orders", "do = \"power_off\"\nnodes = [\"db1\"]");
     // Checks of a silent machine take 2 s each, and are 2 s apart; the third one decides.
@@ -163,7 +163,7 @@ fn sentinels_replace_a_master_after_down_after_milliseconds() {
 }
 
 #[test]
-fn what_is_secret_is_nowhere() {
+fn secrets_appear_in_no_import_or_audit_output() {
     for name in ["web-pair", "database", "storage-pair", "sessions"] {
         let scenario = std::fs::read_to_string(imported(name)).expect("text");
         let json = succeeds(&["import", &cluster(name), "--format", "json"]);
@@ -178,7 +178,7 @@ fn what_is_secret_is_nowhere() {
 }
 
 #[test]
-fn every_setting_has_its_place_and_its_use() {
+fn imported_settings_list_their_file_line_value_and_use() {
     let told = succeeds(&["import", &cluster("web-pair"), "--format", "json"]);
     let told: Value = serde_json::from_str(&told).expect("JSON");
     assert_eq!(
@@ -234,7 +234,7 @@ fn hosts_can_be_named_on_the_command_line() {
 }
 
 #[test]
-fn odd_files_are_skipped_with_a_line_each() {
+fn unusable_files_are_skipped_with_one_message_each() {
     let etc = folder("import-odd").join("etc");
     std::fs::create_dir_all(etc.join("haproxy")).expect("folder");
     let good = "tests/data/clusters/web-pair/lb1/etc/haproxy/haproxy.cfg";
@@ -269,7 +269,7 @@ fn odd_files_are_skipped_with_a_line_each() {
 }
 
 #[test]
-fn what_is_missing_is_said_in_a_sentence() {
+fn a_folder_with_nothing_to_import_is_refused_with_the_reason() {
     let folder = folder("import-missing");
     let path = folder.to_string_lossy().into_owned();
     let ran = run(&["import", &path]);
@@ -291,7 +291,7 @@ fn what_is_missing_is_said_in_a_sentence() {
 }
 
 #[test]
-fn a_finding_has_its_line_its_price_and_its_exit_code() {
+fn a_finding_has_a_line_a_downtime_cost_and_an_exit_code() {
     let web = cluster("web-pair");
     let told = succeeds(&[
         "audit",
@@ -321,7 +321,7 @@ fn a_finding_has_its_line_its_price_and_its_exit_code() {
 }
 
 #[test]
-fn rules_about_several_hosts_speak() {
+fn cross_host_audit_rules_produce_findings() {
     let codes = |path: &str| {
         let told = succeeds(&["audit", path, "--no-cost", "--format", "json"]);
         let told: Value = serde_json::from_str(&told).expect("JSON");
@@ -367,7 +367,7 @@ fn rules_about_several_hosts_speak() {
 }
 
 #[test]
-fn every_story_can_be_played() {
+fn every_audit_fault_script_replays_and_is_used_by_a_rule() {
     let told = succeeds(&["audit", "--explain", "q0101"]);
     assert!(
         told.contains("keepalived.conf(5)") && told.contains("[[fault]]"),

@@ -109,7 +109,7 @@ fn stopped(signal: &str, after: Duration, arguments: &[&str]) -> Ran {
 }
 
 #[test]
-fn a_replication_without_end_is_left_in_its_middle() {
+fn a_signal_interrupts_a_long_simulation_run_at_once() {
     let folder = folder("in-the-middle");
     let busy = file(&folder, "busy.toml", BUSY);
     let script = "name = \"a crash\"\n[[fault]]\nat = \"1h\"\ndo = \"crash\"\nnodes = [\"s1\"]\n";
@@ -143,7 +143,7 @@ fn a_replication_without_end_is_left_in_its_middle() {
 }
 
 #[test]
-fn a_survey_has_nothing_to_keep() {
+fn an_interrupted_load_analysis_prints_no_result() {
     let design = [
         "load",
         "scenarios/full-copy/4-node.toml",
@@ -160,7 +160,7 @@ fn a_survey_has_nothing_to_keep() {
 }
 
 #[test]
-fn a_stopped_run_leaves_the_finished_one_alone() {
+fn an_interrupted_run_does_not_overwrite_a_finished_result() {
     let folder = folder("stopped-run");
     let busy = file(&folder, "busy.toml", BUSY);
     let out = folder.join("out");
@@ -196,7 +196,7 @@ fn a_stopped_run_leaves_the_finished_one_alone() {
 }
 
 #[test]
-fn a_stopped_comparison_says_what_was_not_run() {
+fn an_interrupted_comparison_lists_the_designs_not_run() {
     let folder = folder("stopped-comparison");
     let first = file(
         &folder,
@@ -236,7 +236,7 @@ fn a_stopped_comparison_says_what_was_not_run() {
 }
 
 #[test]
-fn time_that_stands_still_is_refused_at_once() {
+fn a_zero_delay_event_loop_is_refused_at_once() {
     let folder = folder("storm");
     let storm = file(&folder, "storm.toml", STORM);
     for engine in ["simulate", "rare"] {
@@ -280,7 +280,7 @@ fn the_first_replication_with_too_many_events_ends_the_run() {
 }
 
 #[test]
-fn a_command_without_a_simulation_is_marked_too() {
+fn a_command_without_a_simulation_also_reports_an_interruption() {
     // The output is more than a pipe holds, so the command cannot end before the signal.
     let folder = folder("late-signal");
     let busy = file(&folder, "busy.toml", BUSY);

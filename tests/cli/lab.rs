@@ -87,7 +87,7 @@ fn it_refuses_oversized_requests_and_keeps_running() {
 }
 
 #[test]
-fn it_serves_its_page_and_refuses_others() {
+fn the_lab_serves_its_page_and_rejects_foreign_hosts_and_origins() {
     let (lab, address) = Lab::open(&[]);
     assert_eq!(address.trim(), format!("http://127.0.0.1:{}/", lab.port));
     let host = format!("Host: 127.0.0.1:{}\r\n", lab.port);
@@ -120,7 +120,7 @@ fn it_serves_its_page_and_refuses_others() {
 }
 
 #[test]
-fn it_opens_with_a_scenario() {
+fn the_lab_url_names_the_scenario_given_on_the_command_line() {
     let (_lab, address) = Lab::open(&["@galera-3/with-haproxy"]);
     assert!(
         address.contains("#%7B%22subject%22%3A%7B%22design%22"),
@@ -131,7 +131,7 @@ fn it_opens_with_a_scenario() {
 }
 
 #[test]
-fn a_program_can_ask_what_the_page_asks() {
+fn lab_ask_answers_a_page_request_on_the_command_line() {
     let answer = succeeds(&[
         "lab",
         "--ask",
@@ -142,7 +142,7 @@ fn a_program_can_ask_what_the_page_asks() {
 }
 
 #[test]
-fn a_scenario_keeps_the_files_that_it_names_and_gets_no_others() {
+fn the_lab_caches_a_scenarios_files_and_refuses_to_read_others() {
     let folder = folder("lab-files");
     let base = "schema = 1\nname = 'base'\nprofile = 'site.toml'\n[[node]]\nname = 's'\ncount = 2\n\
                 repair = { dist = 'empirical', file = 'repairs.csv', column = 'hours', unit = 'h' }\n\

@@ -98,7 +98,7 @@ fn a_dynamic_quorum_shrinks_only_while_it_holds() {
 }
 
 #[test]
-fn harm_is_unknown_where_nothing_tracks_writes() {
+fn lost_writes_and_split_brain_are_unknown_without_write_tracking() {
     let board = Board::open(json!({ "design": "textbook/two-of-three" }));
     let end = board.play(&[(10, "power_off", 0)], &mut |_| {});
     assert_eq!(meter(&end), json!([[2, 3, 2, true]]));
@@ -109,7 +109,7 @@ fn harm_is_unknown_where_nothing_tracks_writes() {
 }
 
 #[test]
-fn special_rules_decide_and_are_named() {
+fn special_quorum_rules_apply_and_are_named() {
     let (cut, half) = (
         [(10, "cut", 1)],
         [(10, "power_off", 1), (10, "power_off", 2)],

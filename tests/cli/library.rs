@@ -127,7 +127,7 @@ fn every_limit_of_the_simulation_options_is_checked() {
 }
 
 #[test]
-fn options_survive_serialisation_and_reject_what_they_do_not_know() {
+fn options_round_trip_and_reject_unknown_keys_and_bad_values() {
     let given: RunOptions = options(json!({ "simulation": { "horizon": 90, "rel_err": "2%" } }));
     assert_eq!(given.simulation.horizon.unwrap().seconds(), 90.0);
     assert_eq!(options::<RunOptions>(json!(given)), given);

@@ -117,7 +117,7 @@ fn a_misspelt_service_is_refused_with_a_suggestion() {
 }
 
 #[test]
-fn a_refusal_that_depends_on_the_design_names_the_way_out() {
+fn a_design_dependent_refusal_suggests_an_option_value() {
     let missing = refusal(&pair(), "outage", json!({ "outage": 100_000 }));
     assert!(missing.is("no-such-outage") && missing.services == ["site"]);
     assert_eq!(missing.values["override"], "run.replications=40");

@@ -193,7 +193,7 @@ fn a_guessed_start_is_stated_and_an_option_replaces_it() {
 }
 
 #[test]
-fn a_log_that_disagrees_says_how() {
+fn a_log_that_disagrees_with_the_prediction_lists_the_differences() {
     let drill = Drill::new("disagrees", 1);
     let log = plain(60, |t| (20.0..40.0).contains(&t) || t > 50.0);
     let text = drill.text(&log, &[]);
@@ -216,7 +216,7 @@ fn a_log_that_disagrees_says_how() {
 }
 
 #[test]
-fn a_log_that_cannot_tell_is_undecided() {
+fn an_inconclusive_log_is_undecided_with_a_reason() {
     let drill = Drill::new("undecided", 1);
     let coarse = "time,ok\n0,1\n15,1\n30,1\n45,1\n60,1\n".to_owned();
     for (log, code) in [

@@ -60,7 +60,7 @@ fn every_template_runs_at_once() {
 }
 
 #[test]
-fn an_availability_may_stand_for_the_time_between_failures() {
+fn new_accepts_an_availability_in_place_of_mtbf() {
     let folder = empty_folder("new-availability");
     let exact = ["--nodes", "1", "--availability", "99", "--repair", "10h"];
     succeeds(
@@ -81,7 +81,7 @@ fn an_availability_may_stand_for_the_time_between_failures() {
 }
 
 #[test]
-fn what_the_command_line_names_starts_at_the_working_folder() {
+fn a_profile_path_option_is_relative_to_the_working_directory() {
     let folder = empty_folder("new-typed");
     let design = folder.join("design");
     std::fs::create_dir(&design).expect("a folder");
@@ -121,7 +121,7 @@ fn what_the_command_line_names_starts_at_the_working_folder() {
 }
 
 #[test]
-fn nothing_is_overwritten_and_limits_are_said() {
+fn new_refuses_existing_files_and_invalid_requests_with_a_reason() {
     let folder = empty_folder("new-twice");
     succeeds(&folder, &["new", "pair"]);
     for (arguments, says) in [
@@ -148,7 +148,7 @@ fn nothing_is_overwritten_and_limits_are_said() {
 }
 
 #[test]
-fn shipped_designs_are_known_from_anywhere() {
+fn shipped_designs_resolve_from_any_working_directory() {
     let folder = empty_folder("new-shipped");
     // A file of that name in the working folder is another one.
     std::fs::write(folder.join("4-node.toml"), "nonsense").expect("a file");
@@ -169,7 +169,7 @@ fn shipped_designs_are_known_from_anywhere() {
 }
 
 #[test]
-fn mtbf_and_mttr_are_flags_keys_and_unknowns() {
+fn mtbf_and_mttr_work_as_flags_keys_and_solve_for_variables() {
     let folder = empty_folder("new-mtbf");
     let new = |flags: [&str; 2]| {
         let line = [

@@ -176,7 +176,7 @@ fn more_load_needs_more_nodes() {
 /// Two servers that are both needed have 170 outages in every replication, and the share of time that
 /// follows from their means whatever the distribution.
 #[test]
-fn designs_that_are_weighed_at_a_glance_have_intervals_that_cover() {
+fn confidence_intervals_of_pilot_runs_cover_the_true_value() {
     let file = folder("plan-glance").join("pair.toml");
     let text = "schema = 1\nname = 'pair'\n[run]\nhorizon = '10y'\nwarm_up = '1y'\nreplications = 200\n\
                 [[node]]\nname = 'server'\ncount = 1\n\

@@ -169,7 +169,7 @@ fn a_plan_says_why_a_target_is_unknown() {
 }
 
 #[test]
-fn advice_is_the_same_on_the_command_line_which_names_flags() {
+fn cli_advice_equals_library_advice_and_names_options_as_flags() {
     let path = claims_folder("library-advise", &[]).join("pair.toml");
     let given = json!({ "change": ["one-more-node"], "simulation": { "replications": 8 } });
     let design = Design::from_path(&path).expect("a valid scenario");

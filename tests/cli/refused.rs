@@ -7,7 +7,7 @@ use crate::support::program::{run, succeeds};
 use quorate::scenario::refused;
 
 #[test]
-fn nothing_shipped_is_refused() {
+fn no_shipped_scenario_has_a_refused_value() {
     for path in cases::shipped("scenarios") {
         let (scenario, _) = cases::load(&path, &[]);
         let found = refused::all(&scenario);
@@ -39,7 +39,7 @@ fn a_refused_value_is_a_warning_and_with_strict_an_error() {
 }
 
 #[test]
-fn a_release_changes_defaults_and_nothing_that_is_written() {
+fn a_release_changes_defaults_but_not_explicit_settings() {
     let printed = |set: &[&str]| {
         let ask = ["check", "@full-copy/4-node", "--parameters"];
         succeeds(&[&ask[..], set].concat())

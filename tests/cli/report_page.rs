@@ -84,7 +84,7 @@ fn reported(folders: &[&str]) -> Value {
 }
 
 #[test]
-fn the_page_needs_nothing_else_and_nothing_breaks_out_of_its_data() {
+fn the_page_is_self_contained_and_escapes_its_embedded_data() {
     let text = page("report-alone");
     for loads in ["src=\"http", "href=\"http", "@import", "url(", "<link"] {
         assert!(!text.contains(loads), "{loads}");
@@ -114,7 +114,7 @@ fn the_page_needs_nothing_else_and_nothing_breaks_out_of_its_data() {
 }
 
 #[test]
-fn a_browser_draws_it_in_both_languages() {
+fn a_browser_renders_the_report_in_both_languages() {
     let Some(browser) = Browser::find() else {
         return;
     };
@@ -303,7 +303,7 @@ fn the_printed_command_gives_the_same_bytes() {
 }
 
 #[test]
-fn runs_that_differ_in_a_setting_are_both_there_and_say_in_which() {
+fn runs_that_differ_in_a_setting_are_labelled_with_that_setting() {
     let out = folder("report-two");
     let file = "scenarios/textbook/two-of-three.toml";
     let place = |nodes: &str| out.join(nodes).to_str().expect("UTF-8").to_owned();
@@ -324,7 +324,7 @@ fn runs_that_differ_in_a_setting_are_both_there_and_say_in_which() {
 }
 
 #[test]
-fn arithmetic_does_not_compete_with_designs() {
+fn a_static_k_of_n_model_is_shown_as_a_claim_and_not_as_a_design() {
     let out = folder("report-claim");
     let out = out.to_str().expect("UTF-8");
     let text = succeeds(&[
@@ -387,7 +387,7 @@ fn arithmetic_does_not_compete_with_designs() {
 }
 
 #[test]
-fn what_is_no_result_is_an_error_that_says_what_to_do() {
+fn a_missing_or_corrupt_result_is_an_error_with_a_reason() {
     let empty = folder("report-empty");
     let place = empty.to_str().expect("UTF-8");
     let nothing = run(&["report", place]);

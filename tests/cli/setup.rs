@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 #[test]
-fn shells_get_completions_and_manuals_their_pages() {
+fn shell_completions_and_man_pages_are_generated() {
     for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
         let script = succeeds(&["completions", shell]);
         assert!(
@@ -45,7 +45,7 @@ fn a_scenario_comes_through_a_pipe() {
 }
 
 #[test]
-fn results_are_written_although_nobody_reads_the_messages() {
+fn results_are_written_when_stdout_and_stderr_are_closed_pipes() {
     let place = folder("closed-pipe");
     let (reader, writer) = std::io::pipe().expect("a pipe");
     drop(reader);
@@ -59,7 +59,7 @@ fn results_are_written_although_nobody_reads_the_messages() {
 }
 
 #[test]
-fn somebody_can_ask_for_less_and_for_more() {
+fn quiet_suppresses_messages_and_verbose_adds_more() {
     let place = folder("quiet").display().to_string();
     let two = ["run", "scenarios/full-copy/textbook.toml", "--out", &place];
     assert!(run(&two).stderr.contains("results are in"));
@@ -81,7 +81,7 @@ fn valid(schema: &jsonschema::Validator, text: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_schema_knows_what_scenarios_say() {
+fn the_schema_accepts_shipped_scenarios_and_rejects_invalid_ones() {
     let schema = schema::schema().expect("sound models");
     let schema = jsonschema::validator_for(&schema).expect("a schema");
     let mut seen = 0;

@@ -27,7 +27,7 @@ fn holds(estimate: &Value, value: f64) {
 }
 
 #[test]
-fn a_month_without_a_failure_is_as_likely_as_it_must_be() {
+fn the_monthly_breach_probability_matches_the_closed_form() {
     // With a budget of nearly nothing a month is broken unless the server is up at its
     // beginning (0.99) and does not fail in it (730.5 h at 1 in 990 h).
     let found = slo(&["--target", "99.9999999%"]);
@@ -45,7 +45,7 @@ fn a_month_without_a_failure_is_as_likely_as_it_must_be() {
 }
 
 #[test]
-fn a_wide_objective_is_not_broken_and_its_bound_is_told() {
+fn a_loose_slo_has_no_breach_but_a_positive_upper_bound() {
     let found = slo(&["--target", "50%"]);
     let year = &found["services"]["portal"]["year"];
     assert_eq!(year["breach_probability"]["estimate"], 0.0);
@@ -58,7 +58,7 @@ fn a_wide_objective_is_not_broken_and_its_bound_is_told() {
 }
 
 #[test]
-fn tables_and_files() {
+fn slo_prints_error_budgets_writes_json_and_refuses_the_solver() {
     let out = folder("slo");
     let path = out.to_str().expect("a path in UTF-8");
     let table = succeeds(

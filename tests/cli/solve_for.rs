@@ -38,7 +38,7 @@ fn number(value: &Value) -> f64 {
 }
 
 #[test]
-fn the_repair_time_for_a_target_is_what_arithmetic_says() {
+fn the_repair_time_for_a_target_matches_the_closed_form() {
     let found = solve_for("solve-for-repair", "repair", "99.999999%", &[]);
     // Each server may be down for 1e-4 of the time.
     let hours = 990.0 * 1e-4 / (1.0 - 1e-4);
@@ -69,7 +69,7 @@ fn the_break_even_interval_holds_the_exact_value() {
 }
 
 #[test]
-fn the_life_for_a_looser_target_is_shorter() {
+fn the_mtbf_for_a_looser_target_matches_the_closed_form() {
     let service = ["--service", "every"];
     let found = solve_for("solve-for-failure", "failure", "90%", &service);
     // Both are up for 90% of the time where each is up for its root.
@@ -80,7 +80,7 @@ fn the_life_for_a_looser_target_is_shorter() {
 }
 
 #[test]
-fn the_number_of_nodes_is_the_least_that_is_enough() {
+fn the_node_count_is_the_minimum_that_meets_the_target() {
     let found = solve_for("solve-for-nodes", "nodes", "99.99999%", &[]);
     assert_eq!(number(&found["at"]["estimate"]), 4.0);
     assert_eq!(found["turned"][0]["then"], "4");
@@ -92,7 +92,7 @@ fn the_number_of_nodes_is_the_least_that_is_enough() {
 }
 
 #[test]
-fn what_cannot_be_turned_is_refused_with_what_can() {
+fn a_misspelt_parameter_is_refused_with_a_suggestion() {
     let path = "scenarios/galera-3/as-printed.toml";
     let asked = |what| run(&["solve-for", what, path, "--target", "99.99%"]);
     let slip = asked("suspect_timeot");

@@ -55,7 +55,7 @@ fn sweep<'a>(out: &'a Path, replications: &'a str, more: &[&'a str]) -> Vec<&'a 
 }
 
 #[test]
-fn after_a_slip_the_long_sweep_goes_on() {
+fn a_sweep_resumes_after_other_sweeps_used_its_folder() {
     let out = folder("slip");
     succeeds(&sweep(&out, "40", &[]));
     let long = read(out.join("sweep.csv"));
@@ -113,7 +113,7 @@ fn after_a_slip_the_long_sweep_goes_on() {
 }
 
 #[test]
-fn a_file_of_any_size_goes_on() {
+fn a_sweep_resumes_from_a_very_large_csv_file() {
     let out = folder("large");
     succeeds(&sweep(&out, "4", &["--points", "1..3"]));
     let file = out.join("sweep.csv");
@@ -171,7 +171,7 @@ fn two_shards_in_one_folder_lose_no_row() {
 
 #[cfg(unix)]
 #[test]
-fn a_killed_sweep_holds_nobody_up() {
+fn a_killed_sweep_does_not_block_the_next_one() {
     let out = folder("killed");
     let endless = sweep(&out, "1000000", &[]);
     let mut killed = quorate(&endless)
@@ -198,7 +198,7 @@ fn a_killed_sweep_holds_nobody_up() {
 }
 
 #[test]
-fn commands_that_start_together_all_find_the_folder() {
+fn concurrent_commands_can_open_the_same_output_folder() {
     let out = folder("together");
     std::thread::scope(|scope| {
         for _ in 0..8 {
@@ -215,7 +215,7 @@ fn commands_that_start_together_all_find_the_folder() {
 }
 
 #[test]
-fn figures_of_an_earlier_run_do_not_stay() {
+fn a_run_removes_stale_figures_but_keeps_user_files() {
     let out = folder("figures");
     let with = |scenario| {
         let effort = [

@@ -61,7 +61,7 @@ fn inside(place: &Path, name: &str) -> String {
 }
 
 #[test]
-fn parts_put_together_are_the_file_of_a_single_run() {
+fn merged_shards_equal_the_output_of_an_unsharded_study() {
     let (place, study) = study("study-parts");
     let whole = inside(&place, "whole");
     let table = succeeds(&["study", &study, "--out", &whole, "--details"]);
@@ -102,7 +102,7 @@ fn parts_put_together_are_the_file_of_a_single_run() {
 }
 
 #[test]
-fn a_point_can_be_computed_again_where_its_files_are_gone() {
+fn a_point_is_reproduced_after_its_input_files_are_deleted() {
     let (place, study) = study("study-again");
     let out = inside(&place, "out");
     succeeds(&[
@@ -132,7 +132,7 @@ fn a_point_can_be_computed_again_where_its_files_are_gone() {
 }
 
 #[test]
-fn parts_of_different_studies_are_not_mixed() {
+fn shards_of_different_studies_are_not_merged() {
     let (place, study) = study("study-mixed");
     let (one, two) = (inside(&place, "one"), inside(&place, "two"));
     succeeds(&["study", &study, "--shard", "1/2", "--out", &one]);
@@ -148,7 +148,7 @@ fn parts_of_different_studies_are_not_mixed() {
 }
 
 #[test]
-fn it_says_beforehand_what_it_takes_and_which_jobs_it_would_submit() {
+fn study_plan_and_dry_run_preview_the_work_and_the_slurm_jobs() {
     let (place, study) = study("study-plan");
     let plan = succeeds(&["study", "plan", &study]);
     assert!(plan.starts_with("servers: 7 points, 7 rows"), "{plan}");
@@ -193,7 +193,7 @@ fn it_says_beforehand_what_it_takes_and_which_jobs_it_would_submit() {
 }
 
 #[test]
-fn a_study_that_is_wrong_is_refused_where_it_stands() {
+fn an_invalid_study_is_refused_with_the_reason() {
     let (_, study) = study("study-wrong");
     let right = text(Path::new(&study));
     for (from, to, says) in [
@@ -250,7 +250,7 @@ fn column(rows: &str, name: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_rows_of_every_engine_can_be_put_together_and_continued() {
+fn studies_merge_and_resume_with_the_solve_and_rare_engines() {
     for engine in [
         "solve",
         "solve --states 50",
@@ -321,7 +321,7 @@ fn only_the_measures_that_are_named_are_kept() {
 }
 
 #[test]
-fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
+fn tornado_and_pareto_figures_are_drawn_and_stale_ones_removed() {
     let (place, study) = study("study-figures");
     // Solving takes time in proportion to the horizon.
     std::fs::write(
@@ -375,7 +375,7 @@ fn figures_tell_what_matters_and_what_to_buy_and_old_ones_go() {
 }
 
 #[test]
-fn a_dead_node_another_seed_and_another_version_are_named() {
+fn merge_reports_a_missing_shard_and_a_seed_or_version_mismatch() {
     let (place, study) = study("study-trouble");
     let [one, two] = ["one", "two"].map(|name| inside(&place, name));
     let says = |code, words: &str| {
@@ -401,7 +401,7 @@ fn a_dead_node_another_seed_and_another_version_are_named() {
 }
 
 #[test]
-fn equal_scenarios_formulas_and_files_of_windows_survive_the_parts() {
+fn sharding_preserves_duplicate_scenarios_formula_escapes_and_windows_csv() {
     let (place, study) = study("study-files");
     let recorded = "{ dist = 'empirical', file = 'r.csv', column = 'Größe', unit = 'h' }";
     let scenario = TWO
@@ -438,7 +438,7 @@ fn a_manifest_of_version_1_is_read() {
 
 #[cfg(unix)]
 #[test]
-fn a_full_disk_and_two_people_in_one_folder_lose_nothing() {
+fn a_full_disk_and_concurrent_runs_in_one_folder_lose_no_rows() {
     let (place, study) = study("study-full");
     let whole = succeeds(&["study", &study, "--format", "csv"]);
     let arguments = [
@@ -501,7 +501,7 @@ fn parquet_is_written_or_refused_before_any_work() {
 }
 
 #[test]
-fn the_example_studies_are_sound() {
+fn the_example_studies_load_and_compute_their_last_point() {
     for (name, points) in [
         ("shop", 1000),
         ("timers", 36),

@@ -81,7 +81,7 @@ fn read(path: &Path) -> String {
 }
 
 #[test]
-fn a_row_is_what_run_finds_alone() {
+fn a_sweep_row_equals_a_standalone_run_of_its_point() {
     let table = csv(&[]);
     let mut reader = csv::Reader::from_reader(table.as_bytes());
     let header = reader.headers().unwrap().clone();
@@ -125,7 +125,7 @@ fn a_row_is_what_run_finds_alone() {
 }
 
 #[test]
-fn shards_and_points_put_together_are_the_whole() {
+fn shards_and_selected_points_match_the_rows_of_the_full_sweep() {
     let csv = |more: &[&str]| crate::study::without_choice(&csv(more));
     let whole = csv(&[]);
     let header = whole.lines().next().unwrap();
@@ -148,7 +148,7 @@ fn shards_and_points_put_together_are_the_whole() {
 }
 
 #[test]
-fn files_of_shards_one_after_the_other_are_a_finished_sweep() {
+fn concatenated_shard_files_resume_as_a_finished_sweep() {
     let (one, two, all) = (Folder::new("s1"), Folder::new("s2"), Folder::new("s12"));
     sweep(&["--shard", "2/2", "--out", one.path()]);
     sweep(&["--shard", "1/2", "--out", two.path()]);
@@ -159,7 +159,7 @@ fn files_of_shards_one_after_the_other_are_a_finished_sweep() {
 }
 
 #[test]
-fn what_is_there_is_kept_and_what_is_missing_is_computed() {
+fn a_resumed_sweep_computes_only_the_missing_points() {
     let folder = Folder::new("resume");
     let table = text(&sweep(&["--out", folder.path(), "--details"]).stdout);
     let whole = read(&folder.file());
@@ -179,7 +179,7 @@ fn what_is_there_is_kept_and_what_is_missing_is_computed() {
 }
 
 #[test]
-fn rows_of_another_effort_are_not_taken_for_ours() {
+fn rows_with_another_seed_are_set_aside_and_not_reused() {
     let folder = Folder::new("effort");
     sweep(&["--out", folder.path(), "--points", "1"]);
     let before = read(&folder.file());
@@ -190,7 +190,7 @@ fn rows_of_another_effort_are_not_taken_for_ours() {
 }
 
 #[test]
-fn a_sweep_with_an_asked_precision_can_be_continued_too() {
+fn a_sweep_with_a_target_precision_can_be_resumed() {
     let folder = Folder::new("precision");
     let more = [
         "--rel-err",
@@ -208,7 +208,7 @@ fn a_sweep_with_an_asked_precision_can_be_continued_too() {
 }
 
 #[test]
-fn a_file_of_another_sweep_is_left_alone() {
+fn a_csv_file_of_another_sweep_is_not_overwritten() {
     let folder = Folder::new("other");
     fs::write(folder.file(), "a,b\n1,2\n").unwrap();
     let fixed = ["sweep", TEXTBOOK, "--out", folder.path()];
@@ -219,7 +219,7 @@ fn a_file_of_another_sweep_is_left_alone() {
 }
 
 #[test]
-fn threads_change_nothing() {
+fn sweep_output_is_identical_on_one_and_two_threads() {
     let (one, two) = (Folder::new("t1"), Folder::new("t2"));
     let more = |threads, folder| ["--threads", threads, "--out", folder, "--format", "json"];
     let a = sweep(&more("1", one.path()));
@@ -269,7 +269,7 @@ fn a_bad_point_is_named_before_anything_is_run() {
 }
 
 #[test]
-fn what_makes_no_sense_is_said() {
+fn invalid_sweep_arguments_are_refused_with_a_reason() {
     let cases: [(&[&str], &str); 7] = [
         (&["--set", "nodes=3"], "nothing is swept"),
         (&[], "nothing is swept"),
@@ -290,7 +290,7 @@ fn what_makes_no_sense_is_said() {
 }
 
 #[test]
-fn the_table_fits_and_three_paths_are_not_drawn() {
+fn a_sweep_of_three_parameters_fits_100_columns_and_has_no_figure() {
     let folder = Folder::new("three");
     let output = quorate(&[
         "sweep",
@@ -325,7 +325,7 @@ fn the_table_fits_and_three_paths_are_not_drawn() {
 /// Ctrl-C keeps all finished points, on stdout and in the file.
 #[cfg(unix)]
 #[test]
-fn an_interruption_keeps_what_is_finished() {
+fn an_interrupted_sweep_keeps_its_finished_points() {
     let folder = Folder::new("interrupt");
     let mut arguments = vec!["sweep", TEXTBOOK, "--set", "nodes=3", "--format", "csv"];
     arguments.extend(["--set", "run.seed=1..1000", "--out", folder.path()]);

@@ -27,7 +27,7 @@ fn answering(found: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn exact_and_drawn_agree_on_a_quorum() {
+fn exact_and_sampling_engines_agree_on_a_quorum() {
     let found = verified("scenarios/textbook/two-of-three.toml", &["--seed", "5"]);
     assert_eq!(found["agrees"], true);
     let all = ["simulate", "splitting", "biasing", "solve"];
@@ -50,7 +50,7 @@ fn exact_and_drawn_agree_on_a_quorum() {
 }
 
 #[test]
-fn a_protocol_with_its_clocks_agrees_too() {
+fn engines_agree_on_a_protocol_with_timers() {
     let found = verified(
         "scenarios/textbook/vip-moves.toml",
         &["--replications", "60"],
@@ -72,24 +72,24 @@ fn smaller_copy(name: &str, service: &str) {
 }
 
 #[test]
-fn smaller_copy_of_the_entrance() {
+fn verify_solves_and_compares_a_reduced_entrance_tier() {
     smaller_copy("entrance", "portal");
 }
 
 #[test]
-fn smaller_copy_of_the_database() {
+fn verify_solves_and_compares_a_reduced_database_tier() {
     smaller_copy("database", "database_write");
 }
 
 #[test]
-fn smaller_copy_of_the_sessions() {
+fn verify_solves_and_compares_a_reduced_session_tier() {
     smaller_copy("sessions", "sessions");
 }
 
 /// Whether all clients lose a brick at once when it comes back depends on the order of
 /// many small things; what a coarse chain cannot know, its interval must admit.
 #[test]
-fn smaller_copy_of_the_files() {
+fn verify_solves_and_compares_a_reduced_file_tier() {
     smaller_copy("files", "files");
 }
 
@@ -171,7 +171,7 @@ fn alone() -> Vec<SingleEngine> {
 }
 
 #[test]
-fn who_is_alone_is_shipped_and_has_a_reason() {
+fn every_listed_single_engine_scenario_exists_and_has_a_reason() {
     for SingleEngine {
         scenario,
         engine,
@@ -214,7 +214,7 @@ fn every_shipped_scenario_agrees_with_its_own_effort() {
 }
 
 #[test]
-fn auto_answers_soon_whatever_the_number_of_nodes() {
+fn auto_chooses_the_engine_by_distribution_and_node_count() {
     let weibull = "{ dist = 'weibull', shape = 0.7, mean = '3140h' }";
     let exponential = "{ dist = 'exponential', mean = '990h' }";
     for (failure, nodes, engine, reason) in [
@@ -240,7 +240,7 @@ fn auto_answers_soon_whatever_the_number_of_nodes() {
 }
 
 #[test]
-fn an_engine_that_cannot_says_why() {
+fn an_engine_that_exceeds_its_state_limit_reports_the_reason() {
     let scenario = "scenarios/full-copy/2-node.toml";
     let small = [
         "--states",
@@ -339,7 +339,7 @@ impl ProgressObserver for StopsTheChain {
 }
 
 #[test]
-fn a_chain_that_was_stopped_is_an_interruption_and_no_refusal() {
+fn a_stopped_markov_solver_is_reported_as_an_interruption() {
     let (scenario, files) = scenarios::load("scenarios/textbook/two-of-three.toml", &[]);
     let effort = RunConfig {
         replications: 20,

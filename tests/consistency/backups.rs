@@ -103,7 +103,7 @@ fn a_pool_that_cannot_heal_waits_for_the_repair() {
 }
 
 #[test]
-fn an_outage_until_backfill_ends_is_no_tolerated_loss_and_no_single_failure() {
+fn a_backfill_outage_is_neither_tolerated_nor_blamed_on_one_failure() {
     let pool = r#"
         schema = 1
         name = "pool"
@@ -195,7 +195,7 @@ fn an_unreliable_backup_falls_back_on_the_next() {
 }
 
 #[test]
-fn replication_repeats_a_mistake_and_a_local_backup_is_lost_with_its_site() {
+fn backups_without_history_or_at_the_lost_site_lose_data_permanently() {
     let replicated = recovery(
         BACKED_UP,
         &["--set=data.orders.backup.nightly.history=false"],

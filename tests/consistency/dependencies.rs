@@ -21,7 +21,7 @@ fn with_up(up: &str) -> String {
 }
 
 #[test]
-fn every_engine_gives_the_product() {
+fn every_engine_multiplies_the_availabilities_of_serial_dependencies() {
     assert_close(solved(SHOP, &[]), SERIES);
     for engine in ["simulate", "rare"] {
         let run = json("run", SHOP, &["--engine", engine]);
@@ -44,7 +44,7 @@ fn alternatives_are_in_parallel() {
 }
 
 #[test]
-fn another_duration_keeps_the_availability() {
+fn a_dependency_keeps_its_availability_when_its_mttr_changes() {
     let shorter = ["--set", "dependency.payments.mttr=1min"];
     assert_close(solved(SHOP, &shorter), SERIES);
     let perfect = ["--set", "dependency.mail.availability=100%"];
@@ -52,7 +52,7 @@ fn another_duration_keeps_the_availability() {
 }
 
 #[test]
-fn nothing_that_strikes_the_nodes_reaches_it() {
+fn node_and_zone_failures_do_not_affect_a_dependency() {
     let alone = with_up("any(dependency.payments)").replace("\"1y\"", "\"60d\"");
     let run = |more: &[&str]| json("run", &alone, &[&["--engine=simulate"], more].concat());
     let harsh = run(&[
@@ -68,7 +68,7 @@ fn nothing_that_strikes_the_nodes_reaches_it() {
 }
 
 #[test]
-fn its_outages_are_unplanned() {
+fn dependency_outages_count_as_unplanned_downtime() {
     let patched = with_up("any(node.up) and any(dependency.mail)").replace("\"99%\"", "\"100%\"")
         + "maintenance.patch = { every = \"30d\", do = \"reboot\", takes = \"1min\" }\n";
     let run = json("run", &patched, &["--engine=simulate", "--replications=4"]);
@@ -80,7 +80,7 @@ fn its_outages_are_unplanned() {
 }
 
 #[test]
-fn no_question_improves_it() {
+fn sensitivity_analysis_and_solve_for_never_vary_a_dependency() {
     let explained = json("explain", SHOP, &[]);
     assert_eq!(explained["importance"][0]["component"], "mail");
     assert_eq!(explained["importance"][0]["kind"], "dependency");
@@ -94,13 +94,13 @@ fn no_question_improves_it() {
 }
 
 #[test]
-fn the_search_finds_it_as_a_single_point_of_failure() {
+fn explore_finds_a_dependency_as_a_single_point_of_failure() {
     let said = crate::unwrapped(&ask("explore", SHOP, &[]).stdout);
     assert!(said.contains("payments") && said.contains("mail"), "{said}");
 }
 
 #[test]
-fn a_script_stops_and_starts_it() {
+fn a_fault_script_stops_and_starts_a_dependency() {
     let faults = r#"fault = [
         { at = "10s", do = "stop", dependency = "payments" },
         { at = "20s", do = "stop", dependency = ["payments", "mail"] },
@@ -111,7 +111,7 @@ fn a_script_stops_and_starts_it() {
 }
 
 #[test]
-fn mistakes_are_named() {
+fn invalid_or_unused_dependencies_are_reported() {
     assert_eq!(
         codes(&with_up("any(dependency.mail)"), &[]),
         ["design-dependency-unused"]

@@ -53,7 +53,7 @@ fn a_warning_carries_its_services_and_values() {
 }
 
 #[test]
-fn the_reason_for_an_engine_is_data() {
+fn the_reason_for_the_engine_choice_is_a_structured_diagnostic() {
     let weibull = r#"node.s.repair={ dist = "weibull", shape = 2, mean = "10h" }"#;
     let result = json("run", PAIR, &["--set", weibull]);
     let reason = &find(&result, "auto-took-simulate").values["reason"];
@@ -61,7 +61,7 @@ fn the_reason_for_an_engine_is_data() {
 }
 
 #[test]
-fn options_are_flags_for_people_and_neutral_in_json() {
+fn options_are_named_as_flags_in_text_and_as_keys_in_json() {
     let biasing = [
         "--engine",
         "rare",

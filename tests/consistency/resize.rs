@@ -147,7 +147,7 @@ fn a_grid_of_racks_and_feeds_stays_even() {
 }
 
 #[test]
-fn members_priorities_partitions_and_literals_follow() {
+fn a_resize_updates_members_priorities_partitions_and_set_literals() {
     let design = |count: usize, sides: [&[usize]; 2], priority: &str| {
         let all: Vec<usize> = (1..=count).collect();
         let literal = list(&all)
@@ -242,7 +242,7 @@ fn a_fixed_threshold_that_was_a_majority_is_pointed_out() {
 }
 
 #[test]
-fn a_sweep_says_where_the_nodes_went() {
+fn a_sweep_reports_the_site_placement_of_resized_nodes() {
     let file = program::folder("resize-sweep").join("two-sites.toml");
     std::fs::write(
         &file,

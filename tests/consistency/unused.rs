@@ -33,7 +33,7 @@ fn assert_warns(scenario: &str, more: &[&str], expected: &str) {
 }
 
 #[test]
-fn a_profile_that_the_scenario_overrides() {
+fn a_profile_that_the_scenario_overrides_gets_a_warning() {
     let galera = template("galera", &[]);
     for profile in ["textbook-99", "commodity-server"] {
         let why = "no effect on the failure times of db and the repair times of db: the scenario's own values";
@@ -43,7 +43,7 @@ fn a_profile_that_the_scenario_overrides() {
 }
 
 #[test]
-fn coverage_that_nothing_reads() {
+fn unused_failover_coverage_gets_a_warning() {
     assert_warns(
         PROFILED,
         &["--profile", "commodity-server"],
@@ -59,7 +59,7 @@ fn coverage_that_nothing_reads() {
 }
 
 #[test]
-fn a_parameter_that_is_switched_off_or_that_no_service_reads() {
+fn a_disabled_or_unread_parameter_gets_a_warning() {
     let retries = ["--set", "haproxy.retries=0"];
     assert_warns(
         POOL,
@@ -89,7 +89,7 @@ fn a_parameter_that_is_switched_off_or_that_no_service_reads() {
 }
 
 #[test]
-fn a_set_that_changes_nothing() {
+fn an_override_without_effect_gets_a_warning() {
     for (argument, why) in [
         (
             "node.lb.repair=1h",
@@ -122,14 +122,14 @@ fn a_set_that_changes_nothing() {
 }
 
 #[test]
-fn a_node_that_stands_in_no_site() {
+fn a_node_in_no_site_gets_a_warning() {
     let five =
         crate::in_listed_sites("patroni", "db", &[&[1, 3], &[2]]).replace("count = 3", "count = 5");
     assert_warns(&five, &[], "site outages have no effect on db4, db5");
 }
 
 #[test]
-fn a_witness_that_stands_in_no_site() {
+fn a_witness_in_no_site_gets_a_warning() {
     let sites = crate::in_listed_sites("patroni", "db", &[&[1, 3], &[2]]);
     let witness = format!("{sites}[[node]]\nname = 'witness'\n");
     assert_warns(&witness, &[], "no site lists `witness`");
@@ -209,7 +209,7 @@ fn every_rule_names_parameters_that_exist() {
 }
 
 #[test]
-fn a_repair_without_failures() {
+fn a_repair_time_without_failures_gets_a_warning() {
     let immortal = PROFILED.replace("profile = \"textbook-99\"\n", "");
     assert_warns(
         &immortal,
@@ -219,7 +219,7 @@ fn a_repair_without_failures() {
 }
 
 #[test]
-fn a_swept_path_without_effect_but_not_one_whose_outages_were_too_rare_to_see() {
+fn a_swept_parameter_without_effect_warns_unless_outages_are_too_rare() {
     let sweep = |scenario: &str, set: &str| {
         ask("sweep", scenario, &["--set", set, "--replications", "20"]).stderr
     };

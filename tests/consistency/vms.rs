@@ -45,7 +45,7 @@ fn assert_simulated(scenario: &str, more: &[&str], expected: f64) {
 }
 
 #[test]
-fn three_vms_are_a_cluster_only_on_three_hosts() {
+fn three_vms_reach_two_of_three_availability_only_on_three_hosts() {
     let two_of_three = 3.0 * DOWN * DOWN * UP + DOWN.powi(3);
     for (hosts, expected) in [
         ("nodes=1", DOWN),
@@ -125,7 +125,7 @@ fn plan_keeps_the_memory_of_a_demand_within_the_hosts() {
 }
 
 #[test]
-fn load_loses_hosts() {
+fn load_analysis_fails_hosts_with_all_their_vms() {
     let demand =
         "service.s.demand = { rate = '1/s', busy = '120% of one node', on = 'node.up & vm' }";
     let scenario = format!("{TRIO}{demand}\n");

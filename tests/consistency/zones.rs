@@ -200,7 +200,7 @@ fn a_zone_is_a_set_of_nodes() {
 }
 
 #[test]
-fn guesses_and_idle_inputs_get_a_warning() {
+fn assumed_or_ineffective_zone_settings_get_a_warning() {
     assert_eq!(codes(WEB, &[]), [""; 0]);
     assert_eq!(codes(BARE, &[]), ["design-zones-never-fail"]);
     let db = "--set=node.db={ name = \"db\" }";
@@ -225,7 +225,7 @@ fn guesses_and_idle_inputs_get_a_warning() {
 }
 
 #[test]
-fn mistakes_are_named() {
+fn invalid_zone_settings_are_refused_with_a_reason() {
     for (set, why) in [
         ("zone.d.mtbf=1y", "there is no zone `d`"),
         ("zone.a.mtbf=1y", "have no duration"),

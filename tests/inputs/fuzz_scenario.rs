@@ -381,7 +381,7 @@ fn oversized() -> Vec<String> {
 
 /// Nothing nested, long or repeated may exhaust the stack or the patience.
 #[test]
-fn oversized_inputs() {
+fn oversized_inputs_neither_crash_nor_hang() {
     for text in oversized() {
         let begun = Instant::now();
         let around = read::Surroundings {

@@ -98,7 +98,7 @@ fn components_and_processes_take_mean_times() {
 }
 
 #[test]
-fn an_availability_goes_with_mttr_and_never_is_a_value() {
+fn availability_with_mttr_sets_the_mtbf_and_mtbf_accepts_never() {
     let text = design("", "availability = '99%'\nmttr = '10h'");
     assert_eq!(times(&text, "", &[]), exponentials(990.0, 10.0));
     assert_eq!(
@@ -112,7 +112,7 @@ fn an_availability_goes_with_mttr_and_never_is_a_value() {
 }
 
 #[test]
-fn overrides_say_what_else_they_change() {
+fn overrides_with_side_effects_get_a_diagnostic() {
     let codes = |top: &str, node: &str, set: &[&str]| {
         let read = try_read(&design(top, node), "", set).expect("valid");
         Vec::from_iter(

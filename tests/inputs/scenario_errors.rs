@@ -133,7 +133,7 @@ fn name_of(path: &Path) -> String {
 }
 
 #[test]
-fn broken_scenarios() {
+fn invalid_scenarios_give_the_expected_error_messages() {
     let files = toml_files(&folder());
     assert!(files.len() >= 34);
     for path in files {
@@ -145,7 +145,7 @@ fn broken_scenarios() {
 }
 
 #[test]
-fn broken_fault_scripts() {
+fn invalid_fault_scripts_give_the_expected_error_messages() {
     let scenario = try_read("sound.toml", SOUND, &[]).expect("sound");
     let model = build::model::<1>(&scenario, &Folder(folder())).expect("sound");
     for path in toml_files(&folder().join("faults")) {
@@ -159,7 +159,7 @@ fn broken_fault_scripts() {
 }
 
 #[test]
-fn broken_arguments() {
+fn invalid_overrides_give_the_expected_error_messages() {
     for (name, path, value) in [
         ("unknown-field", "run.horzion", "1y"),
         ("no-unit", "run.horizon", "10"),
@@ -191,7 +191,7 @@ fn broken_arguments() {
 }
 
 #[test]
-fn good_arguments_are_taken() {
+fn valid_overrides_are_applied() {
     let set = |path: &str, value: &str| {
         try_read("sound.toml", SOUND, &[(path.to_owned(), value.to_owned())])
             .unwrap_or_else(|e| panic!("{e}"))

@@ -235,7 +235,7 @@ fn heads(list: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_reader_of_imports_understands_them() {
+fn the_import_parser_extracts_layer_names() {
     assert_eq!(layers_named("use crate::model::{Model, build};"), ["model"]);
     assert_eq!(
         layers_named("use crate::{model::{A, B}, engine, cli::x};"),
@@ -247,7 +247,7 @@ fn the_reader_of_imports_understands_them() {
 }
 
 #[test]
-fn imports_run_down() {
+fn no_layer_imports_from_a_higher_layer() {
     let level = |layer: &str| {
         LAYERS
             .iter()
@@ -286,7 +286,7 @@ fn every_layer_is_listed() {
 }
 
 #[test]
-fn no_protocol_is_known_by_name() {
+fn generic_layers_name_no_protocol() {
     let mut wrong = Vec::new();
     for source in &sources() {
         if !NAMELESS.contains(&source.layer.as_str()) {
@@ -322,7 +322,7 @@ const OF_THE_PLATFORM: [&str; 10] = [
 ];
 
 #[test]
-fn what_decides_when_something_happens_is_the_same_on_every_platform() {
+fn timing_code_uses_no_platform_dependent_math_functions() {
     let mut wrong = Vec::new();
     for source in &sources() {
         let is_rare = source.module().starts_with("engine::rare");
@@ -343,7 +343,7 @@ fn what_decides_when_something_happens_is_the_same_on_every_platform() {
 }
 
 #[test]
-fn the_inner_layers_touch_nothing_outside() {
+fn the_inner_layers_use_no_io_threads_or_clock() {
     let mut wrong = Vec::new();
     for source in &sources() {
         if !INNER.contains(&source.layer.as_str()) {

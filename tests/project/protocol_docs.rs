@@ -11,7 +11,7 @@ const FROM: &str = "writes what follows -->\n\n";
 const UNTIL: &str = "\n<!-- until here -->";
 
 #[test]
-fn the_page_says_what_the_code_says() {
+fn the_protocol_reference_matches_the_generated_text() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/protocols.md");
     let page = std::fs::read_to_string(&path).expect("the page");
     let (before, rest) = page.split_once(FROM).expect("a beginning");
@@ -95,7 +95,7 @@ fn parameters_are_shown_with_values_descriptions_and_readable_sources() {
 
 /// A text whose key matches nothing would silently never be shown.
 #[test]
-fn every_replacement_text_has_something_to_replace() {
+fn every_metadata_key_matches_a_parameter_preset_or_source() {
     for (described, (kind, model)) in protocols::all()
         .expect("sound models")
         .iter()

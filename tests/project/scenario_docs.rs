@@ -60,7 +60,7 @@ fn read_script(text: &str) {
 }
 
 #[test]
-fn examples_in_the_documentation() {
+fn toml_examples_in_the_documentation_are_valid() {
     let page = concat!(
         include_str!("../../docs/reference/scenario/README.md"),
         include_str!("../../docs/reference/scenario/values.md"),
@@ -195,7 +195,7 @@ fn beta_makes_one_common_cause_and_keeps_the_rate() {
 }
 
 #[test]
-fn fingerprints_tell_inputs_apart_and_never_change() {
+fn fingerprints_differ_between_inputs_and_are_stable() {
     let base = with_profile("textbook-99", 2).fingerprint;
     assert_eq!(base, with_profile("textbook-99", 2).fingerprint);
     assert_ne!(base, with_profile("textbook-99", 3).fingerprint);
@@ -208,7 +208,7 @@ fn fingerprints_tell_inputs_apart_and_never_change() {
 }
 
 #[test]
-fn every_scenario_that_is_shipped_is_sound() {
+fn every_shipped_scenario_passes_check() {
     let files = scenarios::shipped("scenarios");
     assert!(files.len() > 20, "found {}", files.len());
     for path in files {

@@ -152,7 +152,7 @@ fn is_registration(line: &str) -> bool {
 }
 
 #[test]
-fn the_search_for_names_finds_them() {
+fn the_system_name_scanner_finds_names_in_code_but_not_in_prose() {
     assert_eq!(systems_named("if kind == \"patroni\" {}"), ["patroni"]);
     assert_eq!(systems_named("[\"ETCD_NAME\", '\"']"), ["etcd"]);
     assert_eq!(systems_named("super::galera::write(draft)"), ["galera"]);

@@ -75,7 +75,7 @@ fn the_single_database_gets_a_second_node() {
 }
 
 #[test]
-fn an_overloaded_service_is_advised_by_its_requests() {
+fn changes_for_an_overloaded_service_are_ranked_by_failed_requests() {
     let report = advise(&["tests/data/plan/capacity.toml", "--set=nodes=2"]);
     assert_eq!(report["ranked_by"], "requests");
     let first = &report["changes"][0];

@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn one_deadline_judges_a_slow_takeover() {
+fn all_commands_apply_the_same_recovery_deadline_to_a_slow_failover() {
     let design = std::fs::read_to_string(repository(DESIGNS).join("slow.toml")).unwrap();
     for (takeover, deadline, survives) in [
         ("30min", "", true),

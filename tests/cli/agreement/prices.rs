@@ -11,7 +11,7 @@ fn costs(decision: &Value) -> [Option<f64>; 2] {
 }
 
 #[test]
-fn a_further_site_has_one_price() {
+fn compare_advise_and_plan_price_sites_consistently() {
     let decision = decision("sites.toml --set node.host.zones=2,3 --downtime-cost 1000/h");
     assert_eq!(costs(&decision), [Some(17_000.0), Some(23_500.0)]);
     assert_eq!(decision["recommended"], "node.host.zones=2");
@@ -27,7 +27,7 @@ fn a_further_site_has_one_price() {
 }
 
 #[test]
-fn a_missing_price_keeps_open_only_a_choice_that_depends_on_it() {
+fn a_missing_price_blocks_a_recommendation_only_if_it_matters() {
     let [cheap, dear] = ["1/h", "100000/h"]
         .map(|price| decision(&format!("managed.toml sites.toml --downtime-cost {price}")));
     assert_eq!(costs(&cheap), [None, Some(17_000.0)]);
@@ -67,7 +67,7 @@ fn an_arbiter_is_a_witness() {
 }
 
 #[test]
-fn a_price_of_nothing_gets_the_nearest_name() {
+fn an_unused_price_list_item_gets_a_spelling_suggestion() {
     assert_says(
         "compare vms.toml --set nodes=3,4 --cost prices.toml --effort quick",
         "`node_hosts` of the price list prices nothing; did you mean `node_host`?",

@@ -23,7 +23,7 @@ fn a_script_may_have_gray_failures() {
 }
 
 #[test]
-fn a_reaction_that_is_not_modelled_decides_nothing() {
+fn a_fault_with_an_unmodelled_reaction_leaves_the_claim_undecided() {
     for not in ["", "not "] {
         let holds = format!("holds = \"{not}always('it', 'all(node.up)')\"");
         let claim = judged("gray-unknown", &serving("any(node.up)"), FULL_DISK, &holds);

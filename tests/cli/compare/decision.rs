@@ -246,7 +246,7 @@ fn galera_tolerates_more_failures_in_sequence_than_at_once() {
 }
 
 #[test]
-fn a_witness_costs_less_than_a_server_and_namesakes_get_their_sizes() {
+fn a_witness_is_priced_and_same_named_designs_show_their_sizes() {
     let [two, three] = ["2", "4"].map(|nodes| template(nodes, "proxmox", &["--nodes", nodes]));
     let found = decision(&two, &[&[three.as_str()], &BRIEF[..]].concat());
     assert_eq!(found["designs"][0]["cost_per_year"], 7300.0);

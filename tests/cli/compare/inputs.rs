@@ -27,7 +27,7 @@ fn results_record_flags_as_the_overrides_of_each_design() {
 }
 
 #[test]
-fn targets_and_a_demand_decide() {
+fn the_recommendation_follows_the_target_the_demand_and_the_rpo() {
     let place = Workspace::new("demand", &[]);
     // One server is up 99.95% of the time.
     for (target, choice) in [("99.9", "nodes=1"), ("99.99%", "nodes=2")] {
@@ -55,7 +55,7 @@ fn example_prices_follow_the_currency_of_the_downtime() {
 }
 
 #[test]
-fn a_doubtful_input_gets_its_cause() {
+fn ambiguous_or_invalid_flag_values_get_a_specific_message() {
     for (input, code, cause) in [
         ("--downtime-cost 000/h", 0, "unquoted $"),
         ("--downtime-cost ,000/h", 2, "unquoted $"),

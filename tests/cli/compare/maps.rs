@@ -81,7 +81,7 @@ fn total_costs_cross_between_simulated_values_as_in_the_closed_form() {
 }
 
 #[test]
-fn targets_have_exact_boundaries_and_a_region_where_none_will_do() {
+fn a_target_map_has_exact_boundaries_and_an_infeasible_region() {
     let place = Workspace::new(
         "targets",
         &[("web", &WEB.replace("downtime_cost", "description"))],

@@ -73,7 +73,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(12))]
 
     #[test]
-    fn the_choice_is_consistent(drawn in prop::collection::vec((1..6u64, 20..200u64, 1..300u64), 2..5)) {
+    fn the_choice_is_monotone_in_price_and_ignores_order_and_worse_designs(drawn in prop::collection::vec((1..6u64, 20..200u64, 1..300u64), 2..5)) {
         let mut clusters = Vec::new();
         for (nodes, mtbf_d, uplink_mttr_min) in drawn {
             clusters.push(Cluster { name: format!("d{}", clusters.len()), nodes, mtbf_d, uplink_mttr_min });

@@ -29,7 +29,7 @@ fn a_second_feed_beats_another_node() {
 }
 
 #[test]
-fn advise_and_plan_treat_power() {
+fn advise_and_plan_propose_remedies_for_power_failures() {
     let place = Workspace::new("power", &[("room", ROOM)]);
     assert_eq!(place.json("advise room.toml")["recommended"], "three-sites");
     let plan = place.json("plan room.toml --nodes 3 --target 99.995%");

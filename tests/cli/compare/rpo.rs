@@ -67,7 +67,7 @@ fn a_failover_counts_against_an_rpo() {
 }
 
 #[test]
-fn an_rpo_is_unknown_where_no_writes_are_followed() {
+fn an_rpo_is_undecided_if_no_protocol_tracks_writes() {
     let place = Workspace::new(
         "unknown",
         &[(
@@ -79,7 +79,7 @@ fn an_rpo_is_unknown_where_no_writes_are_followed() {
 }
 
 #[test]
-fn a_plan_says_what_it_leaves_open_about_lost_writes() {
+fn asynchronous_replication_and_an_assumed_lag_are_reported() {
     let place = Workspace::new("open", &[("pg", &PATRONI.replace("lag = '5s', ", ""))]);
     let plan = "plan pg.toml --nodes 3 --target 99% --replications 16";
     place.says(plan, &["replicates asynchronously"]);

@@ -102,7 +102,7 @@ service.work.up = 'any(ceph.available)'
 run = { replications = 20, horizon = '1y' }";
 
 #[test]
-fn every_command_passes_over_a_tempting_unsafe_setting() {
+fn no_command_recommends_an_unsafe_setting_with_less_downtime() {
     let risky = CEPH.replace("min_size = 2", "min_size = 1");
     let place = Workspace::new("tempting", &[("safe", CEPH), ("risky", &risky)]);
     place.says(

@@ -60,7 +60,7 @@ fn no_overloaded_design_is_recommended() {
 }
 
 #[test]
-fn the_table_keeps_what_differs() {
+fn shortened_design_names_keep_the_part_that_differs() {
     let names = [
         "the-primary-cluster-in-paris-with-the-usual-settings",
         "the-primary-cluster-in-seoul-with-the-usual-settings",

@@ -43,7 +43,7 @@ fn meaning(text: &str) -> Value {
 }
 
 #[test]
-fn a_template_has_the_text_of_the_terminal() {
+fn a_template_has_the_same_text_as_in_the_cli() {
     for name in ["galera", "three-tier", "keepalived+haproxy+app+galera"] {
         assert_eq!(
             text(&under_profile(name)),
@@ -53,7 +53,7 @@ fn a_template_has_the_text_of_the_terminal() {
 }
 
 #[test]
-fn any_sequence_of_tier_edits_gives_the_stack_of_the_terminal() {
+fn any_sequence_of_tier_edits_gives_the_same_stack_as_the_cli() {
     let mut parts = api::templates().parts;
     // A swap keeps the name and size of the group, and these parts start with their own.
     parts.retain(|part| !["kafka", "pacemaker-drbd"].contains(&part.name));
@@ -220,7 +220,7 @@ fn the_profile_can_be_taken_away_and_given_back() {
 }
 
 #[test]
-fn the_largest_risks_play_as_outages() {
+fn replaying_each_of_the_largest_risks_shows_an_outage() {
     for (template, service) in [("patroni", "write"), ("three-tier", "app")] {
         let drawing = under_profile(template);
         let estimate = super::estimate(&drawing, "first");
@@ -269,7 +269,7 @@ fn utilisations(drawing: &Value) -> Value {
 }
 
 #[test]
-fn one_server_takes_all_requests_behind_an_address() {
+fn one_server_takes_all_requests_behind_dns_or_a_virtual_ip() {
     for stack in ["dns+app", "keepalived+app"] {
         let loaded = ok(write(
             &under_profile(stack),
@@ -281,7 +281,7 @@ fn one_server_takes_all_requests_behind_an_address() {
 }
 
 #[test]
-fn settings_and_remarks_outlive_a_new_layout_and_the_first_tier() {
+fn settings_and_comments_survive_layout_changes_and_tier_removal() {
     let own = text(&under_profile("haproxy+app+patroni")).replace(
         "\n\n[process.haproxy]",
         "\nsize = 2\n# bought in May\n\n[process.haproxy]",
@@ -389,7 +389,7 @@ fn sites_take_hosts_and_their_vms_follow() {
 }
 
 #[test]
-fn two_sites_have_the_failures_of_new_and_half_of_each_tier() {
+fn two_sites_split_each_tier_and_fail_like_a_two_zone_design() {
     let design = |top: &str, end: &str| {
         format!(
             "schema = 1\nname = 'd'\nprofile = 'data-centre'\n{top}\n[[node]]\nname = 'web'\ncount = 2\n\

@@ -17,7 +17,7 @@ fn incident_sampling_follows_a_collapse_and_its_backlog() {
 }
 
 #[test]
-fn incident_sampling_agrees_with_plain_simulation_of_a_daily_wave() {
+fn incident_sampling_agrees_with_plain_simulation_under_daily_load() {
     let wave = "--set load.day={shape='wave',peak=1.6,at='14h'}";
     let line = format!("run collapse.toml {wave} --set service.site.demand.rate=900/s");
     let [sampled, plain] = ["", "--engine simulate --replications 3000"].map(|engine| {

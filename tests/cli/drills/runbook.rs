@@ -3,7 +3,7 @@
 use super::*;
 
 #[test]
-fn a_round_costs_one_switchover_and_no_write() {
+fn patching_costs_at_most_one_switchover_and_loses_no_writes() {
     for (name, most_s) in [("patroni", 2.0), ("redis-sentinel", 2.2), ("dns+app", 0.0)] {
         let design = template("round", name);
         let runs = replay(&design, "patch", "");

@@ -107,7 +107,7 @@ fn a_replicated_vm_loses_the_writes_since_its_last_copy() {
 }
 
 #[test]
-fn the_return_of_another_host_is_no_copy() {
+fn the_return_of_another_host_does_not_count_as_a_vm_replication() {
     assert_eq!(
         replay(
             "replicated",

@@ -19,7 +19,7 @@ fn replications(design: &str, number: &str, more: &[&str]) -> String {
 }
 
 #[test]
-fn threads_change_nothing() {
+fn output_does_not_depend_on_the_thread_count() {
     // JSON and CSV hold every number, so a smaller design is enough for the summaries.
     for (design, format) in [(FOUR, "json"), (FOUR, "csv"), (TWO, "human"), (TWO, "md")] {
         let on = |threads| replications(design, "50", &["--format", format, "--threads", threads]);
@@ -31,7 +31,7 @@ fn threads_change_nothing() {
 }
 
 #[test]
-fn threads_do_not_change_when_a_run_is_precise_enough() {
+fn the_stopping_rule_does_not_depend_on_the_thread_count() {
     let until = |threads| {
         succeeds(&[
             "run",
@@ -52,7 +52,7 @@ fn threads_do_not_change_when_a_run_is_precise_enough() {
 }
 
 #[test]
-fn another_seed_is_another_run() {
+fn a_different_seed_gives_different_results() {
     let csv = |seed| run(&["--format", "csv", "--seed", seed]);
     let (one, other) = (csv("7"), csv("8"));
     assert_eq!(one, csv("7"));
@@ -80,7 +80,7 @@ fn more_replications_begin_with_the_same_ones() {
 }
 
 #[test]
-fn set_changes_one_thing() {
+fn set_overrides_the_node_count_and_a_protocol_parameter() {
     let nodes = |count: &str| {
         let set = format!("nodes={count}");
         let text = succeeds(&[

@@ -56,7 +56,7 @@ fn risks_and_sensitivities_are_those_of_the_mean() {
 }
 
 #[test]
-fn a_deploy_is_no_second_fault() {
+fn a_deploy_during_an_incident_does_not_count_as_a_second_fault() {
     let run = json(&["run", &hard_case("three-fixed")]);
     let row = &run["services"]["x"]["risks"][0];
     // A postponed deploy prolongs some incidents, and a second crash in that time is harmless.
@@ -85,7 +85,7 @@ fn a_probability_near_one_has_the_elasticity_of_its_complement() {
 
 /// Plain simulation with an MTBF of 10 days, scaled by the order of each cause, gives 9e-11.
 #[test]
-fn reads_on_five_galera_nodes_have_no_false_bound() {
+fn intervals_for_reads_on_five_galera_nodes_contain_the_reference() {
     let five = written(
         "galera",
         "node = [{ name = 'db', count = 5, mtbf = '1y', mttr = '8h', boot = '60s' }]\n\

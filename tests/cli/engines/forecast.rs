@@ -87,7 +87,7 @@ fn one_value_is_drawn_for_the_whole_group() {
 }
 
 #[test]
-fn a_sum_of_causes_is_not_a_power_law() {
+fn a_forecast_with_two_causes_matches_the_reference_percentiles() {
     let node = format!("mtbf = {{ between = ['20d', '100d'] }}\nmttr = {TIME}");
     let feed = "[[component]]\nname = 'feed'\nkind = 'power'\nmttr = '1h'\n\
                 mtbf = { between = ['2y', '40y'] }";
@@ -162,7 +162,7 @@ fn an_uncertain_demand_widens_the_forecast_of_failed_requests() {
 }
 
 #[test]
-fn what_is_chosen_or_counted_takes_no_range() {
+fn integers_run_settings_and_unitless_times_cannot_be_ranges() {
     for (node, rest, message) in [
         (
             "votes = { between = [1, 3] }",

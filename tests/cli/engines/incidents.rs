@@ -349,7 +349,7 @@ fn three_nodes_beat_four_on_a_plain_majority() {
 }
 
 #[test]
-fn a_forecast_follows_a_threshold() {
+fn a_forecast_captures_power_outages_that_outlast_the_battery() {
     // Short power outages do no harm until the battery runs out.
     let power = "[environment.power]\nmtbf = '1y'\n\
                  mttr = { dist = 'lognormal', mean = { between = ['1min', '30min'] }, sigma = 0.3 }\n\
@@ -383,7 +383,7 @@ fn a_faster_rollback_always_helps() {
 }
 
 #[test]
-fn a_gate_decides_by_incidents_what_plain_runs_leave_open() {
+fn gate_resolves_small_regressions_by_incident_sampling() {
     let design = |name: &str, rollback: &str| {
         let rest = format!(
             "[process.app]\n[environment]\npower = {{ mtbf = '20y', mttr = '10h' }}\n\

@@ -46,7 +46,7 @@ fn written(test: &str, scenario: &str) -> String {
 }
 
 #[test]
-fn outages_do_not_end_the_losses_of_an_overload() {
+fn failed_requests_from_overload_and_outages_add_up() {
     // Down for 10 min in 30 days and 10 min; a quarter fails in the rest of the time.
     let down = 10.0 / 43_210.0;
     let found = failed(&json(&["run", OVERLOADED, "--replications", "100"]));
@@ -79,7 +79,7 @@ fn every_engine_counts_overload() {
 }
 
 #[test]
-fn the_loss_of_a_node_that_overloads_the_others_is_an_outage_of_requests() {
+fn overload_after_a_node_loss_counts_failed_requests_per_outage() {
     let run = json(&["run", CAPACITY, "--set", "nodes=3", "--replications", "200"]);
     // 1,000 requests/s too many, for a mean repair time of 4 h.
     let per_outage = &run["services"]["api"]["load"]["failed_per_outage"]["mean"];
@@ -91,7 +91,7 @@ fn the_loss_of_a_node_that_overloads_the_others_is_an_outage_of_requests() {
 }
 
 #[test]
-fn only_requests_are_shed_wherever_their_work_lands() {
+fn the_failed_share_accounts_for_base_load_and_work_on_other_nodes() {
     let cases = [
         // Half of the node is left for the work of a whole one.
         (
@@ -164,7 +164,7 @@ fn failed_requests_spend_the_error_budget() {
 }
 
 #[test]
-fn a_horizon_without_a_whole_month_meets_no_objective() {
+fn the_monthly_slo_is_unknown_if_the_horizon_is_under_a_month() {
     let short = ["slo", CAPACITY, "--horizon", "1d"];
     let slo = json(&[&short[..], &["--replications", "20"]].concat());
     assert!(slo["services"]["api"]["month"]["breach_probability"]["estimate"].is_null());

@@ -92,7 +92,7 @@ fn every_engine_splits_downtime_between_a_rack_and_a_pair_of_servers() {
 }
 
 #[test]
-fn outages_that_no_simulation_sees_have_their_causes() {
+fn outages_too_rare_to_simulate_still_get_root_causes() {
     // Three servers are down 1e-12 of the time, and so is the rack.
     let tables = servers(3, "9999h", "1h") + &rack("1000000000h", "3.6s") + ANY;
     let found = service(&written(&folder("causes-unseen"), "three", &tables), &[]);
@@ -141,7 +141,7 @@ fn a_process_that_nothing_restarts_does_not_wait_for_the_repair_that_ends_its_ou
 }
 
 #[test]
-fn an_operator_is_waited_for_only_once_acting_helps() {
+fn downtime_is_attributed_to_the_operator_only_once_acting_helps() {
     let (crash, minutes) = (exponential("1000h"), exponential("3min"));
     let tables = servers(1, "1000h", "10h")
         + &format!(
@@ -216,7 +216,7 @@ fn the_role_of_a_server_is_no_cause_where_any_crash_stops_the_service() {
 }
 
 #[test]
-fn the_switch_leads_the_causes_of_a_stack_and_its_story() {
+fn the_switch_is_the_top_root_cause_and_appears_in_the_timeline() {
     // It fails once in 20 years for 4 h e^0.5 on average.
     let found = service(STACK, &["--engine", "simulate"]);
     let down_s = found["downtime_s_per_year"]["estimate"]

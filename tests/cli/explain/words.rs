@@ -68,7 +68,7 @@ fn a_single_server_is_named_as_such() {
 }
 
 #[test]
-fn a_label_changes_words_only() {
+fn a_service_label_changes_texts_but_no_numbers() {
     let result = |name, label: &str| {
         let tables = format!("{SERVERS}[service.s]\nup = \"all(node.up)\"\n{label}");
         let file = written(&folder(name), "design", &tables);

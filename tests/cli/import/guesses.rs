@@ -10,7 +10,7 @@ fn lone_router(name: &str) -> Case {
 }
 
 #[test]
-fn strict_refuses_until_the_guess_is_settled() {
+fn strict_refuses_a_guess_until_it_is_resolved_or_accepted() {
     let case = lone_router("strict");
     assert_eq!(case.guesses(), ["keepalived-peer"]);
     let ran = run(&["import", &case.path]);
@@ -62,7 +62,7 @@ fn run_audit_and_the_report_repeat_a_guess() {
 }
 
 #[test]
-fn facts_without_effect_get_a_warning_and_variables_stay_secret() {
+fn options_without_effect_warn_and_env_values_stay_secret() {
     let case = lone_router("idle-facts");
     for (option, value) in [
         ("--members", "galera=3"),

@@ -100,7 +100,7 @@ fn an_audit_fails_from_the_given_severity_on() {
 }
 
 #[test]
-fn a_design_is_audited_alike_by_value_and_by_path() {
+fn an_audit_is_the_same_for_a_loaded_design_and_for_its_path() {
     let (path, asked) = (
         "@galera-3/with-haproxy",
         options(json!({ "no_cost": true })),

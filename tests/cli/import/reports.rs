@@ -76,7 +76,7 @@ fn the_sites_of_nginx_run_behind_the_virtual_ip() {
 }
 
 #[test]
-fn an_unreachable_quorum_promotes_nobody() {
+fn an_unreachable_sentinel_quorum_means_no_failover() {
     let host = |n| format!("=== h{n}/etc/redis/sentinel.conf\nsentinel monitor m h1 6379 4\n");
     let case = three_hosts(
         "high-quorum",
@@ -118,7 +118,7 @@ fn a_loop_of_docker_run_is_a_cluster_on_one_host() {
 }
 
 #[test]
-fn a_stack_named_alone_reads_what_it_refers_to_within_its_folder() {
+fn a_stack_file_imports_only_referenced_files_within_its_folder() {
     let stack = "services:\n  a: &db\n    image: mariadb\n    env_file: [db.env, ../outer.env]\n    \
         volumes: ['./conf:/etc/mysql/conf.d']\n  b: *db\n  c: *db\nnetworks:\n  default: {driver: overlay}\n";
     let case = Case::of(
@@ -143,7 +143,7 @@ fn a_stack_named_alone_reads_what_it_refers_to_within_its_folder() {
 }
 
 #[test]
-fn a_script_settles_the_members_of_a_replica_set() {
+fn an_init_script_determines_the_members_of_a_replica_set() {
     let file = three_services("  m#:\n    image: mongo\n    command: --replSet rs\n", "");
     assert!(
         Case::of("mongodb-unlisted", std::slice::from_ref(&file))
@@ -379,7 +379,7 @@ fn containers_that_are_machines_share_no_host() {
 }
 
 #[test]
-fn a_refusal_names_the_system_and_the_way_on() {
+fn an_unsupported_system_is_refused_by_name_with_a_hint() {
     let root = folder("import-only-unread");
     std::fs::write(
         root.join("node.yaml"),

@@ -27,7 +27,7 @@ fn compared(cluster: &str, keys: [&str; 3]) -> Value {
 }
 
 #[test]
-fn containers_are_bought_and_lost_with_their_host() {
+fn containers_on_one_host_cost_one_server_and_tolerate_no_failure() {
     let keys = [
         "cost_per_year",
         "failures_tolerated",
@@ -40,7 +40,7 @@ fn containers_are_bought_and_lost_with_their_host() {
 }
 
 #[test]
-fn a_balancer_is_bought_but_shares_no_load() {
+fn a_balancer_counts_in_the_cost_but_not_in_load_sharing() {
     let keys = ["cost_per_year", "weakest_tier", "load_factor_one_lost"];
     assert_eq!(
         compared("database", keys),

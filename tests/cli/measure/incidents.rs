@@ -90,7 +90,7 @@ fn github_recovers_with_the_migration_without_failover_or_with_warm_caches() {
 }
 
 #[test]
-fn health_checks_take_out_the_servers_that_are_left() {
+fn health_checks_remove_the_remaining_servers_from_the_pool() {
     // One server is stopped from minute 5 to minute 7; the operator needs 30 minutes.
     let replay = replay("health-checks", "one-server", &[]);
     let pool = changes(&replay, "balancer.pool").iter();

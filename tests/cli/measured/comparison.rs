@@ -71,7 +71,7 @@ fn unpredicted_and_unobserved_outages_have_rows_of_their_own() {
 }
 
 #[test]
-fn a_miss_of_the_median_may_lie_in_the_range() {
+fn an_outage_far_from_the_median_can_be_in_the_predicted_range() {
     let runs = Vec::from_iter((0..=100).map(|n| run(&[(20.0, 21.0 + f64::from(n) / 2.0)])));
     let result = compare_outages(&log(&[(20.0, 60.0)]), &runs);
     let range = result.rows[0].predicted;
@@ -87,7 +87,7 @@ fn a_miss_of_the_median_may_lie_in_the_range() {
 }
 
 #[test]
-fn the_range_has_the_lengths_that_occur() {
+fn an_outage_is_in_range_only_near_a_simulated_duration() {
     let lengths = [6.0, 6.0, 50.0];
     let runs = lengths.map(|length_s| run(&[(20.0, 20.0 + length_s)]));
     for (measured_s, verdict) in [(50.3, InRange), (28.0, Disagrees), (51.0, Disagrees)] {
@@ -108,7 +108,7 @@ fn predicted_outages_are_measured_like_the_log() {
 }
 
 #[test]
-fn a_coarse_log_widens_the_tolerance_but_does_not_agree_with_what_it_cannot_see() {
+fn a_coarse_log_widens_the_tolerance_and_leaves_short_outages_undecided() {
     let coarse = |measured, predicted| {
         let mut log = log(measured);
         (log.probe_interval_s, log.threshold_s) = (5.0, 15.0);

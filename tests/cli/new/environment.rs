@@ -105,7 +105,7 @@ fn patching_reboots_a_single_node_and_never_two_of_a_cluster() {
 }
 
 #[test]
-fn zones_follow_the_size_and_yield_to_the_scenarios_sites() {
+fn zones_scale_with_the_node_count_unless_a_site_replaces_them() {
     let zones = |scenario: &Scenario| -> Vec<usize> {
         let all = scenario.components.iter();
         let zones = all.filter(|component| component.name.starts_with("zone"));
@@ -257,7 +257,7 @@ fn no_design_stays_down_under_these_profiles() {
 }
 
 #[test]
-fn the_failure_search_sees_a_template_as_its_design_intends() {
+fn explore_finds_that_the_galera_template_tolerates_a_node_failure() {
     let path = folder("environment-search").join("galera.toml");
     std::fs::write(&path, template("galera", &[])).expect("written");
     let path = path.to_string_lossy();

@@ -123,7 +123,7 @@ fn roles_follow_from_the_services_unless_they_are_stated() {
 }
 
 #[test]
-fn a_table_that_replaces_a_section_without_saying_so_gets_a_warning() {
+fn a_component_that_implicitly_replaces_a_profile_section_warns() {
     let feed = "[[component]]\nname = 'nas'\nkind = 'power'\nmtbf = '50y'\nmttr = '4h'\n";
     let with = |rest: &str| {
         read(

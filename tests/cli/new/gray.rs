@@ -61,7 +61,7 @@ fn a_single_node_is_down_while_its_fault_is_in_effect() {
 }
 
 #[test]
-fn a_section_yields_only_to_a_fault_of_the_whole_node() {
+fn only_a_cluster_wide_node_pause_overrides_the_environment_pauses() {
     let section = "[environment.pauses]\nmtbf = '9d'\nlength = '2s'\n[process.app]";
     let own = "[gray_failure.pauses]\ndo = 'pause'\nmtbf = '1d'\nlength = '1s'";
     for (key, yields) in [

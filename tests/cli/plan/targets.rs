@@ -80,7 +80,7 @@ fn a_failover_limit_needs_a_design_that_fails_over() {
 }
 
 #[test]
-fn a_target_is_about_requests_where_there_is_a_demand() {
+fn a_target_means_request_availability_if_there_is_a_demand() {
     let plan = ask(
         "plan",
         &data("capacity"),
@@ -149,7 +149,7 @@ fn many_tiers_are_searched_within_a_budget() {
 }
 
 #[test]
-fn the_setting_behind_the_downtime_is_changed_and_nothing_is_padding() {
+fn plan_changes_the_setting_that_matters_and_drops_ineffective_changes() {
     let plan = ask("plan", &data("stack"), "--target 99.99% --nodes 3");
     let changes = best(&plan)["changes"].to_string();
     assert!(changes.contains("garp-refresh"), "{changes}");
@@ -202,7 +202,7 @@ fn each_size_is_shown_even_if_it_is_worse_or_impossible() {
 }
 
 #[test]
-fn added_nodes_stand_in_sites() {
+fn plan_places_added_nodes_in_sites() {
     let file = folder("plan-sites").join("p.toml");
     let file = file.to_str().expect("UTF-8");
     succeeds(&[
@@ -222,7 +222,7 @@ fn added_nodes_stand_in_sites() {
 }
 
 #[test]
-fn a_large_pool_is_judged_on_every_way_to_lose_nodes() {
+fn a_large_pool_is_checked_against_every_combination_of_lost_nodes() {
     // 24,000 requests/s need 20 servers at 80%. There are 1,771 ways to lose 3 of 23.
     let asked = "--target 99% --load 6 --nodes 22..23 --utilisation 80% --lost 3 \
                  --replications 4 --horizon 1y";

@@ -96,7 +96,7 @@ fn cloudflare_loses_every_location_unless_the_rollout_is_staged() {
 }
 
 #[test]
-fn a_deaf_vrrp_master_keeps_the_address_unless_its_check_needs_the_network() {
+fn a_vrrp_master_that_cannot_receive_keeps_the_vip_without_a_network_check() {
     let up = |is_prevented| minutes(&replay("bcm5709", is_prevented), "web", "up")[1];
     assert_eq!((up(false), up(true)), (301.0, 1.0));
 }

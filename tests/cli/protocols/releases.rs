@@ -63,7 +63,7 @@ fn every_kind_and_preset_has_evidence_and_a_checked_default_release() {
 }
 
 #[test]
-fn a_release_that_is_not_modelled_gets_a_remark() {
+fn an_unmodelled_release_gets_a_diagnostic() {
     for case in catalogue::cases() {
         let future = design(case.kind, &[("release", "\"9999.1\"")]);
         let is_remarked = remarks(&future)
@@ -116,7 +116,7 @@ fn options_name_parameters_and_presets_that_exist() {
 }
 
 #[test]
-fn an_option_needs_its_release() {
+fn an_option_newer_than_the_release_gets_a_diagnostic() {
     let quorum = ("synchronous_mode", "quorum");
     let old = design("patroni", &[quorum, ("release", "\"3.0.2\"")]);
     assert_eq!(remarks(&old), ["design-option-lacking"]);

@@ -220,7 +220,7 @@ fn planning_commands_add_their_answers() {
 }
 
 #[test]
-fn results_of_earlier_releases_say_what_they_lack() {
+fn results_of_earlier_releases_render_and_note_missing_data() {
     let (here, out) = compared("report-old", [1, 2]);
     let file = Path::new(&out).join("compare.json");
     let mut old: Value =

@@ -39,7 +39,7 @@ fn a_harmful_change_is_counted_and_not_advised() {
 }
 
 #[test]
-fn harm_to_another_service_is_said() {
+fn added_downtime_of_another_service_gets_a_caution() {
     let design = file(
         "advise-harm.toml",
         "schema = 1\nname = 'pair'\nnode = [{ name = 'n', count = 3, mtbf = '990h', mttr = '10h' }]\n\
@@ -60,7 +60,7 @@ fn harm_to_another_service_is_said() {
 }
 
 #[test]
-fn a_risk_of_lost_writes_is_said() {
+fn a_change_that_can_lose_writes_gets_a_caution() {
     let design = file(
         "advise-risk.toml",
         "schema = 1\nname = 'db'\nnode = [{ name = 'n', count = 2, mtbf = '990h', mttr = '10h' }]\n\

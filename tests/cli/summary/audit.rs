@@ -45,7 +45,7 @@ fn a_downtime_that_was_not_simulated_is_not_called_small() {
 }
 
 #[test]
-fn a_clean_audit_leads_to_the_scenario() {
+fn a_clean_audit_suggests_import_as_the_next_command() {
     let place = folder("audit-clean");
     for host in ["a", "b", "c"] {
         let members = "a=http://a:2380,b=http://b:2380,c=http://c:2380";

@@ -60,7 +60,7 @@ fn has(plan: &Value, code: &str) -> bool {
 }
 
 #[test]
-fn a_pool_runs_out_when_the_formula_says() {
+fn the_shortfall_date_and_purchases_match_the_closed_form() {
     let found = plan(
         WEB,
         &[],
@@ -81,7 +81,7 @@ fn a_pool_runs_out_when_the_formula_says() {
 }
 
 #[test]
-fn no_shortfall_has_a_reason_and_a_peak_counts_at_its_date() {
+fn the_absence_of_a_shortfall_is_explained_and_a_dated_peak_causes_one() {
     let flat = [("load.growth", "0%/y")];
     for (set, options, reason) in [
         (&flat[..], json!({}), "no_growth"),
@@ -139,7 +139,7 @@ fn replicas_add_nothing_to_a_primary_and_large_pools_are_not_sampled() {
 }
 
 #[test]
-fn a_loss_that_stops_the_service_is_no_headroom() {
+fn there_is_no_headroom_if_a_node_loss_stops_the_service() {
     let found = plan(WEB, &[("service.api.up", "any(node.up & web1)")], json!({}));
     assert_eq!(found["first_shortfall_days"], 0.0);
     assert_eq!(found["first_shortfall_reason"], "service_down");
@@ -148,7 +148,7 @@ fn a_loss_that_stops_the_service_is_no_headroom() {
 }
 
 #[test]
-fn a_latency_objective_is_missed_where_the_queue_says() {
+fn the_latency_shortfall_date_matches_the_mm1_formula() {
     // M/M/1 on each of four nodes: the response time is exponential with rate 100/s - arrivals.
     let demand = |objective: &str| {
         format!("{{ peak = '100/s', time = '10ms', balance = 'random', latency = '{objective}' }}")
@@ -186,7 +186,7 @@ fn ranges_give_each_date_an_interval() {
 }
 
 #[test]
-fn retries_that_outlast_a_loss_and_autoscaling_are_named() {
+fn a_retry_storm_and_a_higher_autoscaling_limit_are_reported() {
     let set = [
         ("service.api.demand.timeout", "1s"),
         ("service.api.demand.cancels", "false"),

@@ -6,7 +6,7 @@ use crate::support::program::run;
 const NODE: &str = "schema = 1\nname = 'one'\n[node]\nname = 'a'\nmtbf = '1y'\nmttr = '1h'\n";
 
 #[test]
-fn a_valid_scenario_is_one_line_and_the_command_that_runs_it() {
+fn a_valid_scenario_prints_one_line_and_the_run_command() {
     let path = file(
         "check-valid.toml",
         &format!("{NODE}[service.s]\nup = 'any(node.up)'\n"),

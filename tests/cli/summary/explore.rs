@@ -43,7 +43,7 @@ fn the_verdict_is_the_number_of_tolerated_failures() {
 }
 
 #[test]
-fn what_was_not_tried_is_not_tolerated() {
+fn explore_claims_no_tolerance_of_faults_that_it_did_not_try() {
     let design = file("barely-explored.toml", CLUSTER);
     let five = [
         "explore", &design, "--set", "nodes=5", "--lost", "1", "--order", "0",

@@ -132,7 +132,7 @@ fn galera_survives_two_crashes_only_if_the_first_failover_is_over() {
 }
 
 #[test]
-fn a_bad_release_is_an_outage_unless_the_round_is_checked() {
+fn a_bad_release_is_an_outage_unless_the_rollout_has_a_health_check() {
     let outages = |name: &str, check: &str| {
         let round = "[maintenance.deploy]\nevery = '7d'\ndo = 'restart'\nprocesses = ['app']\n\
             pause = '10s'\nbad = { probability = 0.01, rollback = '10min' }";

@@ -64,7 +64,7 @@ fn with_two_targets_the_result_says_which_binds() {
 }
 
 #[test]
-fn a_number_of_the_demand_is_found_on_its_safe_side() {
+fn the_solved_per_server_rate_meets_the_latency_objective() {
     let found = json("solve-for per_server POOL --target OBJECTIVE");
     let then = found["turned"][0]["then"].as_str().expect("a rate");
     let rate: f64 = then.trim_end_matches("/s").parse().expect("a number");

@@ -11,7 +11,7 @@ fn line(text: &str) -> Vec<&str> {
 }
 
 #[test]
-fn the_cheapest_design_stands_beside_every_size() {
+fn plan_lists_every_size_and_marks_the_cheapest_that_meets_the_target() {
     let asked = format!("plan {CAPACITY} --target 99% --nodes 2..7 --utilisation 80% --lost 2");
     let text = summary(&line(&asked), 30);
     let verdict = "The cheapest design that gives the api service 99% request availability and N+2 \
@@ -67,7 +67,7 @@ fn an_undecided_target_is_not_met_and_no_hidden_design_is_counted() {
 }
 
 #[test]
-fn the_recommendation_survives_a_cut_table() {
+fn a_truncated_table_keeps_the_recommended_design() {
     let design = file(
         "plan-many.toml",
         "schema = 1\nname = 'many'\nnode = [{ name = 'n', count = 30, mtbf = '10h', mttr = '1h' }]\n\
@@ -111,7 +111,7 @@ fn the_value_that_reaches_the_target_can_be_run() {
 }
 
 #[test]
-fn a_target_out_of_reach_is_said_with_the_best_result() {
+fn an_unreachable_target_is_reported_with_the_best_result() {
     let design = file("solve-for-every.toml", &ONE.replace("any(", "all("));
     let text = summary(&["solve-for", "nodes", &design, "--target=99.99%"], 30);
     assert!(text.starts_with("web does not reach 99.99%"), "{text}");

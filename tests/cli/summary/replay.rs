@@ -73,7 +73,7 @@ fn a_service_that_stays_down_has_its_display_name_and_a_reason() {
 }
 
 #[test]
-fn a_calm_script_says_so() {
+fn a_replay_without_an_outage_reports_that_no_service_went_down() {
     let replica = script(
         "replica",
         r#"{ at = "60s", do = "stop", process = "postgres", nodes = ["db3"] }"#,

@@ -127,7 +127,7 @@ fn lost_writes_are_reported() {
 }
 
 #[test]
-fn a_cut_table_keeps_the_worst_service() {
+fn a_truncated_table_keeps_the_worst_service() {
     let service = |index| format!("[service.s{index}]\nup = \"any(node.up)\"\n");
     let services: String = (0..40).map(service).collect();
     let label = "label = \"모든 서버가 있어야 하는 아주 긴 이름의 주문 서비스\"";

@@ -33,7 +33,7 @@ fn the_service_most_at_risk_comes_first() {
 }
 
 #[test]
-fn no_observed_breach_is_a_bound_and_a_short_horizon_decides_nothing() {
+fn no_observed_breach_gives_an_upper_bound_and_a_short_horizon_is_undecided() {
     let design = design("slo-bounds.toml");
     let asked = ["slo", &design, "--target=50%", "--replications=10"];
     let text = summary(&asked, 30);

@@ -126,7 +126,7 @@ fn the_suggested_plan_aims_at_the_claim() {
 }
 
 #[test]
-fn the_answer_of_solve_for_shows_its_own_factor() {
+fn the_solve_for_answer_row_shows_the_matching_multiplier() {
     let design = shop("tiers-solve", 2.2, PLACED, "");
     let text = summary(
         &[

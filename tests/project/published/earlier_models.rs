@@ -147,7 +147,7 @@ fn the_present_model_wins_where_shards_overlap() {
 }
 
 #[test]
-fn rows_of_another_design_are_not_taken_for_an_earlier_model() {
+fn rows_of_another_design_are_refused_and_not_treated_as_outdated() {
     let part = copy(&data(STUDY), "foreign");
     outdate(&part);
     fs::copy(data(STUDY).join("study.json"), part.join("study.json")).expect("a copy");

@@ -502,7 +502,7 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_is_broken_by_what_exceeds_it() {
+    fn breach_probability_counts_periods_over_the_error_budget() {
         let periods = [vec![0.0, 10.0, 20.0, 30.0], vec![0.0, 0.0, 0.0, 30.0]];
         let entry = Period::of(&periods, 15.0, 0.95);
         assert_eq!(entry.breach_probability.estimate, 3.0 / 8.0);

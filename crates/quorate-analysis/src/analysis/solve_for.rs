@@ -366,7 +366,7 @@ mod tests {
     }
 
     #[test]
-    fn values_that_a_scenario_refuses_end_the_search() {
+    fn the_search_has_no_solution_beyond_rejected_values() {
         let result = solve(1e-6, |at| (at > 0.3).then_some(1e-4 * at));
         assert_eq!(result.at, None);
     }
@@ -389,7 +389,7 @@ mod tests {
     }
 
     #[test]
-    fn an_even_count_that_is_worse_hides_no_smaller_one() {
+    fn the_minimum_count_is_found_although_even_counts_are_worse() {
         let down = [1e-2, 2e-2, 3e-4, 6e-4, 1e-5];
         for from in [4, 5] {
             let solved = count(4e-4, from, 5, &mut |at| {

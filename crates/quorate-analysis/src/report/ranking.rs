@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_static_model_competes_only_with_its_like() {
+    fn a_static_model_is_ranked_only_if_all_designs_are_static() {
         let mut designs = [2.0, 10.0, 20.0].map(|value| design(&[("web", value)]));
         let ranked = |all: &[Candidate<'_>]| places(&Ranking::new(all, |_, _, _| None), "web");
         designs[0].is_static = true;

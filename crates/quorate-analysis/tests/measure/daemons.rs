@@ -279,12 +279,12 @@ fn compare(set: &str, files: &[&str]) {
 }
 
 #[test]
-fn the_models_agree_with_the_first_set() {
+fn the_models_match_the_first_set_of_real_cluster_trials() {
     compare("first", &["daemons-first"]);
 }
 
 #[test]
-fn the_models_agree_with_the_second_set() {
+fn the_models_match_the_second_set_of_real_cluster_trials() {
     compare("second", &SYSTEMS);
 }
 
@@ -296,7 +296,7 @@ fn each_experiment_of_the_second_set_has_eight_trials() {
 }
 
 #[test]
-fn chains_are_as_frequent_as_in_the_trials() {
+fn mongodb_chained_replication_is_as_frequent_as_measured() {
     let trials = Vec::from_iter(experiments(&["mongodb"]).into_values().flatten());
     let scenario = read("scenarios/stores/mongodb.toml");
     let script =

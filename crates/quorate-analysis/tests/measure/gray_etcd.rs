@@ -111,7 +111,7 @@ fn false_failovers_under_loss_are_within_a_factor_of_two() {
 }
 
 #[test]
-fn a_stalled_leader_costs_leases_when_the_real_one_does() {
+fn leases_expire_as_measured_when_the_leaders_disk_stalls() {
     let (lab, real) = (lab("prevote"), trials(SAMPLES, "prevote", "disk_stalled"));
     let stall_s = value(&real[0], "fault_s");
     let script = script("disk_stalled", "n1", "n2", 2.0 * stall_s);

@@ -341,7 +341,7 @@ mod tests {
     }
 
     #[test]
-    fn quantiles_of_a_block_are_those_of_single_draws() {
+    fn batch_quantiles_equal_scalar_quantiles() {
         let shares = [
             0.0,
             1e-9,
@@ -399,7 +399,7 @@ mod tests {
     }
 
     #[test]
-    fn moments_are_those_of_the_quantiles() {
+    fn raw_moments_match_integration_of_the_quantiles() {
         for distribution in [
             Distribution::Exponential { mean: 3.0 },
             Distribution::weibull_with_mean(1.4, 5.0),

@@ -48,7 +48,7 @@ mod tests {
     use super::exp;
 
     #[test]
-    fn agrees_with_the_platform() {
+    fn exp_matches_the_standard_library() {
         for step in -100_000..100_000 {
             for x in [7.05e-3, 1e-5].map(|width| f64::from(step) * width) {
                 assert!((exp(x) / x.exp() - 1.0).abs() <= 3.0 * f64::EPSILON, "{x}");

@@ -102,7 +102,7 @@ mod tests {
     }
 
     #[test]
-    fn known_values() {
+    fn ln_is_accurate_at_edge_values() {
         for x in [
             1.0,
             0.5,
@@ -117,7 +117,7 @@ mod tests {
     }
 
     #[test]
-    fn falls_with_its_argument_across_the_intervals_of_the_table() {
+    fn ln_is_monotonic_across_table_boundaries() {
         for i in 1..4096 {
             let x = f64::from(i) / 4096.0;
             assert!(ln(x) > ln(x * (1.0 - 1e-14)), "at {x}");
@@ -126,7 +126,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn agrees_with_the_platform(x in 1e-17f64..1.0, y in 0.9f64..1.0) {
+        fn ln_matches_the_standard_library(x in 1e-17f64..1.0, y in 0.9f64..1.0) {
             prop_assert!(error(x) <= BOTH);
             prop_assert!(error(y) <= BOTH);
             prop_assert!(error(40.0 * x) <= BOTH);

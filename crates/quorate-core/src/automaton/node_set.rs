@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn sizes_from_the_table_and_beyond_it_are_right() {
+    fn len_equals_the_population_count() {
         for word in (0..600).chain([u64::MAX, 1 << 63]) {
             assert_eq!(NodeSet([word]).len(), word.count_ones() as usize);
         }

@@ -168,7 +168,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_and_names_stand_where_the_sentence_has_them() {
+    fn placeholders_are_filled_with_numbers_and_names() {
         let nodes = NodeSet::<1>::EMPTY;
         let votes = Reason::new("{} of {} votes are no majority", nodes).with([2, 4]);
         assert_eq!(votes.to_string(), "2 of 4 votes are no majority");

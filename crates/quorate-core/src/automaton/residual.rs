@@ -334,7 +334,7 @@ mod tests {
         /// The mean over all quantiles is `E[X^2] / (2 E[X])`, they grow with `u`, and the
         /// density at zero is the rate of renewals.
         #[test]
-        fn quantiles_are_those_of_the_equilibrium(life in lives()) {
+        fn quantiles_match_the_mean_of_the_equilibrium_distribution(life in lives()) {
             let rest = rest(&life);
             let n = 4000;
             // Finer towards the end, where the long lives are.
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn known_equilibria() {
+    fn residual_quantiles_match_closed_forms() {
         let close = |a: f64, b: f64| assert!((a / b - 1.0).abs() < 1e-12, "{a} is not {b}");
         // A constant life is cut at any place, each as likely.
         let constant = rest(&Distribution::Deterministic { value: 8.0 });

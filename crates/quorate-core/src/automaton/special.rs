@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn the_normal_distribution_is_that_of_a_library_of_statistics() {
+    fn the_normal_distribution_matches_a_reference_library() {
         let normal = Normal::standard();
         for p in [
             1e-300, 1e-20, 1e-9, 0.001, 0.07, 0.08, 0.3, 0.6, 0.92, 0.93, 0.999_999,
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn the_gamma_distribution_is_that_of_a_library_of_statistics() {
+    fn the_gamma_distribution_matches_a_reference_library() {
         for shape in [0.1, 0.7, 1.0, 2.5, 30.0, 900.0] {
             let library = Gamma::new(shape, 1.0).expect("gamma");
             for times in [0.01, 0.5, 0.99, 1.0, 1.1, 3.0] {

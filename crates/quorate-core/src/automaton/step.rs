@@ -590,7 +590,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn marks_do_not_run_into_each_other() {
+    fn disturbance_flags_and_counters_are_independent() {
         let mut disturbance = Disturbance::default();
         disturbance.mark(Mark::Return);
         disturbance.mark(Mark::Return);
@@ -606,7 +606,7 @@ mod tests {
     }
 
     #[test]
-    fn undoing_its_own_action_is_not_a_return() {
+    fn undoing_an_automatic_action_is_not_counted_as_a_restoration() {
         let mut disturbance = Disturbance::default();
         disturbance.act_by_itself();
         disturbance.mark(Mark::Return);
@@ -617,7 +617,7 @@ mod tests {
     }
 
     #[test]
-    fn calls_that_are_joined_mark_as_one_step_does() {
+    fn joined_disturbances_equal_those_of_a_single_step() {
         let acts: [fn(&mut Disturbance); 4] = [
             |effects| effects.mark(Mark::Fault),
             |effects| effects.mark(Mark::Return),

@@ -40,7 +40,7 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn sentences_count_only_where_a_result_has_no_diagnostics() {
+    fn legacy_notes_are_used_only_if_a_result_has_no_diagnostics() {
         let old = json!({ "notes": ["anything", STATIC_MODEL] });
         assert_eq!(diagnostics(&old), [Diagnostic::note("static-model")]);
         let declared = Diagnostic::note("declared-static-model");

@@ -146,7 +146,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_is_typed_starts_at_the_working_folder() {
+    fn a_path_matches_only_as_a_whole_word_in_a_value() {
         assert!(names("my.toml", "my.toml"));
         assert!(names(r#"{file="my.toml"}"#, "my.toml"));
         assert!(names("'my.toml'", "my.toml"));

@@ -106,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn a_code_page_is_one_of_several() {
+    fn non_utf_8_text_is_rejected_but_offered_in_candidate_code_pages() {
         let (korean, ..) = EUC_KR.encode("시간;2,5\n");
         assert_eq!(text([b"a\n", &*korean].concat()), Err(2));
         assert!(texts(korean.into_owned()).contains(&"시간;2,5\n".to_owned()));

@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn a_whole_distribution_takes_the_place_of_another() {
+    fn a_complete_distribution_replaces_and_a_partial_one_merges() {
         let repair = |value: &str| {
             let base = "repair = { dist = \"lognormal\", median = \"1h\", sigma = 1.2 }\n";
             let table = extended(base, &format!("extends = \"a\"\nrepair = {value}\n"));

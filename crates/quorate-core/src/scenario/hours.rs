@@ -109,7 +109,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weeks_are_read_and_joined() {
+    fn weekly_hours_are_parsed_and_adjacent_ranges_merged() {
         let hours = Hours::parse("Mon-Fri 09-18; Sat 10:30-12").expect("hours");
         let changes = hours.changes();
         assert_eq!(changes.len(), 12);
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_refused() {
+    fn malformed_hours_are_rejected() {
         for text in [
             "",
             "Mon",

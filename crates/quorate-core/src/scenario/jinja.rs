@@ -49,7 +49,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_operators_within_one_tag_count() {
+    fn the_operator_limit_applies_per_template_tag() {
         let many = |part: &str| part.repeat(MAX_OPERATORS + 1);
         for link in [
             "+1",

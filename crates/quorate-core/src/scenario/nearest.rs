@@ -112,7 +112,7 @@ mod tests {
     use super::suggestion;
 
     #[test]
-    fn offers_the_only_name_with_that_word() {
+    fn suggests_the_only_name_containing_the_word() {
         let names = ["pacemaker-drbd", "redis-sentinel", "one-redis", "etcd"];
         let help = suggestion("drbd", names).expect("a name");
         assert_eq!(help, "did you mean `pacemaker-drbd`?");
@@ -121,7 +121,7 @@ mod tests {
     }
 
     #[test]
-    fn offers_the_nearest_or_the_list() {
+    fn suggests_the_nearest_name_or_lists_all_names() {
         assert_eq!(
             suggestion("galera.primray", ["galera.primary", "vip"]).unwrap(),
             "did you mean `galera.primary`?"

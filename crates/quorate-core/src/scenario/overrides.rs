@@ -407,7 +407,7 @@ mod tests {
     }
 
     #[test]
-    fn short_and_long_paths() {
+    fn overrides_accept_shorthand_and_full_paths() {
         let value = value_at(&changed("nodes", "3").unwrap(), &["node", "0", "count"]);
         assert!(matches!(value, Value::Integer(3)));
         let value = value_at(

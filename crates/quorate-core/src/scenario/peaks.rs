@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn a_later_day_0_keeps_the_dates() {
+    fn shifting_the_start_day_keeps_peak_dates() {
         let at = |peak: Peak, day| Some(peak.seen_from(DAY.times(day))?.at.0 / DAY.0);
         let once = peak(DAY.times(500), DAY.times(2), Returns::Never);
         assert_eq!(

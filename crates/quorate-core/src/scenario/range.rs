@@ -538,7 +538,7 @@ mod tests {
     }
 
     #[test]
-    fn fixed_weights_take_what_uncertain_ones_leave() {
+    fn fixed_weights_are_rescaled_around_uncertain_weights() {
         let text =
             "components = [{ weight.between = [0.2, 0.8] }, { weight = 0.6 }, { weight = 0.2 }]";
         let item = central(&document::parse("test.toml", text).unwrap(), "").unwrap();

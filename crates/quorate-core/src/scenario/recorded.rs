@@ -354,7 +354,7 @@ mod tests {
     }
 
     #[test]
-    fn tables_of_spreadsheets_have_the_same_values() {
+    fn spreadsheet_csv_dialects_parse_to_the_same_values() {
         let expected = Ok(vec![2.5, 1000.0, 12.0]);
         for text in [
             "room,hours\na,2.5\nb,1000\nc,12\n",

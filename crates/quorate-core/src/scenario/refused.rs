@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn some_limits_hold_from_a_release_on() {
+    fn a_version_specific_limit_applies_only_from_its_release() {
         assert_eq!(refusals("weight = 10"), [""; 0]);
         assert_eq!(refusals("weight = 0\nrelease = 2.0"), [""; 0]);
         let late = refusals("weight = 10\nrelease = 2.0");

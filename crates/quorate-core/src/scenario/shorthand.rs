@@ -215,7 +215,7 @@ mod tests {
     }
 
     #[test]
-    fn ninety_nine_percent_and_ten_hours_are_990_hours() {
+    fn mtbf_is_derived_from_availability_and_repair_time() {
         let node = "[node]\nname = \"a\"\navailability = \"99%\"\nrepair = \"10h\"\n";
         assert_eq!(first_mean(node), 990.0 * 3600.0);
         let boots = node.replace("\"10h\"", "\"9h\"\nboot = \"1h\"");

@@ -160,7 +160,7 @@ mod tests {
     use crate::scenario::{NoFiles, read};
 
     #[test]
-    fn every_template_is_a_sound_scenario_whatever_is_answered() {
+    fn every_template_renders_a_valid_scenario_across_its_answers() {
         let files = crate::data::files("parameters.toml");
         let catalogue: Vec<_> = files.map(|file| (file.folder, file.text)).collect();
         let context = read::ReadContext {

@@ -351,7 +351,7 @@ mod tests {
     }
 
     #[test]
-    fn a_request_outlasts_its_timeouts_and_its_backoff() {
+    fn client_patience_is_the_sum_of_timeouts_and_backoff() {
         let retry = Retry {
             attempts: 3,
             backoff_s: 2.0,

@@ -375,7 +375,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn durations_in_words() {
+    fn durations_with_units_parse_and_invalid_ones_get_help() {
         for (text, seconds) in [
             ("3.6s", 3.6),
             ("990h", 3_564_000.0),
@@ -432,7 +432,7 @@ mod tests {
     }
 
     #[test]
-    fn times_as_people_write_them() {
+    fn durations_round_trip_in_readable_units() {
         for text in ["2y", "2.5y", "990h", "30d", "90s", "250ms", "0.5h", "1e7y"] {
             let seconds = mean_s(text).unwrap();
             let again = written(seconds);
@@ -448,7 +448,7 @@ mod tests {
     }
 
     #[test]
-    fn rates_shares_and_sizes() {
+    fn rates_percentages_and_sizes_are_parsed_and_validated() {
         assert_eq!(rate_per_s("50/s").unwrap(), 50.0);
         assert_eq!(rate_per_s("3/2s").unwrap(), 1.5);
         assert_eq!(rate_per_s("50 per second").unwrap(), 50.0);

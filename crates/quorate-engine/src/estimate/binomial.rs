@@ -188,7 +188,7 @@ mod tests {
     }
 
     #[test]
-    fn bounds_against_reference_values() {
+    fn clopper_pearson_bounds_match_reference_values() {
         // mpmath 1.3, 30 digits, by summing the definition.
         for (k, n, low, high) in [
             (1, 2, 0.01257911709342505, 0.987420882906575),
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn one_success_has_a_closed_lower_bound() {
+    fn the_lower_bound_for_one_success_matches_the_closed_form() {
         for n in [2u64, 10, 1000, 1_000_000, 1_000_000_000, 1_000_000_000_000] {
             let want = -((-0.025f64).ln_1p() / n as f64).exp_m1();
             close(clopper_pearson_lower(1, n, 0.025), want, 1e-11);
@@ -214,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sum_and_the_expansion_meet() {
+    fn exact_bounds_match_the_expansion_at_the_crossover() {
         for n in [2_000_000u64, 5_000_000, 1_000_000_000, 1_000_000_000_000] {
             let k = LARGE_COUNT;
             let (kf, rest, z) = (k as f64, (n - k) as f64, normal_upper(0.025));
@@ -235,7 +235,7 @@ mod tests {
         }
 
         #[test]
-        fn bounds_put_the_tail_where_it_belongs(n in 2u64..100_000, share in 0.0..1.0f64, tail in 1e-6..0.4f64) {
+        fn the_tail_probability_at_each_bound_is_the_requested_one(n in 2u64..100_000, share in 0.0..1.0f64, tail in 1e-6..0.4f64) {
             // The rarer half only: the other is its mirror image.
             let k = 1 + (share * (n / 2 - 1) as f64) as u64;
             let (low, high) = (clopper_pearson_lower(k, n, tail), clopper_pearson_upper(k, n, tail));

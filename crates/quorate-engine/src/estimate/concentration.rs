@@ -163,7 +163,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn three_large_outages_among_a_thousand() {
+    fn downtime_concentrated_in_three_runs_gives_a_warning() {
         let mut totals = vec![0.0; 1000];
         totals[10] = 500.0;
         totals[20] = 400.0;
@@ -192,7 +192,7 @@ mod tests {
     }
 
     #[test]
-    fn half_of_the_downtime_may_come_from_more_replications_than_are_kept() {
+    fn the_warning_gives_a_lower_bound_beyond_the_retained_runs() {
         let mut totals = Totals::default();
         totals.push(1.0);
         (0..1_000_000).for_each(|_| totals.push(3e-6));
@@ -201,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn an_even_spread_is_silent() {
+    fn evenly_spread_downtime_gives_no_warning() {
         let c = Concentration::of(&[2.5; 40]);
         assert!((c.effective_events - 40.0).abs() < 1e-9);
         assert_eq!((c.replications_for_half, c.warning()), (20, None));
@@ -216,7 +216,7 @@ mod tests {
         }
 
         #[test]
-        fn stays_within_its_ranges_at_any_scale(totals in prop::collection::vec(prop_oneof![Just(0.0), 1e-3..1e3f64], 1..300), exponent in -200i32..200) {
+        fn concentration_measures_are_bounded_and_scale_invariant(totals in prop::collection::vec(prop_oneof![Just(0.0), 1e-3..1e3f64], 1..300), exponent in -200i32..200) {
             let c = Concentration::of(&totals);
             let any = c.replications_with_any as f64;
             prop_assert!(c.effective_events <= any * (1.0 + 1e-9));

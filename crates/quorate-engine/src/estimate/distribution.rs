@@ -131,13 +131,13 @@ mod tests {
     // Reference values: mpmath 1.3, 30 digits.
 
     #[test]
-    fn normal_quantiles() {
+    fn normal_quantiles_match_reference_values() {
         close(normal_upper(0.025), 1.959963984540054, 1e-14);
         close(normal_upper(0.0005), 3.290526731491895, 1e-13);
     }
 
     #[test]
-    fn student_quantiles() {
+    fn student_t_quantiles_match_reference_values() {
         for (freedom, at_95, at_999) in [
             (1.0, 12.706204736174705, 636.6192487687196),
             (2.0, 4.302652729749464, 31.59905457644362),
@@ -155,7 +155,7 @@ mod tests {
     }
 
     #[test]
-    fn gamma_quantiles() {
+    fn gamma_quantiles_match_reference_values() {
         for (shape, p, want) in [
             (1.0, 0.025, 0.025317807984289876),
             (1.0, 0.975, 3.6888794541139363),
@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn the_gamma_branches_meet() {
+    fn the_gamma_quantile_matches_its_expansion_at_the_crossover() {
         for p in [1e-6, 0.005, 0.025, 0.5, 0.975, 0.9995] {
             let exact = gamma_quantile(LARGE_SHAPE, p);
             close(gamma_expansion(LARGE_SHAPE, -normal_upper(p)), exact, 1e-9);
@@ -192,7 +192,7 @@ mod tests {
         }
 
         #[test]
-        fn student_is_wider_than_normal_and_falls_with_freedom(freedom in 1.0..1e5f64, tail in 1e-6..0.4f64) {
+        fn t_quantiles_exceed_normal_and_decrease_with_degrees_of_freedom(freedom in 1.0..1e5f64, tail in 1e-6..0.4f64) {
             let t = student_upper(freedom, tail);
             prop_assert!(t >= normal_upper(tail) * (1.0 - 1e-9));
             prop_assert!(student_upper(freedom * 1.1, tail) <= t * (1.0 + 1e-9));

@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn one_hundred_seconds() {
+    fn quantiles_and_intervals_of_1_to_100_s_match_known_values() {
         let d = of((1..=100).map(|s| s * SECOND));
         let q = d.quantiles(0.95).expect("not empty");
         assert_eq!((q.p50, q.p95, q.p99, q.max), (50.0, 95.0, 99.0, 100.0));
@@ -373,7 +373,7 @@ mod tests {
     }
 
     #[test]
-    fn a_single_duration() {
+    fn a_single_duration_gives_zero_width_intervals() {
         let q = of([7 * SECOND]).quantiles(0.99).expect("not empty");
         assert_eq!((q.p50, q.p99, q.mean), (7.0, 7.0, 7.0));
         assert_eq!(
@@ -383,7 +383,7 @@ mod tests {
     }
 
     #[test]
-    fn the_histogram_takes_the_whole_range() {
+    fn the_histogram_covers_the_whole_u64_range() {
         let mut d = of((0..2000).map(|i| i * 1_000_000 + 5));
         d.record(0);
         d.record(u64::MAX);
@@ -397,7 +397,7 @@ mod tests {
     }
 
     #[test]
-    fn few_points_are_honoured() {
+    fn cdf_points_respects_the_requested_maximum() {
         let d = of((1..=10).map(|s| s * SECOND));
         assert!(d.cdf_points(0).is_empty());
         assert_eq!(d.cdf_points(1), [(10.0, 1.0)]);

@@ -102,7 +102,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn merging_is_free_of_order(a in prop::collection::vec(any::<u64>(), 0..30), b in prop::collection::vec(any::<u64>(), 0..30)) {
+        fn merging_is_commutative_and_equals_concatenation(a in prop::collection::vec(any::<u64>(), 0..30), b in prop::collection::vec(any::<u64>(), 0..30)) {
             let (mut ab, mut ba) = (of(&a), of(&b));
             ab.merge(&of(&b));
             ba.merge(&of(&a));

@@ -347,7 +347,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_seen_is_an_upper_bound() {
+    fn zero_events_give_only_an_upper_bound() {
         let e = rare_total(&rare(0, 1000, 1.0), 50.0, 0.95);
         assert_eq!((e.estimate, e.low), (0.0, 0.0));
         close(e.high, 3.688879454113936 * 50.0 / 1000.0, 1e-12);
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn two_replications_and_much_confidence_stay_above_the_estimate() {
+    fn the_upper_bound_exceeds_the_estimate_for_two_runs_at_high_confidence() {
         let e = rare_total(&rare(1, 2, 6.9e-10), 0.0, 0.9997);
         assert!(e.low > 0.0 && e.high > 5.0 * e.estimate, "{e:?}");
     }
@@ -465,7 +465,7 @@ mod tests {
     }
 
     #[test]
-    fn the_unseen_vanishes_with_replications_and_in_what_was_seen() {
+    fn the_allowance_for_unobserved_outages_shrinks_with_more_runs() {
         let seen = |n: usize| open_total(&rare(n / 2, n, 1e-3), 1.0, 0.95);
         let added = |n: usize| seen(n).high - rare_total(&rare(n / 2, n, 1e-3), 1.0, 0.95).high;
         close(added(1000), 1.5 * 3.69 / 1000.0, 0.2);
@@ -511,7 +511,7 @@ mod tests {
     }
 
     #[test]
-    fn an_open_difference_is_an_ordinary_one_where_nothing_hides() {
+    fn a_difference_without_unobserved_outages_has_the_plain_interval() {
         let mut random = Xoshiro256PlusPlus::seed_from_u64(8);
         let noise = (0..5000).map(|_| random.random::<f64>() - 0.4);
         let values: Vec<f64> = noise.collect();
@@ -537,7 +537,7 @@ mod tests {
     }
 
     #[test]
-    fn independent_differences_add_by_squares() {
+    fn errors_of_independent_estimates_add_in_quadrature() {
         let bounded = |estimate: f64, below: f64, above: f64| Estimate {
             estimate,
             low: estimate - below,
@@ -549,7 +549,7 @@ mod tests {
     }
 
     #[test]
-    fn zero_successes_have_a_closed_form_up_to_a_trillion() {
+    fn zero_successes_match_the_closed_form_up_to_a_trillion_trials() {
         for n in [1u64, 10, 1000, 1_000_000, 1_000_000_000, 1_000_000_000_000] {
             let e = proportion(0, n, 0.95);
             assert_eq!((e.estimate, e.low), (0.0, 0.0));
@@ -574,7 +574,7 @@ mod tests {
     }
 
     #[test]
-    fn garwood_table() {
+    fn poisson_intervals_match_the_garwood_table() {
         // Garwood (1936) as in Ulm (1990), 95%.
         for (k, low, high) in [
             (1, 0.025318, 5.571643),
@@ -620,7 +620,7 @@ mod tests {
         }
 
         #[test]
-        fn a_proportion_brackets_and_mirrors(trials in 1u64..1_000_000_000_000, share in 0.0..=1.0f64, confidence in 0.5..0.9999f64) {
+        fn a_proportion_interval_contains_the_estimate_and_mirrors_its_complement(trials in 1u64..1_000_000_000_000, share in 0.0..=1.0f64, confidence in 0.5..0.9999f64) {
             let k = (share * trials as f64) as u64;
             let e = proportion(k, trials, confidence);
             prop_assert!(0.0 <= e.low && e.low <= e.estimate && e.estimate <= e.high && e.high <= 1.0);
@@ -629,7 +629,7 @@ mod tests {
         }
 
         #[test]
-        fn more_confidence_is_wider(k in 0u64..50, extra in 1u64..1000) {
+        fn higher_confidence_gives_a_wider_interval(k in 0u64..50, extra in 1u64..1000) {
             let n = k + extra;
             prop_assert!(proportion(k, n, 0.9).half_width() < proportion(k, n, 0.99).half_width());
             prop_assert!(poisson_rate(k, 1.0, 0.9).half_width() < poisson_rate(k, 1.0, 0.99).half_width());

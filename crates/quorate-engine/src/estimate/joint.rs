@@ -104,7 +104,7 @@ mod tests {
     use crate::estimate::{Moments, mean};
 
     #[test]
-    fn one_number_is_a_mean() {
+    fn one_variable_gives_the_ordinary_interval_of_the_mean() {
         let mut joint = Joint::<1>::default();
         let mut moments = Moments::new();
         for value in [1.0, 4.0, 2.0, 8.0] {

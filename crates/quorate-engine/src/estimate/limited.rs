@@ -222,7 +222,7 @@ mod tests {
     /// For one unit and for a pair, the error of the fine fit is at most twice its distance from
     /// the coarse fit.
     #[test]
-    fn the_truth_is_within_twice_the_difference() {
+    fn the_fit_error_is_within_twice_the_gap_between_fine_and_coarse_fits() {
         let mean = 1000.0;
         let lives = [
             Distribution::weibull_with_mean(0.5, mean),

@@ -205,7 +205,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_seen_is_never_precise() {
+    fn a_zero_estimate_has_infinite_relative_half_width() {
         let zero = Estimate {
             estimate: 0.0,
             low: 0.0,

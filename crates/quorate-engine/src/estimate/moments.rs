@@ -157,7 +157,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn known_sample() {
+    fn moments_of_a_known_sample_are_correct() {
         let m: Moments = [2.0, 4.0, 4.0, 4.0, 5.0, 5.0, 7.0, 9.0]
             .into_iter()
             .collect();
@@ -167,7 +167,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tiny_unavailability_survives_beside_a_large_one() {
+    fn the_sum_keeps_tiny_values_added_to_large_ones() {
         let mut m = Moments::new();
         m.push(1.0);
         m.extend(std::iter::repeat_n(1e-17, 1000));
@@ -182,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn empty_and_single() {
+    fn the_variance_of_fewer_than_two_values_is_nan() {
         let empty = Moments::new();
         assert!(empty.mean().is_nan() && empty.variance().is_nan());
         let single: Moments = [3.0].into_iter().collect();
@@ -192,7 +192,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn agrees_with_two_passes(values in prop::collection::vec(-1e6..1e6f64, 2..200)) {
+        fn mean_and_variance_match_the_two_pass_algorithm(values in prop::collection::vec(-1e6..1e6f64, 2..200)) {
             let m: Moments = values.iter().copied().collect();
             let n = values.len() as f64;
             let mean = values.iter().sum::<f64>() / n;

@@ -160,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn a_constant_becomes_as_many_stages_as_allowed() {
+    fn a_constant_is_fitted_with_the_maximum_number_of_phases() {
         let (phases, exact) = fit(&Distribution::Deterministic { value: 5.0 }, 20);
         assert!(!exact);
         assert_eq!(phases.stages.len(), 20);
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn life_times_of_servers_keep_three_moments() {
+    fn weibull_and_lognormal_fits_match_three_moments() {
         for distribution in [
             Distribution::weibull_with_mean(0.7, 990.0),
             Distribution::lognormal_with_mean(10.0, 1.0),
@@ -207,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn a_coarse_fit_has_the_mean_and_another_spread() {
+    fn a_coarse_fit_keeps_the_mean_but_differs_in_variance() {
         for distribution in [
             Distribution::Deterministic { value: 7.0 },
             Distribution::Uniform {

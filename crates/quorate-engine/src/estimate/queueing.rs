@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn erlang_b_of_many_servers() {
+    fn erlang_b_approaches_its_asymptote_for_many_servers() {
         // At a load equal to the number of servers the share tends to sqrt(2/(pi c)).
         let servers = 1_000_000;
         close(
@@ -271,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn four_servers_at_seventy_percent() {
+    fn an_m_m_4_queue_matches_reference_case_h01() {
         // Case H01 of the reference cases.
         let waiting = station(4, 2.8).without_limit(0.0);
         close(erlang_c(4, 2.8), 0.428_654_318_232_537, 1e-14);
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn one_server_in_closed_form() {
+    fn a_single_server_queue_matches_the_closed_forms() {
         for rho in [0.1, 0.5, 0.9, 0.99] {
             let waiting = station(1, rho).without_limit(2.0);
             close(waiting.mean_s, rho / (1.0 - rho), 1e-12);
@@ -296,7 +296,7 @@ mod tests {
     }
 
     #[test]
-    fn impatient_customers_of_one_server() {
+    fn single_server_abandonment_matches_barrers_formula() {
         // M/M/1+D (Barrer 1957): (1 - rho) rho e / (1 - rho^2 e), e = exp(-(1 - rho) x).
         for (rho, patience) in [(0.5, 1.0), (0.9, 3.0), (1.4, 2.0), (3.0, 0.2)] {
             let rho: f64 = rho;
@@ -313,7 +313,7 @@ mod tests {
     }
 
     #[test]
-    fn no_patience_and_no_places_are_erlang_b() {
+    fn zero_patience_or_zero_queue_length_reduces_to_erlang_b() {
         for (servers, offered) in [(1, 0.3), (4, 2.8), (4, 7.0), (50, 60.0)] {
             let blocked = erlang_b(servers, offered);
             let s = station(servers, offered);
@@ -323,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn deep_overload_loses_what_does_not_fit() {
+    fn heavy_overload_drops_the_load_above_capacity() {
         let s = station(16, 160.0);
         close(s.with_patience(1e6, 0.0).lost, 0.9, 1e-9);
         close(s.with_places(10_000, 0.0).lost, 0.9, 1e-9);
@@ -332,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn backlogs_drain_with_what_is_to_spare() {
+    fn a_backlog_drains_at_the_rate_of_spare_capacity() {
         assert_eq!(drain_s(100.0, 5.0, 15.0), 10.0);
         assert_eq!(drain_s(0.0, 5.0, 1.0), 0.0);
         assert!(drain_s(1.0, 5.0, 5.0).is_infinite());

@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn known_ranks_of_the_median() {
+    fn median_interval_ranks_match_the_published_table() {
         // Conover (1999), table A3: n = 10 has 2..9, n = 20 has 6..15, n = 5 has none at 95%.
         assert_eq!(enclosing_ranks(10, 0.5, 0.025), (Some(2), Some(9)));
         assert_eq!(enclosing_ranks(20, 0.5, 0.025), (Some(6), Some(15)));
@@ -138,7 +138,7 @@ mod tests {
     }
 
     #[test]
-    fn exact_and_normal_ranks_meet() {
+    fn exact_ranks_match_the_normal_approximation_at_the_crossover() {
         let (low, high) = enclosing_ranks(MANY_OBSERVATIONS, 0.95, 0.025);
         let (near_low, near_high) = normal_ranks(MANY_OBSERVATIONS, 0.95, 0.025);
         for (exact, near) in [(low, near_low), (high, near_high)] {

@@ -93,7 +93,7 @@ mod tests {
     use rand_xoshiro::Xoshiro256PlusPlus;
 
     #[test]
-    fn kolmogorov_distribution() {
+    fn the_kolmogorov_survival_function_matches_reference_values() {
         // mpmath 1.3, 30 digits; 1.358 and 1.63 are the familiar 5% and 1% points.
         for (x, want) in [
             (0.3, 0.999990694198665),
@@ -113,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn two_samples_by_hand() {
+    fn the_two_sample_ks_statistic_matches_worked_examples() {
         let test = |a: &[f64], b: &[f64]| kolmogorov_smirnov_two_sample(a, b).expect("valid");
         assert_eq!(test(&[1.0, 2.0, 3.0], &[1.0, 2.0, 3.0]).statistic, 0.0);
         assert_eq!(test(&[1.0, 2.0], &[3.0, 4.0, 5.0]).statistic, 1.0);
@@ -123,7 +123,7 @@ mod tests {
     }
 
     #[test]
-    fn one_sample_by_hand() {
+    fn the_one_sample_ks_statistic_matches_a_worked_example() {
         // Against the uniform distribution: 0.1, 0.4, 0.7 stray furthest at 1 - 0.7.
         let test = kolmogorov_smirnov_one_sample(&[0.7, 0.1, 0.4], |x| x).expect("valid");
         assert!((test.statistic - 0.3).abs() < 1e-15);
@@ -157,7 +157,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn symmetric_and_within_range(a in prop::collection::vec(0..20i32, 1..60), b in prop::collection::vec(0..20i32, 1..60)) {
+        fn the_two_sample_ks_test_is_symmetric_and_bounded(a in prop::collection::vec(0..20i32, 1..60), b in prop::collection::vec(0..20i32, 1..60)) {
             let wide = |v: &[i32]| v.iter().map(|&x| f64::from(x)).collect::<Vec<_>>();
             let (a, b) = (wide(&a), wide(&b));
             let (ab, ba) = (kolmogorov_smirnov_two_sample(&a, &b), kolmogorov_smirnov_two_sample(&b, &a));
@@ -167,7 +167,7 @@ mod tests {
         }
 
         #[test]
-        fn survival_falls(x in 0.0..3.0f64, step in 0.0..0.1f64) {
+        fn the_kolmogorov_survival_function_is_non_increasing(x in 0.0..3.0f64, step in 0.0..0.1f64) {
             prop_assert!(kolmogorov_survival(x + step) <= kolmogorov_survival(x) + 1e-13);
         }
     }

@@ -404,7 +404,7 @@ mod tests {
     }
 
     #[test]
-    fn a_threshold_is_followed() {
+    fn the_surface_fits_a_response_with_a_threshold() {
         let truth = |z: &[f64]| (1.0 - (0.3 * (0.5 - z[0])).exp()).max(0.0);
         let surface = observed(2, false, truth);
         assert!(surface.value(&[-0.5, 0.0]) < 1e-3);

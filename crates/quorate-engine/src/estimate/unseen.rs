@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn short_outages_hide_long_ones_until_they_are_many() {
+    fn unobserved_long_outages_matter_until_there_are_enough_runs() {
         // Ten thousand years with 90,000 outages of four seconds: one of ten hours in
         // 271 replications of 1000 would have been seen.
         let hidden = Unseen::of(1000, 360_000.0, 4.6, 36_000.0, 0.95).expect("matters");

@@ -38,7 +38,7 @@ fn templates_are_rendered_for_the_hosts_of_their_plays() {
 }
 
 #[test]
-fn a_group_says_where_a_plain_file_is() {
+fn a_plain_file_is_assigned_to_the_hosts_of_its_inventory_group() {
     let case = with_template(
         "ansible-group",
         &router("{{ 100 + groups.lb.index(inventory_hostname) }}"),
@@ -92,7 +92,7 @@ fn a_module_counts_as_its_command() {
 }
 
 #[test]
-fn an_unknown_condition_is_a_guess_unless_it_is_routine() {
+fn an_unknown_task_condition_is_a_guess_unless_it_is_an_os_check() {
     for (name, condition, is_guess) in [
         ("unset", "with_vip", true),
         ("mixed", "with_vip and package.changed", true),
@@ -228,7 +228,7 @@ fn a_restart_is_reported_only_if_several_hosts_run_it_at_once() {
 }
 
 #[test]
-fn roles_and_templates_are_found_under_the_names_that_repositories_give_them() {
+fn roles_and_templates_are_found_despite_different_names_and_paths() {
     let task = "- template: src=/srv/project/vip.j2 dest=/etc/keepalived/keepalived.conf\n  name: Install\n";
     let case = Case::of(
         "ansible-moved",

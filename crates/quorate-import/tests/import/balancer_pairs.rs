@@ -39,7 +39,7 @@ fn nginx_depends_on_the_servers_that_requests_reach() {
 }
 
 #[test]
-fn a_site_has_its_timeouts_and_port_apart_from_the_upstream() {
+fn nginx_timeouts_and_port_are_read_from_a_separate_site_file() {
     for port in [80, 22] {
         let zone = format!("<zone><port protocol='tcp' port='{port}'/></zone>");
         let files = [
@@ -57,7 +57,7 @@ fn a_site_has_its_timeouts_and_port_apart_from_the_upstream() {
 }
 
 #[test]
-fn scripts_of_one_weight_are_all_simulated() {
+fn track_scripts_with_the_same_weight_are_all_simulated() {
     let scripts = ["nginx", "haproxy"]
         .map(|name| format!("vrrp_script {name} {{\n script \"pidof {name}\"\n}}\n"));
     let text = scripts.concat() + &router("track_script {\n nginx\n\thaproxy\n}");

@@ -10,7 +10,7 @@ pub const PROXY: &str =
     "listen web\n bind :80\n server a 192.0.2.1:81 check\n server b 192.0.2.2:81 check\n";
 
 #[test]
-fn stated_addresses_reach_the_rules() {
+fn addresses_from_the_command_line_are_used_by_audit_rules() {
     let case = Case::of("rule-addresses", &[("haproxy.cfg", PROXY)]);
     assert!(!case.findings().contains(&"Q0212"));
     let case = case.with(&["--address=a=192.0.2.1", "--address=a=192.0.2.2"]);
@@ -55,7 +55,7 @@ fn a_firewall_mark_or_a_variable_is_reached_by_the_virtual_ip() {
 }
 
 #[test]
-fn what_the_scenario_may_lack_is_a_guess() {
+fn input_that_may_be_modelled_incompletely_is_reported_as_a_guess() {
     for (guess, path, text) in [
         (
             "script-limit",
@@ -346,7 +346,7 @@ fn a_maxscale_server_may_have_an_alias_for_a_second_monitor() {
 }
 
 #[test]
-fn envoy_has_its_endpoints_priorities_and_checks() {
+fn envoy_endpoints_priorities_and_health_checks_are_imported() {
     let case = Case::stored("envoy");
     let pool = &case.scenario()["protocol"]["envoy_shop"];
     assert_eq!(pool["servers"], "{app1, app2}");
@@ -357,7 +357,7 @@ fn envoy_has_its_endpoints_priorities_and_checks() {
 }
 
 #[test]
-fn two_tiers_of_balancers_are_one_service_without_the_samples() {
+fn two_balancer_tiers_form_one_service_and_sample_pools_are_ignored() {
     let pool = |address: &str, server: &str| {
         format!("virtual_server {address} {{\n real_server {server} 80 {{\n weight 1\n }}\n}}\n")
     };
@@ -424,7 +424,7 @@ fn scripts_show_what_a_virtual_ip_serves() {
 }
 
 #[test]
-fn members_with_other_addresses_are_not_the_servers_of_a_shorter_list() {
+fn backends_with_other_addresses_are_not_matched_to_cluster_members() {
     let mut files = Vec::from_iter((1..4).map(|n| {
         (format!("db{n}/etc/my.cnf"), format!("[mysqld]\nwsrep_on=ON\nwsrep_node_address=10.0.0.{n}\nwsrep_cluster_address=gcomm://10.0.0.1,10.0.0.2,10.0.0.3\n"))
     }));
@@ -505,7 +505,7 @@ fn a_firewall_is_reported_only_if_it_certainly_drops_vrrp() {
 }
 
 #[test]
-fn a_file_without_servers_leads_to_the_system_on_its_port() {
+fn a_proxy_without_servers_is_linked_to_the_cluster_on_its_port() {
     let files = "=== galera.cnf\n[mysqld]\nwsrep_on=ON\nwsrep_cluster_address=gcomm://a,b,c\n\
         === haproxy.cfg\nlisten db\n bind :3306\n mode tcp\n balance source\n";
     let case = case_of("added-servers", files);
@@ -544,7 +544,7 @@ fn a_container_of_keepalived_may_run_haproxy_too() {
 }
 
 #[test]
-fn each_virtual_ip_of_a_balancer_needs_its_servers() {
+fn each_virtual_ip_gives_a_service_that_depends_on_the_balancer() {
     let second = router("")
         .replace("id 7", "id 8")
         .replace("2.9", "2.8")
@@ -561,7 +561,7 @@ fn each_virtual_ip_of_a_balancer_needs_its_servers() {
 }
 
 #[test]
-fn counting_arguments_selects_no_machine() {
+fn an_argument_count_check_in_a_script_excludes_no_host() {
     let guests = ["lb1", "lb2"].map(|name| format!("config.vm.define '{name}' do |m|\nm.vm.provision 'shell', path: 'a.sh', args: '1'\nend\n")).concat();
     let files = format!(
         "=== Vagrantfile\nVagrant.configure('2') do |config|\n{guests}end\n=== a.sh\nif [ \"$#\" -ne 1 ]; then\nexit 1\nfi\ncat >/etc/haproxy/haproxy.cfg <<E\n{PROXY}E\n"
@@ -573,7 +573,7 @@ fn counting_arguments_selects_no_machine() {
 }
 
 #[test]
-fn a_router_without_the_file_of_nginx_is_a_guess() {
+fn nginx_is_guessed_to_run_on_the_keepalived_peer_too() {
     let files = [
         ("lb1/keepalived.conf", router("priority 101")),
         ("lb2/keepalived.conf", router("priority 100")),

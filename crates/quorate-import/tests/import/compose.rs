@@ -6,7 +6,7 @@ const PRIMARY: &str = "services:\n  a: {image: postgres}\n";
 const STANDBY: &str = "{image: bitnami/postgresql, environment: [POSTGRESQL_MASTER_HOST=a]}";
 
 #[test]
-fn containers_share_a_host_until_the_user_decides() {
+fn containers_are_assumed_to_share_a_host_unless_specified() {
     let case = Case::stored("etcd-three");
     assert_eq!(case.running("etcd"), ["kv1", "kv2", "kv3"]);
     assert_eq!(case.guesses(), ["containers-share-host"]);
@@ -69,7 +69,7 @@ fn includes_and_overrides_are_merged_and_variants_are_not() {
 }
 
 #[test]
-fn jobs_and_inactive_profiles_are_no_members() {
+fn jobs_and_inactive_profiles_are_not_cluster_members() {
     let text = format!(
         "{PRIMARY}  b: &b {STANDBY}\n  c: {{<<: *b, profiles: [more]}}\n  load: {{<<: *b, command: psql -h a}}\n"
     );
@@ -201,7 +201,7 @@ fn application_code_is_no_replica_set() {
 }
 
 #[test]
-fn a_script_that_is_cut_is_a_guess() {
+fn a_script_beyond_the_nesting_limit_is_reported_as_a_guess() {
     let script = "for i in 1; do\n".repeat(20) + "echo $i\n" + &"done\n".repeat(20);
     let case = beside_cluster("compose-cut-script", "setup.sh", &script);
     assert!(case.guesses().contains(&"script-limit"));
@@ -272,7 +272,7 @@ fn a_service_that_is_commented_out_does_not_run() {
 }
 
 #[test]
-fn shared_variables_make_no_members() {
+fn a_shared_env_file_does_not_make_a_container_a_cluster_member() {
     let services = [
         ("z", "zookeeper"),
         ("a", "bitnami/kafka:3.5"),
@@ -320,7 +320,7 @@ const ONE_HOST: &str = "services:
 ";
 
 #[test]
-fn one_file_runs_on_each_host() {
+fn one_compose_file_is_instantiated_for_each_host() {
     let file = ("compose.yml", ONE_HOST);
     let own = [
         file,
@@ -341,7 +341,7 @@ fn one_file_runs_on_each_host() {
 }
 
 #[test]
-fn programs_give_topics_their_replicas() {
+fn a_topics_replication_factor_is_read_from_application_code() {
     for (name, code, is_read) in [
         ("A.java", "new NewTopic(name, 12, (short) 3);", true),
         ("b.js", "createTopics({replicationFactor: 3})", true),

@@ -31,7 +31,7 @@ fn a_readme_merges_and_scales_compose_files() {
 }
 
 #[test]
-fn a_compose_file_that_another_needs_is_no_variant() {
+fn a_compose_file_that_another_depends_on_is_not_a_variant() {
     let case = Case::of(
         "usage-linked",
         &[("compose.yml", BROKER), ("compose.z.yml", STORE)],
@@ -74,7 +74,7 @@ fn custom_images_form_an_ensemble_with_brokers() {
 }
 
 #[test]
-fn one_file_stands_for_all_brokers() {
+fn brokers_are_inferred_from_a_single_server_properties_file() {
     let file = "=== server.properties\nbroker.id=1\nzookeeper.connect=a:2181,b:2181,c:2181\n";
     let case = case_of("brokers-beside", file);
     assert_eq!(case.running("kafka"), ["a", "b", "c"]);
@@ -93,7 +93,7 @@ fn one_file_stands_for_all_brokers() {
 }
 
 #[test]
-fn copies_of_the_distribution_share_one_zookeeper() {
+fn copies_of_the_kafka_directory_share_one_zookeeper() {
     let files = thrice(
         "=== n#/server.properties\nbroker.id=#\nlisteners=PLAINTEXT://:909#\nzookeeper.connect=localhost:2181\n\
         === n#/zookeeper.properties\ndataDir=/z\nclientPort=2181\n",
@@ -145,7 +145,7 @@ fn vault_replicates_with_the_peers_that_it_joins() {
 }
 
 #[test]
-fn machines_that_edit_the_stock_file_are_brokers() {
+fn hosts_whose_script_edits_server_properties_are_brokers() {
     let machines =
         thrice("c.vm.define 'n#' do |n|\nn.vm.provision 'shell', path: 'k.sh', args: '#'\nend\n");
     let script = "sed -i \"s/broker.id=0/broker.id=$1/\" server.properties\n\

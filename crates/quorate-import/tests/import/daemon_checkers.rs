@@ -296,26 +296,26 @@ fn agrees(daemon: &Daemon) {
 }
 
 #[test]
-fn keepalived() {
+fn audit_agrees_with_the_keepalived_config_checker() {
     agrees(&KEEPALIVED);
 }
 
 #[test]
-fn haproxy() {
+fn audit_agrees_with_the_haproxy_config_checker() {
     agrees(&HAPROXY);
 }
 
 #[test]
-fn corosync() {
+fn audit_agrees_with_the_corosync_config_checker() {
     agrees(&COROSYNC);
 }
 
 #[test]
-fn drbd() {
+fn audit_agrees_with_the_drbd_config_checker() {
     agrees(&DRBD);
 }
 
 #[test]
-fn pacemaker() {
+fn audit_agrees_with_the_pacemaker_config_checker() {
     agrees(&PACEMAKER);
 }

@@ -4,7 +4,7 @@ use super::case::Case;
 use super::fixtures::GALERA;
 
 #[test]
-fn the_permanent_start_of_a_container_counts() {
+fn a_persistent_docker_run_takes_precedence_over_a_one_off_run() {
     let mount = "-v $(pwd)/g.cnf:/etc/mysql/conf.d/g.cnf mariadb";
     let case = Case::of(
         "docker-twice",

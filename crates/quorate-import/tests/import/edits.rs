@@ -76,7 +76,7 @@ fn edits_that_multiply_a_file_stop_with_a_guess() {
 }
 
 #[test]
-fn a_script_of_no_known_host_does_not_change_a_setting() {
+fn a_script_with_an_unknown_host_does_not_change_a_setting() {
     let script = "sed -i 's/advert_int 7/advert_int 9/' /etc/keepalived/keepalived.conf\n";
     let case = Case::of(
         "edits-loose",

@@ -21,7 +21,7 @@ fn codes(pattern: &str, table: &str) -> BTreeSet<String> {
 const REFUSALS: &str = "crates/quorate-import/tests/refusals/*.toml";
 
 #[test]
-fn the_confirmed_rules_are_those_that_a_daemon_is_started_for() {
+fn confirmed_rules_are_exactly_those_tested_against_a_real_daemon() {
     let rules = Rules::built_in().expect("rules");
     let confirmed = rules.all().filter(|rule| {
         matches!(rules.evidence(&rule.code), Some(Evidence::Confirmed(_)))
@@ -46,7 +46,7 @@ fn a_rule_that_predicts_a_refusal_is_tested_or_has_a_reason() {
 }
 
 #[test]
-fn a_reasoned_rule_is_no_certainty() {
+fn unconfirmed_reasoned_rules_are_marked_likely_and_are_not_errors() {
     let rules = Rules::built_in().expect("rules");
     for rule in rules.summaries() {
         let is_reasoned = matches!(rules.evidence(rule.code), Some(Evidence::Reasoned(_)));
@@ -92,7 +92,7 @@ fn a_risk_that_the_scenario_lacks_is_a_guess() {
 
 /// These are the forms of the daemons' own sample files.
 #[test]
-fn forms_of_sample_files_have_no_false_warning() {
+fn syntax_from_upstream_sample_files_gives_no_false_warning() {
     let pool = "listen a\n  bind :80\n  timeout connect 60s\n  server a 192.0.2.1:80 check inter 10s fastinter 1s\n";
     for (code, files) in [
         ("Q0002", format!("=== haproxy.cfg\ntraces\n  trace h1 sink stderr\n{pool}")),

@@ -171,7 +171,7 @@ fn one_case((path, text): &(String, String), only: Option<&'static Format>, dice
 }
 
 #[test]
-fn mangled_files_are_read() {
+fn fuzzed_files_do_not_panic_or_give_invalid_scenarios() {
     let samples = samples();
     for seed in 0..3000 {
         let dice = &mut Dice(seed);
@@ -212,7 +212,7 @@ fn one_folder(root: &Path, files: &[(&str, &str)], dice: &mut Dice) {
 }
 
 #[test]
-fn mangled_clusters_are_imported() {
+fn importing_fuzzed_cluster_directories_does_not_panic() {
     for (name, files) in clusters(&samples()) {
         let root = folder(&format!("fuzz-{name}"));
         (0..4).for_each(|seed| one_folder(&root, &files, &mut Dice(seed)));

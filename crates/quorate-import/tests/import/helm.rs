@@ -228,7 +228,7 @@ fn files_and_subcharts_count_as_in_helm() {
 }
 
 #[test]
-fn a_guess_names_what_is_declined_and_its_line() {
+fn an_unsupported_template_construct_is_reported_with_its_line() {
     for (word, case) in DECLINED.lines().filter_map(|line| line.split_once(' ')) {
         let helper = format!("{{{{ define \"a\" }}}}\n{case}{{{{ end }}}}");
         let files = [
@@ -244,7 +244,7 @@ fn a_guess_names_what_is_declined_and_its_line() {
 }
 
 #[test]
-fn a_guess_names_what_is_declined_outside_manifests() {
+fn unsupported_input_elsewhere_in_a_chart_is_reported() {
     let needing = |dependency: &str| format!("{ABOUT}dependencies: [{dependency}]");
     for (path, text, expected) in [
         (
@@ -278,7 +278,7 @@ fn a_guess_names_what_is_declined_outside_manifests() {
 }
 
 #[test]
-fn a_limit_is_a_guess() {
+fn exceeding_a_rendering_limit_is_reported_as_a_guess() {
     for (text, limit) in [
         ("{{ include `c/templates/a.yaml` . }}", "depth > 48"),
         ("{{ tpl `{{ tpl . . }}` `{{ tpl . . }}` }}", "depth > 48"),
@@ -343,7 +343,7 @@ fn documents_are_split_as_by_helm_and_tests_are_left_out() {
 }
 
 #[test]
-fn other_values_are_named_and_not_applied() {
+fn extra_values_files_are_reported_but_not_applied() {
     let case = Case::stored("helm-chart");
     assert_eq!(case.running("zookeeper").len(), 3);
     assert!(case.guesses().contains(&"kubernetes-chart-values"));
@@ -354,7 +354,7 @@ fn other_values_are_named_and_not_applied() {
 }
 
 #[test]
-fn the_other_files_of_a_chart_are_not_the_cluster() {
+fn chart_files_outside_templates_are_not_imported() {
     let example = workload("example", "web", "2", "");
     let others = [
         ("test/a.yaml", &*example),

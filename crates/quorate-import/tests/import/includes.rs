@@ -85,7 +85,7 @@ fn every_format_follows_its_directive() {
 }
 
 #[test]
-fn cycles_and_files_outside_the_input_are_guesses() {
+fn cyclic_and_outside_includes_are_skipped_with_a_guess() {
     let outside = Case::of("include-outside", &[("other.conf", router("90"))]);
     for (name, target) in [
         ("cycle", "keepalived.conf".to_owned()),

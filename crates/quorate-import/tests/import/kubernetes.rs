@@ -11,7 +11,7 @@ fn stateful(name: &str, replicas: usize, container: &str) -> String {
 }
 
 #[test]
-fn options_settle_the_nodes_and_the_placement() {
+fn members_option_sets_the_nodes_and_the_pod_placement() {
     let case = Case::stored("cnpg");
     assert_eq!(
         case.guesses(),
@@ -36,7 +36,7 @@ fn options_settle_the_nodes_and_the_placement() {
 }
 
 #[test]
-fn operators_give_their_protocols_and_unknown_ones_a_guess() {
+fn known_operators_map_to_protocols_and_unknown_ones_to_a_guess() {
     let case = Case::stored("operators");
     let scenario = case.scenario();
     for (name, kind, members) in [
@@ -190,7 +190,7 @@ fn local_volumes_place_their_pods() {
 }
 
 #[test]
-fn an_nfs_server_is_a_guess() {
+fn an_nfs_storage_class_is_reported_as_a_guess_and_a_finding() {
     for (class, is_nfs) in [("nfs-client", true), ("fast", false)] {
         let case = Case::of(&format!("class-{class}"), &[("a.yaml", with_claims(class))]);
         assert_eq!(case.guesses().contains(&"kubernetes-nfs"), is_nfs);
@@ -283,7 +283,7 @@ fn switches_add_the_pooler_and_backups_of_zalando() {
 }
 
 #[test]
-fn a_readme_says_which_nodes_there_are() {
+fn the_kubernetes_nodes_are_inferred_from_a_readme() {
     for (index, (readme, members)) in [
         (
             "Run `minikube start`.",
@@ -322,7 +322,7 @@ fn a_readme_says_which_nodes_there_are() {
 }
 
 #[test]
-fn pods_that_nothing_joins_are_standalone() {
+fn rabbitmq_pods_without_a_join_command_are_standalone() {
     for (readme, members) in [("", 0), ("rabbitmqctl join_cluster rabbit@db-0", 3)] {
         let case = Case::of(
             &format!("standalone-{members}"),

@@ -105,7 +105,7 @@ fn a_shared_file_belongs_to_each_router() {
 }
 
 #[test]
-fn an_invented_router_is_a_guess_and_balances_too() {
+fn an_assumed_keepalived_peer_is_a_guess_and_also_runs_haproxy() {
     let files = [
         ("keepalived.conf", keepalived(110, "")),
         ("haproxy.cfg", haproxy(&["web:80"])),
@@ -133,7 +133,7 @@ fn names_that_differ_in_their_domain_are_different_machines() {
 }
 
 #[test]
-fn pairing_by_order_is_a_guess_that_addresses_settle() {
+fn pairing_by_order_is_a_guess_that_the_address_option_resolves() {
     let text = galera("192.0.2.1,192.0.2.2");
     let files = [
         ("red/etc/my.cnf", text.clone()),
@@ -320,7 +320,7 @@ fn a_server_without_files_does_not_displace_the_primary() {
 }
 
 #[test]
-fn the_machine_of_a_lone_proxy_is_a_guess_that_options_settle() {
+fn the_host_of_a_lone_proxy_is_a_guess_that_options_resolve() {
     let servers = "mysql_servers = ({ address=\"a\" }, { address=\"b\" }, { address=\"c\" })\n";
     let case = Case::of(
         "lone-proxy",

@@ -4,7 +4,7 @@ use super::case::Case;
 use super::fixtures::{condition, script};
 
 #[test]
-fn commands_count_however_they_are_called() {
+fn pacemaker_commands_are_read_in_any_invocation_but_not_from_echo() {
     for (name, command, counts) in [
         (
             "path",
@@ -273,7 +273,7 @@ fn slurm_has_compute_nodes_accounting_and_shared_files() {
 }
 
 #[test]
-fn options_settle_a_missing_controller_and_external_storage() {
+fn members_option_resolves_slurm_controller_and_nfs_guesses() {
     let case = Case::of(
         "managers-external",
         &[
@@ -296,7 +296,7 @@ fn options_settle_a_missing_controller_and_external_storage() {
 }
 
 #[test]
-fn drbd_is_primary_where_its_manager_says() {
+fn the_drbd_primary_follows_its_cluster_manager() {
     let disk = "resource r {\n device /dev/drbd0;\n on a { address 10.0.0.1:7788; }\n on b { address 10.0.0.2:7788; }\n}\n";
     let router = "vrrp_instance v {\n virtual_router_id 1\n notify_master /up.sh\n virtual_ipaddress {\n 10.0.0.9\n }\n}\n";
     let plain = router.replace("notify_master", "#");
@@ -418,7 +418,7 @@ fn heartbeat_moves_a_database_with_its_disk() {
 }
 
 #[test]
-fn only_open_nodes_take_jobs() {
+fn down_drained_and_unpartitioned_slurm_nodes_take_no_jobs() {
     for (index, lines) in [
         "PartitionName=p Nodes=n1\nPartitionName=q Nodes=ALL State=DOWN",
         "NodeSet=s Nodes=n1\nPartitionName=p Nodes=s",

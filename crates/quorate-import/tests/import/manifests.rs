@@ -141,7 +141,7 @@ fn the_data_of_etcd_is_followed_to_the_hosts_file_system() {
 }
 
 #[test]
-fn only_a_hard_spread_constraint_settles_the_placement() {
+fn only_a_hard_spread_constraint_avoids_the_placement_guess() {
     for (action, is_guess) in [("DoNotSchedule", false), ("ScheduleAnyway", true)] {
         let text = SENTINELS
             .replace("sentinel", "db")

@@ -142,7 +142,7 @@ fn the_raft_leader_of_orchestrator_manages_the_replicas() {
 }
 
 #[test]
-fn a_group_that_nothing_starts_gives_way_to_replication() {
+fn group_replication_that_is_never_started_is_not_modelled() {
     let options = "[mysqld]\nlog_bin\ngroup_replication_group_seeds=a:1,b:1\ngroup_replication_start_on_boot=off\n";
     let sql = "CHANGE MASTER TO MASTER_HOST='a';\n";
     let case = Case::of(

@@ -88,7 +88,7 @@ fn a_defaults_file_hides_the_files_that_it_does_not_include() {
 }
 
 #[test]
-fn a_list_of_blanks_gives_the_number_of_members() {
+fn placeholder_addresses_give_the_number_of_galera_members() {
     let text =
         "[mysqld]\nwsrep_cluster_address=gcomm://10.0.#{N}.1,10.0.#{N}.2,10.0.#{N}.3 # a,b\n";
     let case = Case::of("galera-ruby-blanks", &[("my.cnf", text)]);

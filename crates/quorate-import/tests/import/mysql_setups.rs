@@ -43,7 +43,7 @@ fn a_balancer_in_front_of_routers_is_the_only_entry() {
 }
 
 #[test]
-fn a_pool_completes_an_open_list_of_members() {
+fn haproxy_backends_complete_the_galera_member_list() {
     let case = Case::of(
         "pool-members",
         &[
@@ -70,7 +70,7 @@ fn a_replica_of_galera_is_no_member_and_no_service() {
 }
 
 #[test]
-fn commands_show_the_primary() {
+fn the_primary_is_inferred_from_replication_commands() {
     for (name, text) in [
         (
             "Makefile",
@@ -93,7 +93,7 @@ fn commands_show_the_primary() {
 }
 
 #[test]
-fn names_and_images_are_enough_for_a_guess() {
+fn roles_are_guessed_from_container_names_and_images() {
     let case = compose(
         "named-roles",
         &[
@@ -158,7 +158,7 @@ fn persisted_variables_override_option_files() {
 }
 
 #[test]
-fn proxies_alone_show_galera() {
+fn galera_is_inferred_from_proxy_configuration_alone() {
     let pool = haproxy(3306, &["a", "b", "c"]).replace("database", "galera");
     let monitor = "[a]\ntype=server\naddress=<IP>\n[b]\ntype=server\naddress=<IP>\n[c]\ntype=server\naddress=<IP>\n\
         [watch]\ntype=monitor\nmodule=galeramon\nservers=a,b,c";
@@ -172,7 +172,7 @@ fn proxies_alone_show_galera() {
 }
 
 #[test]
-fn a_plugin_or_a_list_makes_containers_members() {
+fn a_plugin_or_cluster_address_flag_makes_containers_members() {
     for (name, flag) in [
         ("group", "plugin-load=group_replication.so"),
         ("galera", "wsrep-cluster-address=gcomm://a"),

@@ -17,7 +17,7 @@ fn workload(name: &str, image: &str, replicas: usize, argument: &str) -> String 
 }
 
 #[test]
-fn a_proxy_that_lists_all_members_is_their_entry() {
+fn a_proxy_that_lists_all_members_is_required_by_their_service() {
     let compose = etcd_with(
         "    image: caddy\n    volumes:\n    - C:\\My files\\front.conf:/etc/caddy/Caddyfile:ro\n",
     );
@@ -54,7 +54,7 @@ fn other_containers_are_a_guess_if_they_may_be_an_entry() {
 }
 
 #[test]
-fn unrelated_workloads_are_named() {
+fn separate_and_unmodelled_workloads_are_reported_as_guesses() {
     let all = [
         ("red", "mysql", 1),
         ("blue", "mysql", 1),
@@ -168,7 +168,7 @@ fn replication_that_only_a_proxy_expects_is_a_guess() {
 }
 
 #[test]
-fn pods_that_cannot_be_apart_are_a_guess() {
+fn unsatisfiable_pod_anti_affinity_is_a_guess() {
     let cluster = "apiVersion: postgresql.cnpg.io/v1\nkind: Cluster\nmetadata: {name: pg}\nspec: {instances: 3, affinity: {podAntiAffinityType: required}}\n";
     let case = Case::of("pending-pod", &[("pg.yaml", cluster)]);
     for (workers, is_guess) in [("worker=a,b", true), ("worker=a,b,c", false)] {
@@ -181,7 +181,7 @@ fn pods_that_cannot_be_apart_are_a_guess() {
 }
 
 #[test]
-fn an_operator_limits_and_owns_its_pods() {
+fn the_zalando_operator_caps_instances_and_owns_its_pods() {
     let head = "---\napiVersion: acid.zalan.do/v1\nmetadata: {name: pg}\nkind:";
     let objects = format!(
         "{head} postgresql\nspec: {{numberOfInstances: 3}}\n{head} OperatorConfiguration\nconfiguration: {{max_instances: 2}}\n\

@@ -457,7 +457,7 @@ fn percona_pods_do_not_block_the_donor() {
 }
 
 #[test]
-fn servers_that_are_all_read_only_restart_so() {
+fn servers_restart_read_only_if_all_are_configured_read_only() {
     for (option, is_read_only) in [("read_only=ON", true), ("", false)] {
         let server = |id| format!("[mysqld]\nserver_id={id}\nlog_bin\n");
         let manager = r#"{"MySQLTopologyUser": "o", "RecoverMasterClusterFilters": ["*"]}"#;

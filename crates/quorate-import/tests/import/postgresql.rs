@@ -159,7 +159,7 @@ fn behind_haproxy(endpoint: &str, use_proxies: bool) -> Case {
 }
 
 #[test]
-fn the_endpoint_decides_who_passes_the_check() {
+fn the_patroni_endpoint_determines_which_nodes_pass_the_health_check() {
     for (endpoint, passing, is_guess) in [
         ("primary", "postgresql.leader", false),
         ("health", "postgresql.readable", true),
@@ -334,7 +334,7 @@ fn one_patroni_file_gets_its_peers_from_other_lists() {
 }
 
 #[test]
-fn an_address_without_etcd_is_a_guess() {
+fn a_patroni_store_address_that_matches_no_etcd_is_a_guess() {
     let case = members_with(
         "etcd-elsewhere",
         3,
@@ -363,7 +363,7 @@ fn the_leader_needs_vip_manager() {
 }
 
 #[test]
-fn haproxy_without_a_file_leads_to_patroni() {
+fn an_unconfigured_haproxy_container_is_assumed_to_front_patroni() {
     let text = "services:\n  haproxy: {image: patroni, command: haproxy}\n  a: {image: patroni}\n  b: {image: patroni}\n";
     let case = Case::of("patroni-confd", &[("compose.yml", text)]);
     assert_eq!(case.running("patroni"), ["a", "b"]);
@@ -450,7 +450,7 @@ fn templates_of_patroni_and_etcd_complete_each_other() {
 }
 
 #[test]
-fn haproxy_lists_the_servers_without_patroni() {
+fn without_patroni_the_servers_come_from_haproxy_backends() {
     let text = balancer(5432).replace("8008", "23267")
         + "listen reads\n  bind :5001\n  server pg2 10.0.0.2:5432 check\n";
     let case = Case::of(
@@ -488,7 +488,7 @@ fn a_status_table_gives_a_template_its_servers_and_witness() {
 }
 
 #[test]
-fn haproxy_leads_through_pgpool() {
+fn a_service_behind_haproxy_and_pgpool_needs_pgpool_and_the_primary() {
     let pgpool = "backend_hostname0 = 'a'\nbackend_hostname1 = 'b'\n";
     let case = Case::of(
         "balanced-pgpool",

@@ -97,7 +97,7 @@ fn the_stored_settings_replace_those_for_bootstrap() {
 }
 
 #[test]
-fn a_registered_address_is_that_of_the_host() {
+fn an_ansible_registered_address_resolves_to_its_host() {
     let tasks = "  - shell: hostname -I\n    register: own\n  - template: src=it.j2 dest=/etc/default/etcd\n";
     let template = "ETCD_NAME={{ inventory_hostname }}\nETCD_INITIAL_CLUSTER=\
         {% for one in groups.db %}{{ one }}=http://{{ hostvars[one].own.stdout }}:2380,{% endfor %}\n";

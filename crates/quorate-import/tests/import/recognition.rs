@@ -80,7 +80,7 @@ fn backups_are_listed_and_not_read() {
 }
 
 #[test]
-fn a_script_writes_files_with_its_own_lines() {
+fn settings_written_by_a_script_point_at_the_script_lines() {
     let case = Case::stored("setup-script");
     assert_eq!(settings(&case, "priority"), ["install.sh:7=120"]);
     assert_eq!(
@@ -91,7 +91,7 @@ fn a_script_writes_files_with_its_own_lines() {
 }
 
 #[test]
-fn what_is_not_read_is_a_guess_until_it_is_excluded() {
+fn an_unread_file_is_a_guess_until_it_is_excluded() {
     for (path, text, guess) in [
         (
             "cassandra.yaml",

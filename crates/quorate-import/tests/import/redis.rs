@@ -117,7 +117,7 @@ fn a_script_that_counts_its_ports_starts_an_instance_on_each() {
 }
 
 #[test]
-fn names_give_the_roles_and_saved_info_is_no_server() {
+fn redis_roles_come_from_folder_names_and_info_output_is_ignored() {
     let case = Case::of(
         "redis-named-roles",
         &[

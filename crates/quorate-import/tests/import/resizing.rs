@@ -125,7 +125,7 @@ fn members_may_differ_in_zones_and_weights_but_not_in_hardware() {
 }
 
 #[test]
-fn containers_on_separate_servers_come_and_go_with_them() {
+fn per_node_components_are_added_and_removed_with_their_nodes() {
     let text = "node = [{ name = 'db1' }, { name = 'db2' }]
         component = [{ name = 'a_itself', nodes = ['db1'] }, { name = 'b_itself', nodes = ['db2'] }]";
     let [single, three] = [1, 3].map(|count| resized(text, count).expect("alike"));

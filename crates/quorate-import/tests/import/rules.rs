@@ -103,7 +103,7 @@ fn mistyped_addresses_are_reported() {
 }
 
 #[test]
-fn every_rule_speaks_of_its_example() {
+fn every_rule_fires_on_its_own_example() {
     let rules = Rules::built_in().unwrap_or_else(|error| panic!("{error}"));
     let mut silent = Vec::new();
     for rule in rules
@@ -271,7 +271,7 @@ const CASES: [(&str, bool, &str); 21] = [
 ];
 
 #[test]
-fn rules_speak_with_a_reason_and_not_without() {
+fn rules_fire_on_positive_cases_and_not_on_negative_ones() {
     let rules = Rules::built_in().unwrap_or_else(|error| panic!("{error}"));
     for (code, speaks, example) in CASES {
         let found = findings(&ClusterConfig::new(files_of("", example)), &rules);

@@ -18,7 +18,7 @@ fn maxscale_uses_only_the_servers_of_its_services() {
 }
 
 #[test]
-fn positive_weights_decide_who_holds_the_address() {
+fn positive_script_weights_raise_the_keepalived_priority() {
     let files = [("a", 100, 30), ("b", 110, 5)].map(|(host, priority, weight)| (
         format!("{host}/etc/keepalived/keepalived.conf"),
         format!("vrrp_script own {{\n script /opt/own\n weight {weight}\n}}\nvrrp_instance one {{\n virtual_router_id 7\n priority {priority}\n virtual_ipaddress {{\n 10.0.0.9\n }}\n track_script {{\n own\n }}\n}}\n"),

@@ -373,7 +373,7 @@ sentinel monitor m n2 6379 2
 }
 
 #[test]
-fn notes_place_the_members_of_a_cluster() {
+fn a_cluster_create_command_in_notes_assigns_members_to_hosts() {
     let files = [7000, 7001, 7002]
         .map(|port| format!("=== {port}/redis.conf\nport {port}\ncluster-enabled yes\n"));
     let notes = "=== notes.md\nIt's made with:\nredis-cli --cluster create 10.0.0.1:7000 \\\n 10.0.0.2:7001 10.0.0.3:7002\n";

@@ -71,7 +71,7 @@ fn a_connection_string_in_a_program_is_reported_but_not_quoted() {
 }
 
 #[test]
-fn copies_for_listed_members_do_not_repeat_roles() {
+fn containers_copied_to_each_peer_cause_no_false_findings() {
     let case = compose(
         "copied-roles",
         &[

@@ -40,7 +40,7 @@ fn variants_of_a_file_are_no_machines() {
 }
 
 #[test]
-fn folders_are_tiers_unless_they_repeat_one_pair() {
+fn folders_are_separate_tiers_unless_they_share_a_virtual_ip() {
     for (folders, address, count) in [
         (["inner", "outer"], "2.8", 4),
         (["task1", "task2"], "2.9", 2),
@@ -77,7 +77,7 @@ fn a_peer_with_one_of_two_files_runs_both_daemons() {
 }
 
 #[test]
-fn a_public_name_and_a_local_backend_hold_for_both_balancers() {
+fn a_loopback_backend_runs_on_both_load_balancers() {
     let proxy = "listen web\n bind www.example.org:80\n server a 127.0.0.1:81 check\n";
     let case = with_routers("local", &[("haproxy.cfg", proxy)]);
     assert_eq!(case.running("application"), ["backup", "master"]);
@@ -93,7 +93,7 @@ fn nginx_runs_on_the_enabled_servers_of_the_outer_balancer() {
 }
 
 #[test]
-fn an_address_that_leads_to_no_service_is_a_guess() {
+fn a_virtual_ip_in_front_of_no_service_is_a_guess() {
     let case = with_routers(
         "apart",
         &[("a.sh", "gluster volume create v replica 2 a:/b b:/b\n")],
@@ -102,7 +102,7 @@ fn an_address_that_leads_to_no_service_is_a_guess() {
 }
 
 #[test]
-fn the_address_of_a_cluster_leads_to_its_balancer() {
+fn a_pacemaker_virtual_ip_fronts_the_load_balancer() {
     for (daemon, file, more) in [
         ("haproxy", ("haproxy.cfg", PROXY), ""),
         (
@@ -152,7 +152,7 @@ fn a_listed_command_with_an_unknown_argument_is_read() {
 }
 
 #[test]
-fn notes_supply_commands_and_missing_companions() {
+fn commands_and_config_files_are_read_from_markdown_code_blocks() {
     let notes = String::from_iter(
         CLUSTER
             .lines()

@@ -75,7 +75,7 @@ fn the_effective_data_directory_must_be_on_a_volume() {
 }
 
 #[test]
-fn templates_in_a_copied_folder_show_the_daemon() {
+fn config_templates_in_a_folder_added_by_a_dockerfile_are_audited() {
     let files = [
         (
             "compose.yml",

@@ -175,7 +175,7 @@ pub(super) mod tests {
 
     proptest! {
         #[test]
-        fn the_order_is_that_of_numbers_that_only_grow(
+        fn generation_order_matches_unbounded_counters(
             acts in proptest::collection::vec((0..5u8, 0..MEMBERS, 0..MEMBERS), 0..60),
         ) {
             let names = (0..MEMBERS).map(|i| format!("n{i}")).collect();

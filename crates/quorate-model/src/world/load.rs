@@ -358,7 +358,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_node_and_resource_to_be_full_bound_the_demand() {
+    fn headroom_is_limited_by_the_first_resource_to_saturate() {
         let (_, burden) = load(4, &[0, 1, 2, 3], &[0]);
         // Node 0 has 0.05 of memory in use, and 0.4 with every demand.
         let (factor, node, resource) = burden.room(0.8).expect("demand");
@@ -370,7 +370,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_work_is_lost_or_made(on in 1usize..30, each in 0usize..30) {
+        fn total_load_is_conserved_for_any_placement(on in 1usize..30, each in 0usize..30) {
             let on: Vec<u16> = (0..on as u16).collect();
             let each: Vec<u16> = (0..each as u16).collect();
             let (_, burden) = load(30, &on, &each);

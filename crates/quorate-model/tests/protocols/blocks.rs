@@ -29,7 +29,7 @@ fn shows(lab: &Lab, faults: &[String], signal: &str, expected: &[(u32, &[&str])]
 }
 
 #[test]
-fn a_spare_takes_over_and_stays() {
+fn a_standby_takes_over_and_does_not_fail_back() {
     let lab = lab(
         3,
         "[protocol.pair]\nkind = \"standby\"\ntakes_over = \"10s\"",
@@ -52,7 +52,7 @@ fn a_spare_takes_over_and_stays() {
 }
 
 #[test]
-fn with_preemption_the_first_is_active_again_and_nobody_is_missed() {
+fn preemption_fails_back_to_the_first_node_after_the_takeover_time() {
     let lab = lab(
         3,
         "[protocol.pair]\nkind = \"standby\"\ntakes_over = \"10s\"\npreempt = true",
@@ -63,7 +63,7 @@ fn with_preemption_the_first_is_active_again_and_nobody_is_missed() {
 }
 
 #[test]
-fn a_take_over_that_is_interrupted_goes_to_the_next() {
+fn an_interrupted_failover_restarts_on_the_next_standby() {
     let lab = lab(
         3,
         "[protocol.pair]\nkind = \"standby\"\ntakes_over = \"10s\"",
@@ -78,7 +78,7 @@ fn partition(at: u32, groups: &str) -> String {
 }
 
 #[test]
-fn a_quorum_follows_partitions() {
+fn dynamic_voting_needs_a_majority_of_the_last_quorum() {
     let lab = lab(5, "[protocol.voting]\nkind = \"dynamic_voting\"");
     let faults = [
         partition(60, "[[\"n1\", \"n2\", \"n3\"], [\"n4\", \"n5\"]]"),
@@ -99,7 +99,7 @@ fn a_quorum_follows_partitions() {
 }
 
 #[test]
-fn a_tie_is_decided_by_order_and_a_loss_by_a_person() {
+fn linear_voting_breaks_ties_and_bootstrap_restores_a_lost_quorum() {
     for (rule, after) in [("dynamic", &[][..]), ("dynamic_linear", &["n1", "n2"][..])] {
         let lab = lab(
             4,
@@ -119,7 +119,7 @@ fn a_tie_is_decided_by_order_and_a_loss_by_a_person() {
 }
 
 #[test]
-fn copies_are_made_one_at_a_time_and_from_a_current_one() {
+fn replicas_resync_one_at_a_time_from_an_up_to_date_donor() {
     let lab = lab(3, "[protocol.data]\nkind = \"resync\"\ncopy = \"50s\"");
     let faults = [
         fault(60, "crash", &["n1", "n2"]),
@@ -151,7 +151,7 @@ fn copies_are_made_one_at_a_time_and_from_a_current_one() {
 }
 
 #[test]
-fn what_is_lost_comes_back_from_a_backup_only() {
+fn after_a_total_loss_only_a_restore_recovers_the_data() {
     let lab = lab(
         2,
         "[protocol.data]\nkind = \"resync\"\nafter_total_loss = \"lost\"",

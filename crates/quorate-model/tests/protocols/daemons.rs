@@ -154,7 +154,7 @@ fn behaves_like_its_daemon(kind: &catalogue::Case) {
 }
 
 #[test]
-fn systems_without_a_protocol() {
+fn cases_of_systems_without_their_own_protocol_pass() {
     let is_kind = |path: &Path| catalogue::cases().any(|kind| kind.path("cases.toml") == path);
     let tables = catalogue::case_tables();
     let wrong: Vec<String> = (tables.iter().filter(|(path, _)| !is_kind(path)))

@@ -34,7 +34,7 @@ fn holders(run: &Timeline<'_>) -> Vec<Vec<String>> {
 }
 
 #[test]
-fn a_restart_of_mariadb_is_seen_by_galera_and_takes_slurmctld_along() {
+fn a_mariadb_restart_rejoins_galera_and_restarts_slurmctld() {
     let lab = shipped();
     let restart = process("60s", "restart", "mariadb", &["server1"]);
     for run in play(&lab, &[restart], 50) {
@@ -90,7 +90,7 @@ fn a_killed_mariadb_comes_back_after_its_restart_delay_with_slurmctld() {
 /// interval heard the same last one, so the better of them is first. The other
 /// order needs an advertisement between the two: P = 1/2 * 7/12.
 #[test]
-fn backups_that_recover_shortly_after_each_other_share_the_rhythm_of_the_holder() {
+fn two_recovering_vrrp_backups_usually_preempt_in_priority_order() {
     let lab = shipped();
     let two = ["server1", "server2"];
     let faults = [
@@ -109,7 +109,7 @@ fn backups_that_recover_shortly_after_each_other_share_the_rhythm_of_the_holder(
 }
 
 #[test]
-fn starts_of_a_person_count_against_the_start_limit_until_its_interval_is_over() {
+fn manual_starts_count_against_the_start_limit_until_it_expires() {
     let lab = shipped();
     let restart = |i: u32| {
         process(
@@ -146,7 +146,7 @@ fn the_start_at_boot_counts_against_the_limit_until_its_interval_is_over() {
 }
 
 #[test]
-fn groups_are_known_to_fault_scripts() {
+fn fault_scripts_accept_node_group_names() {
     let lab = shipped();
     let faults = "[[fault]]\nat = \"60s\"\ndo = \"power_off\"\nnodes = [\"server\"]\n\
         [[fault]]\nafter = { signal = \"node.up\", is = [], plus = \"60s\" }\ndo = \"start\"\nnodes = [\"server\"]\n\
@@ -159,7 +159,7 @@ fn groups_are_known_to_fault_scripts() {
 }
 
 #[test]
-fn a_cut_between_two_servers_gives_two_holders_and_a_hang_until_galera_relays() {
+fn a_cut_link_duplicates_the_virtual_ip_and_briefly_stalls_galera() {
     let lab = shipped();
     let faults = "[[fault]]\nat = \"60s\"\ndo = \"cut\"\nlink = [\"server1\", \"server2\"]\n\
         [[fault]]\nat = \"120s\"\ndo = \"heal\"\n";
@@ -176,7 +176,7 @@ fn a_cut_between_two_servers_gives_two_holders_and_a_hang_until_galera_relays() 
 
 /// The way out of the state in which nobody is primary and all were restarted.
 #[test]
-fn a_bootstrap_of_waiting_nodes_begins_with_one_and_the_others_join_it() {
+fn bootstrap_starts_one_waiting_node_and_the_others_join_it() {
     let lab = shipped();
     let mut faults: Vec<String> = (0..4)
         .map(|i| {
@@ -202,7 +202,7 @@ fn a_bootstrap_of_waiting_nodes_begins_with_one_and_the_others_join_it() {
 
 /// At boot systemd orders the whole transaction, wherever the units are listed.
 #[test]
-fn after_holds_at_boot_for_units_that_are_listed_later() {
+fn after_ordering_applies_at_boot_to_units_defined_later() {
     let lab = Lab::new(
         "schema = 1\nname = \"order\"\nnode = [{ name = \"n\" }]\n[process.early]\nafter = [\"late\"]\n\
          [process.late]\nstart = \"5s\"\n[service.s]\nup = \"any(proc.early)\"\n",
@@ -218,7 +218,7 @@ fn after_holds_at_boot_for_units_that_are_listed_later() {
 /// `Restart=on-failure` answers the exit status 1 of a mariadbd that found no
 /// primary component; the `on-abnormal` of Debian does not.
 #[test]
-fn a_restart_rule_decides_whether_a_mariadb_that_gave_up_tries_again() {
+fn the_restart_policy_decides_whether_mariadb_retries_after_exiting() {
     for (rule, present) in [("on-abnormal", false), ("on-failure", true)] {
         let design = DESIGN.replacen("on-abnormal", rule, 1);
         let lab = Lab::new(&design);
@@ -249,7 +249,7 @@ fn plain(text: &str) -> (Scenario, Model<1>) {
 }
 
 #[test]
-fn the_end_of_a_spontaneous_partition_undoes_nothing_else() {
+fn the_end_of_a_recurring_partition_leaves_other_network_faults_active() {
     let (_, model) = plain(
         "schema = 1\nname = \"weather\"\nnode = [{ name = \"n\", count = 3 }]\n\
          [[partition]]\nname = \"flap\"\nevery = \"100s\"\nlasts = \"50s\"\ngroups = [[\"n1\"], [\"n2\", \"n3\"]]\n\
@@ -281,7 +281,7 @@ fn the_end_of_a_spontaneous_partition_undoes_nothing_else() {
 }
 
 #[test]
-fn a_mariadb_that_waits_for_a_primary_component_does_not_heed_sigterm() {
+fn mariadb_ignores_sigterm_while_waiting_for_a_primary_component() {
     let lab = shipped();
     let script = [
         "[[fault]]\nat = \"60s\"\ndo = \"power_off\"\nnodes = [\"server\"]\n".to_owned(),

@@ -205,7 +205,7 @@ fn play(scenario: &Scenario, model: &Model<1>, seed: u64) -> BTreeSet<String> {
 }
 
 #[test]
-fn everybody_hears_of_what_concerns_them() {
+fn every_automaton_subscribes_to_all_signals_it_reacts_to() {
     let mut found = BTreeSet::new();
     for case in catalogue::cases() {
         let around = read::ReadContext {

@@ -35,7 +35,7 @@ fn every_scenario_runs_on_its_first_node_and_writes() {
 }
 
 #[test]
-fn what_avoids_node2_has_no_failover() {
+fn a_resource_banned_from_node2_does_not_fail_over() {
     let printed = shipped("pacemaker-drbd/as-printed");
     let free = shipped("pacemaker-drbd/without-avoids");
     for t in play(&printed, "pacemaker-drbd/faults/node1-dies", 10) {
@@ -47,7 +47,7 @@ fn what_avoids_node2_has_no_failover() {
 }
 
 #[test]
-fn a_partition_without_fencing_has_two_primaries_and_with_it_one() {
+fn a_partition_causes_split_brain_only_without_fencing() {
     let open = shipped("pacemaker-drbd/without-avoids");
     for t in play(&open, "pacemaker-drbd/faults/partition", 10) {
         assert_eq!(t.members("r0.writable", 1100.0), ["node1", "node2"]);
@@ -63,7 +63,7 @@ fn a_partition_without_fencing_has_two_primaries_and_with_it_one() {
 }
 
 #[test]
-fn a_device_without_power_holds_the_failover_up() {
+fn an_unpowered_fence_device_blocks_failover() {
     let fenced = shipped("pacemaker-drbd/with-fencing");
     for t in play(&fenced, "pacemaker-drbd/faults/node1-dies", 10) {
         assert_eq!(t.service("web", 4100.0), "down");
@@ -73,7 +73,7 @@ fn a_device_without_power_holds_the_failover_up() {
 }
 
 #[test]
-fn drbd_goes_on_alone_and_the_old_copy_starts_first() {
+fn starting_the_stale_drbd_replica_first_loses_writes() {
     let open = shipped("pacemaker-drbd/without-avoids");
     for t in play(&open, "pacemaker-drbd/faults/stale-start", 10) {
         assert_eq!(t.members("r0.alone", 4000.0), ["node1"]);
@@ -95,7 +95,7 @@ fn a_lone_node_waits_for_ever_unless_quorum_is_ignored() {
 }
 
 #[test]
-fn the_old_copy_is_brought_up_to_date_before_anything_moves_back() {
+fn the_stale_replica_is_resynced_before_failback() {
     let printed = shipped("pacemaker-drbd/as-printed");
     for t in play(&printed, "pacemaker-drbd/faults/node1-dies", 20) {
         assert!(t.first_where("r0.stale", 0.1, |m| !m.is_empty()).is_none());
@@ -104,7 +104,7 @@ fn the_old_copy_is_brought_up_to_date_before_anything_moves_back() {
 }
 
 #[test]
-fn the_campus_link_splits_the_storage_unless_somebody_is_shot() {
+fn a_campus_link_failure_causes_split_brain_only_without_fencing() {
     let open = shipped("openstack-campus/as-described");
     for t in play(&open, "openstack-campus/faults/link", 5) {
         assert_eq!(t.service("one_primary", 2000.0), "down");
@@ -124,7 +124,7 @@ fn the_campus_link_splits_the_storage_unless_somebody_is_shot() {
 }
 
 #[test]
-fn two_servers_that_say_good_bye_leave_a_primary_and_two_that_die_do_not() {
+fn galera_stays_primary_after_two_graceful_stops_but_not_two_crashes() {
     let lab = shipped("galera-3/as-printed");
     for (faults, left) in [
         ("stop-two", true),
@@ -143,7 +143,7 @@ fn two_servers_that_say_good_bye_leave_a_primary_and_two_that_die_do_not() {
 }
 
 #[test]
-fn a_host_without_power_is_fenced_for_ever_and_then_shot() {
+fn fencing_an_unpowered_host_blocks_recovery_until_power_returns() {
     let lab = shipped("mold/as-described");
     for t in play(&lab, "mold/faults/oobm-off", 5) {
         assert_eq!(t.members("mold.fencing", 21000.0), ["host1"]);

@@ -71,7 +71,7 @@ fn vms_hang_without_storage_and_boot_after_a_long_outage() {
 }
 
 #[test]
-fn the_lowest_priority_stays_down() {
+fn the_lowest_priority_vms_stay_down_when_capacity_is_short() {
     let design = HOSTS.replace(
         "{ name = \"vm\", count = 6, hosts = \"h\", memory = \"8GiB\" },",
         "{ name = 'vm', count = 6, hosts = 'h', memory = '8GiB', restart_after = '100s' },

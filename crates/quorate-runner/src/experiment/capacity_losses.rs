@@ -278,7 +278,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_set_stands_for_all_that_take_as_many_nodes_from_each_class() {
+    fn equivalent_failure_sets_are_enumerated_once() {
         let mut all = Vec::new();
         combine(&[vec![0, 1, 2, 3], vec![4]], 2, &mut Vec::new(), &mut all);
         assert_eq!(all, [[0, 1], [0, 4]]);

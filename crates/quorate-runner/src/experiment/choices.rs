@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn choices_are_all_where_they_are_few() {
+    fn all_combinations_are_enumerated_below_the_limit() {
         assert_eq!(of(4, 0, 500), [Vec::<usize>::new()]);
         assert_eq!(of(4, 4, 500), [vec![0, 1, 2, 3]]);
         for (n, k, count) in [(4, 2, 6), (10, 5, 252), (20, 18, 190), (1, 2, 0)] {

@@ -109,7 +109,7 @@ up = "any(galera.writable)"
     }
 
     #[test]
-    fn a_galera_that_nobody_bootstraps_stays_down() {
+    fn the_bound_covers_total_galera_loss_unless_an_operator_bootstraps() {
         let bound = share_of(THREE, 2);
         // Any of the three can fail last, on average with half of the horizon left.
         let expected = 3.0 * (10.0f64 / 1010.0).powi(2) / 1000.0 * 500.0;
@@ -123,7 +123,7 @@ up = "any(galera.writable)"
     }
 
     #[test]
-    fn servers_that_start_by_themselves_are_no_dead_end() {
+    fn self_restarting_servers_have_no_absorbing_failure_state() {
         let plain = THREE.replace("any(galera.writable)", "any(node.up)");
         assert_eq!(share_of(&plain, 2), 0.0);
     }

@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn no_interval_is_without_width_or_below_zero() {
+    fn finite_intervals_have_positive_width_and_are_clamped_at_zero() {
         let same = with_error(number(3.0), number(3.0));
         assert!(same.low < 3.0 && same.high > 3.0);
         assert_eq!(with_error(number(1.0), number(9.0)).low, 0.0);

@@ -254,7 +254,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_of_requests_survive_as_durations() {
+    fn request_counts_round_trip_through_durations() {
         for requests in [12.5, 1.6e11] {
             let mut durations = Durations::new();
             durations.record(as_duration(requests));

@@ -304,7 +304,7 @@ mod tests {
     }
 
     #[test]
-    fn first_replications_do_not_stand_for_a_long_outage_in_a_later_one() {
+    fn a_sample_that_misses_a_long_outage_is_not_representative() {
         let mut all: Vec<f64> = (0..500).map(|i| f64::from(60 + i % 70)).collect();
         assert!(are_representative(&all[..50], &all));
         all[300] = 10_000.0;

@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn a_budget_ends_at_the_same_task_on_any_threads() {
+    fn the_budget_ends_at_a_fixed_task_and_ignores_later_errors() {
         // 0 + 1 + ... + 99 = 4950; an error beyond that does not count.
         let task = |n: usize| if n < 100 { Ok((n, n as u64)) } else { Err(n) };
         assert_eq!(try_within(4950, 1000, &task), Ok((0..100).collect()));

@@ -253,7 +253,7 @@ demand = { rate = "5/s", busy = 0.5 }
 "#;
 
     #[test]
-    fn a_change_elsewhere_leaves_a_part_as_it_is() {
+    fn an_unrelated_change_does_not_alter_a_service_submodel() {
         let of =
             |text: &str| told(&Read::downtime_of("write").of(&testing::scenario(text), &NoFiles));
         let elsewhere = "[protocol.redis]\ncluster_node_timeout = \"5s\"";
@@ -263,7 +263,7 @@ demand = { rate = "5/s", busy = 0.5 }
     }
 
     #[test]
-    fn a_signal_of_the_scenario_needs_only_what_it_reads() {
+    fn a_custom_signal_keeps_only_the_protocols_that_it_reads() {
         let text = TWO.replace("any(galera.writable)", "any(db_ok)")
             + "[signals]\ndb_ok = 'galera.writable'";
         let part = Read::downtime_of("write").of(&testing::scenario(&text), &NoFiles);
@@ -274,7 +274,7 @@ demand = { rate = "5/s", busy = 0.5 }
     }
 
     #[test]
-    fn a_part_has_the_outages_of_the_whole() {
+    fn a_service_submodel_has_the_same_outages_as_the_full_model() {
         let whole = testing::scenario(TWO);
         let part = Read::downtime_of("write").of(&whole, &NoFiles);
         assert_eq!(part.protocols.len(), 1, "Redis is of no use");

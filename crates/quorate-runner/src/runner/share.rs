@@ -122,7 +122,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_side_by_side_add_up_and_never_go_back() {
+    fn progress_of_parallel_runs_adds_up_and_never_decreases() {
         let seen = Seen(Mutex::default(), AtomicBool::new(false));
         let all = SplitProgress::new(&seen, 1, 4);
         let (second, third) = (all.begin("a change"), all.begin("another"));

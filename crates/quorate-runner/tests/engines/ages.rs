@@ -62,7 +62,7 @@ fn cluster(first_line: &str, failure: &str) -> String {
 }
 
 #[test]
-fn a_single_time_tells_the_same_story_as_failures_by_chance() {
+fn fixed_lifetimes_with_mixed_ages_match_exponential_unavailability() {
     let constant = simulated(&cluster("", "'20d'"), 2000);
     let by_chance = cluster("", "{ dist = 'exponential', mean = '20d' }");
     let by_chance = unavailability(&simulated(&by_chance, 300)).estimate;
@@ -80,7 +80,7 @@ fn a_single_time_tells_the_same_story_as_failures_by_chance() {
 }
 
 #[test]
-fn failures_come_at_one_rate_from_the_first_day_on() {
+fn mixed_ages_give_a_constant_failure_rate_from_the_start() {
     for life in [
         "'100d'",
         "{ dist = 'weibull', shape = 3, mean = '100d' }",
@@ -102,7 +102,7 @@ fn failures_come_at_one_rate_from_the_first_day_on() {
 /// What was bought together behaves as it did before ages were known: the numbers are those of commit
 /// c0baf6f, which knew none. It drew Weibull lives with the C library, whose last digit differs.
 #[test]
-fn new_machines_are_what_they_were() {
+fn ages_new_reproduces_the_results_from_before_mixed_ages() {
     let outcome = simulated(
         "ages = 'new'\n[run]\nhorizon = '10y'\n\
          [[node]]\nname = 'db'\ncount = 2\nfailure = '40d'\nboot = '60s'\n\
@@ -126,7 +126,7 @@ fn new_machines_are_what_they_were() {
 }
 
 #[test]
-fn who_begins_at_any_age() {
+fn initial_ages_follow_lifetime_repair_and_explicit_settings() {
     let ages = |text: &str| {
         let scenario = scenario(text);
         let nodes = scenario.nodes.iter().map(|node| node.ages);
@@ -159,7 +159,7 @@ fn who_begins_at_any_age() {
 }
 
 #[test]
-fn a_mission_ends_when_its_time_is_over() {
+fn an_unrepaired_node_fails_exactly_at_its_fixed_lifetime() {
     let text = "[run]\nhorizon = '10d'\n[[node]]\nname = 'n'\nfailure = '4d'\nrepair = 'never'\n\
          [service.s]\nup = 'any(node.up)'\n";
     assert_eq!(unavailability(&simulated(text, 3)).estimate, 0.6);
@@ -167,7 +167,7 @@ fn a_mission_ends_when_its_time_is_over() {
 
 /// The engine for rare events draws on from any age, also in a first life.
 #[test]
-fn splitting_knows_first_lives() {
+fn splitting_agrees_with_simulation_under_mixed_ages() {
     let text = "ages = 'mixed'\n[run]\nhorizon = '200d'\n[[node]]\nname = 'n'\ncount = 3\n\
          failure = { dist = 'weibull', shape = 3, mean = '100d' }\nrepair = '1d'\n\
          [service.s]\nup = 'any(node.up)'\n";
@@ -186,7 +186,7 @@ fn splitting_knows_first_lives() {
 
 /// What a protocol repairs or starts again fails at one rate from the first day on, as machines do.
 #[test]
-fn parts_of_protocols_are_of_any_age_too() {
+fn drbd_disks_and_pacemaker_resources_start_at_random_ages() {
     let nodes = "[run]\nhorizon = '10d'\n[[node]]\nname = 'n'\ncount = 2\nfailure = 'never'\nrepair = '1h'\n";
     let disks = "[process.drbd]\n[process.role]\non = 'n1'\n[protocol.r0]\nkind = 'drbd'\n\
          alive = 'proc.drbd'\nprimary = 'proc.role'\nchanges = '1MB'\nsize = '1GB'\n\
@@ -208,7 +208,7 @@ fn parts_of_protocols_are_of_any_age_too() {
 
 /// Within a horizon that is shorter than a life, a failure is as likely on the first day as on any.
 #[test]
-fn solve_knows_the_first_days_of_constant_lives() {
+fn solve_handles_a_horizon_shorter_than_a_fixed_lifetime() {
     let text = "[run]\nhorizon = '20d'\n[[node]]\nname = 'n'\nfailure = '100d'\n\
          repair = '1d'\n[service.s]\nup = 'any(node.up)'\n";
     let scenario = scenario(text);
@@ -227,7 +227,7 @@ fn solve_knows_the_first_days_of_constant_lives() {
 
 /// Nodes of constant lives, in a chain of exponential stages.
 #[test]
-fn solve_knows_constant_lives() {
+fn solve_agrees_with_simulation_on_fixed_lifetimes() {
     let text = "[run]\nhorizon = '10y'\n[[node]]\nname = 'n'\ncount = 2\nfailure = '100d'\n\
          repair = '1d'\n[service.one]\nup = 'any(node.up)'\n[service.both]\nup = 'all(node.up)'\n";
     let scenario = scenario(text);
@@ -249,7 +249,7 @@ fn solve_knows_constant_lives() {
 
 /// Under a script nothing fails by chance, however old it is.
 #[test]
-fn a_script_says_alone_what_fails() {
+fn scripted_runs_schedule_no_random_failures() {
     let text = cluster("", "'20d'");
     let quiet = scenario(&text);
     let model = quorate_model::model::build::model::<1>(&quiet, &NoFiles).expect("a sound model");

@@ -59,7 +59,7 @@ fn nodes(count: u32, failure: &str, repair: &str, more: &str, horizon: &str) -> 
 
 /// Three nodes without repair: the mean over the horizon, and not the long run.
 #[test]
-fn a_mission_is_as_available_as_by_hand() {
+fn mission_availability_without_repair_matches_the_closed_form() {
     let outcome = scenarios::solve("scenarios/textbook/mission.toml", &[]);
     // With e^-x the share of servers that still work: 3 e^-2x - 2 e^-3x, 1 - (1 - e^-x)^3,
     // e^-3x, each integrated from 0 to 1/2 and doubled.
@@ -83,7 +83,7 @@ fn a_mission_is_as_available_as_by_hand() {
 }
 
 #[test]
-fn what_is_never_repaired_stays_down() {
+fn unrepaired_nodes_stay_down_and_match_the_closed_form() {
     let exponential = "{ dist = \"exponential\", mean = \"1000h\" }";
     let hours = 10.0 * YEAR_H;
     for count in [1, 2] {
@@ -108,7 +108,7 @@ fn what_is_never_repaired_stays_down() {
 }
 
 #[test]
-fn a_counter_that_ends_is_an_end() {
+fn a_counter_at_its_limit_is_an_absorbing_state() {
     let outcome = solved(
         "schema = 1\nname = \"wears out\"\n[run]\nhorizon = \"100h\"\n[[node]]\nname = \"x\"\n\
          [counter.stage]\nlimit = 1\n[transition.wears_out]\n\
@@ -166,7 +166,7 @@ fn times(mean_h: f64) -> Vec<(String, Distribution)> {
 
 /// One server, or two of which one is enough, until they are dead.
 #[test]
-fn lives_of_every_kind_without_repair() {
+fn intervals_cover_the_exact_values_for_any_lifetime_without_repair() {
     let mut failures = Vec::new();
     for (text, life) in times(1000.0) {
         // Ages of machines that are repaired are another question.
@@ -241,7 +241,7 @@ fn outside(of: &str, found: &[(&str, Estimate, f64)]) -> Vec<String> {
 /// `D` a repair, the other server fails within it with probability `1 - E exp(-lambda D)`,
 /// and then both are down for the rest of it.
 #[test]
-fn two_servers_and_one_crew_with_every_kind_of_repair() {
+fn one_crew_matches_the_closed_form_for_any_repair_distribution() {
     let lambda = 1.0 / 990.0;
     let fails = "{ dist = \"exponential\", mean = \"990h\" }";
     for (text, repair) in times(10.0) {
@@ -296,7 +296,7 @@ fn two_servers_and_one_crew_with_every_kind_of_repair() {
 
 /// Two candidates whose time-outs race: which runs out first, and by how much, no few points tell.
 #[test]
-fn phases_that_race_leave_an_interval() {
+fn racing_timeouts_give_an_approximate_interval_with_the_true_value() {
     let outcome = scenarios::solve("scenarios/textbook/split-vote.toml", &[]);
     let method = outcome.method.as_deref().unwrap_or_default();
     assert!(method.starts_with("approximate"), "{method}");
@@ -321,7 +321,7 @@ fn phases_that_race_leave_an_interval() {
 
 /// A fixed time, and then another state: within a horizon that ends soon after it.
 #[test]
-fn a_time_out_is_no_chance_within_a_short_horizon() {
+fn a_fixed_timeout_is_approximated_well_within_a_short_horizon() {
     let outcome = solved(
         "schema = 1\nname = \"soon\"\n[run]\nhorizon = \"10s\"\n[[node]]\nname = \"x\"\n\
          failure = \"never\"\nrepair = \"1h\"\n[counter.stage]\nlimit = 1\n[transition.ends]\nafter = \"6s\"\n\
@@ -340,7 +340,7 @@ fn a_time_out_is_no_chance_within_a_short_horizon() {
 
 /// Whoever asks for an end gets it within a second, in whatever phase that is.
 #[test]
-fn every_phase_can_be_stopped() {
+fn solve_can_be_cancelled_promptly_at_any_stage() {
     let nodes: String = (0..15)
         .map(|i| {
             let mean_h = 900 + 7 * i;
@@ -386,7 +386,7 @@ impl ProgressObserver for EngineChoice {
 }
 
 #[test]
-fn a_list_ends_where_its_memory_does() {
+fn state_space_generation_stops_at_the_memory_limit() {
     let exponential = "{ dist = \"exponential\", mean = \"990h\" }";
     let scenario = scenario(&nodes(100, exponential, "\"10h\"", "", "1y"));
     let model: Model<16> = build::model(&scenario, &NoFiles).expect("a model");

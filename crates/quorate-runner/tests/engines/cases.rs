@@ -153,7 +153,7 @@ fn c04_one_crew() {
 }
 
 #[test]
-fn d05_vip_moves() {
+fn d05_vip_failover_rate_matches_the_published_value() {
     let outcome = textbook("vip-moves");
     let found = service(&outcome, "address");
     let moves = published("D05", "VIP moves per year");
@@ -345,7 +345,7 @@ fn w1_machine_repair() {
 }
 
 #[test]
-fn w2_is_bounded() {
+fn w2_interval_contains_the_exact_unavailability() {
     for name in ["w2", "w2g"] {
         let path = format!("scenarios/benchmarks/{name}.toml");
         let outcome = run_with(&path, &[], |effort| {

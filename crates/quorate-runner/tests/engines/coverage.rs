@@ -86,7 +86,7 @@ fn pair_unavailability(c: f64) -> f64 {
 }
 
 #[test]
-fn an_uncovered_failure_takes_the_pair_down_as_often_as_the_chain_says() {
+fn unavailability_with_imperfect_coverage_matches_the_markov_chain() {
     for works in [0.0, 0.6, 0.95, 1.0] {
         let found = run(&pair(works), None).services[0].1.unavailability;
         let exact = pair_unavailability(works);
@@ -100,7 +100,7 @@ fn an_uncovered_failure_takes_the_pair_down_as_often_as_the_chain_says() {
 }
 
 #[test]
-fn the_profile_says_how_often_a_take_over_works() {
+fn the_profile_sets_the_failover_success_probability() {
     let text = pair(0.5).replace("works = 0.5\n", "");
     let with = |name| run(&text, Some(name)).services[0].1.unavailability.estimate;
     assert!(with("university-lab") > 0.0);
@@ -143,7 +143,7 @@ up = "any(entrance & proc.nginx)"
 "#;
 
 #[test]
-fn under_a_script_every_take_over_works_unless_it_says_otherwise() {
+fn scripted_failovers_succeed_unless_fail_next_is_set() {
     let lab = Lab::new(ADDRESS);
     let script = "[[fault]]\nat = \"60s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n";
     let t = &lab.replay(script, 1)[0];
@@ -160,7 +160,7 @@ fn under_a_script_every_take_over_works_unless_it_says_otherwise() {
 }
 
 #[test]
-fn the_return_of_the_lost_node_repairs_it_too_and_a_move_needs_no_luck() {
+fn failback_and_a_standby_hang_are_not_subject_to_coverage() {
     let lab = Lab::new(ADDRESS);
     let script = r#"
 [[fault]]
@@ -197,7 +197,7 @@ nodes = ["server2"]
 }
 
 #[test]
-fn switching_takes_its_time_and_only_where_somebody_is_left() {
+fn the_switching_delay_applies_only_if_a_standby_is_left() {
     let text = r#"
 schema = 1
 name = "switching"

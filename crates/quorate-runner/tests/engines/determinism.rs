@@ -72,7 +72,7 @@ fn memory_changes_nothing_in(path: &str) {
 }
 
 #[test]
-fn a_memory_of_steps_changes_nothing() {
+fn memoisation_does_not_change_results() {
     let textbook = scenarios::shipped("scenarios/textbook");
     assert!(textbook.len() > 50, "{}", textbook.len());
     for path in &textbook {

@@ -102,7 +102,7 @@ fn galera_counts_from_the_last_view() {
 
 /// A whole cluster that was shut down in good order waits for `galera_new_cluster`.
 #[test]
-fn what_an_operator_has_to_repair_is_a_dead_end() {
+fn galera_stays_down_after_a_full_graceful_shutdown() {
     let found = explored(&galera(3));
     let all = ["n1", "n2", "n3"];
     let stays = |how| &row(&found, &all, how).stays_after_repair;
@@ -116,7 +116,7 @@ fn what_an_operator_has_to_repair_is_a_dead_end() {
 }
 
 #[test]
-fn full_coverage_needs_every_master() {
+fn redis_cluster_without_replicas_needs_every_master() {
     let found = explored(
         &(nodes(4)
             + "[process.redis_server]\nrestart = \"always\"\n\
@@ -135,7 +135,7 @@ fn full_coverage_needs_every_master() {
 
 /// A take-over that fails once in a hundred times is an end of its own.
 #[test]
-fn what_chance_decides_is_tried_in_full() {
+fn random_failover_outcomes_are_enumerated_with_probabilities() {
     let found = explored(
         &(nodes(2)
             + "[coverage.entrance]\nof = \"node.up\"\nworks = 0.99\nintervenes = \"1h\"\n\
@@ -155,7 +155,7 @@ fn what_chance_decides_is_tried_in_full() {
 /// Weights 2, 1, 1, 1: when the heavy node goes first, half of the rest is not lost with
 /// the second one.
 #[test]
-fn orders_that_lead_elsewhere_are_named() {
+fn failure_orders_with_different_outcomes_are_reported() {
     let text = galera(4).replace(
         "kind = \"galera\"\n",
         "kind = \"galera\"\npc.weight = { n1 = 2, n2 = 1, n3 = 1, n4 = 1 }\n",
@@ -181,7 +181,7 @@ fn orders_that_lead_elsewhere_are_named() {
 
 /// Of four Galera nodes two at once are enough, or three one after the other.
 #[test]
-fn the_shortest_sequences_come_first() {
+fn only_minimal_cut_sequences_are_listed() {
     let query = Query {
         lost: Some(1),
         ..Query::default()
@@ -203,7 +203,7 @@ fn the_shortest_sequences_come_first() {
 }
 
 #[test]
-fn a_large_cluster_gets_smaller_sets() {
+fn a_large_cluster_is_explored_with_fewer_simultaneous_failures() {
     let text = nodes(200) + "[service.web]\nup = \"count(node.up) >= 199\"\n";
     let found = explored(&text);
     assert_eq!(found.lost, 1);
@@ -265,7 +265,7 @@ const REDIS: &str = "[process.redis_a]\nrestart = \"always\"\nstart = \"300ms\"\
 /// A promoted master stays where it is. Then two of three are on one machine, and nobody is
 /// elected without it.
 #[test]
-fn after_a_failover_redis_does_not_survive_what_it_did() {
+fn redis_no_longer_tolerates_every_single_failure_after_a_failover() {
     let found = explored_further(&(nodes(3) + REDIS));
     for lost in ["n1", "n2", "n3"] {
         assert_eq!(worst(&found, "keys", &[lost], "at once"), Condition::Up);
@@ -304,7 +304,7 @@ fn after_a_failover_redis_does_not_survive_what_it_did() {
 }
 
 #[test]
-fn who_spreads_the_masters_again_leaves_no_history() {
+fn rebalancing_redis_masters_restores_the_initial_fault_tolerance() {
     let spread = "[operator.timer]\nwhen = \"count(redis.owners) < 3 and all(node.up)\"\n\
         looks = \"5min\"\nacts = \"1s\"\nprotocol = \"redis\"\naction = \"spread\"\n";
     only_the_fresh_cluster_matters(&explored_further(&(nodes(3) + REDIS + spread)));
@@ -313,7 +313,7 @@ fn who_spreads_the_masters_again_leaves_no_history() {
 /// Two nodes form a quorum again whenever both are there, whatever `wait_for_all` says; and a
 /// Galera from which one node was away is whole again.
 #[test]
-fn where_all_is_as_before_nothing_is_added() {
+fn a_fully_recovered_cluster_has_no_findings_after_a_node_returns() {
     for wait_for_all in ["on", "off"] {
         let corosync = format!(
             "[process.corosync]\nrestart = \"always\"\n[protocol.corosync]\nkind = \"corosync\"\n\
@@ -365,7 +365,7 @@ fn a_process_without_a_failure_rate_can_be_killed() {
 }
 
 #[test]
-fn dead_ends_name_what_nobody_does() {
+fn unrecoverable_states_name_the_missing_operator_action_or_restart() {
     let nobody = Nobody(AtomicBool::new(false));
     let of =
         |text: &str| explore::dead_ends(&scenario(text), &NoFiles, &nobody).expect("looked at");
@@ -395,7 +395,7 @@ fn dead_ends_name_what_nobody_does() {
 
 /// The two halves of a mirror that were apart have both been written to.
 #[test]
-fn a_split_brain_is_a_dead_end_until_somebody_discards_one_half() {
+fn a_drbd_split_brain_is_an_unrecoverable_state() {
     let nobody = Nobody(AtomicBool::new(false));
     let text = nodes(2)
         + "[process.corosync]\n[process.pacemaker]\nafter = [\"corosync\"]\n\
@@ -411,7 +411,7 @@ fn a_split_brain_is_a_dead_end_until_somebody_discards_one_half() {
 }
 
 #[test]
-fn the_script_of_an_isolated_host_leaves_its_vms_with_it() {
+fn the_partition_script_of_an_isolated_host_does_not_list_its_vms() {
     let text = r#"
 schema = 1
 name = "lab"
@@ -447,7 +447,7 @@ impl ProgressObserver for Impatient {
 }
 
 #[test]
-fn what_was_done_before_a_stop_is_kept() {
+fn an_interrupted_exploration_keeps_its_partial_results() {
     let further = |watcher: &Impatient| {
         let scenario = scenario(&galera(4));
         analysis::explore::run_further(&scenario, &NoFiles, &Query::default(), watcher)

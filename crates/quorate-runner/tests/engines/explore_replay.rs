@@ -215,7 +215,7 @@ fn shipped(name: &str) -> String {
 }
 
 #[test]
-fn on_a_small_cluster() {
+fn explore_agrees_with_replay_on_a_small_cluster() {
     let text = "schema = 1\nname = \"lab\"\n[[node]]\nname = \"n\"\ncount = 3\n\
         failure = \"1000h\"\nrepair = \"10h\"\n\
         [[component]]\nname = \"rack\"\nkind = \"power\"\nnodes = [\"n1\", \"n2\"]\n\
@@ -235,7 +235,7 @@ fn on_a_small_cluster() {
 
 /// Everything that `explore` says of clusters with a history comes true in a replay.
 #[test]
-fn what_is_found_beyond_the_fresh_cluster_comes_true() {
+fn findings_beyond_the_initial_state_are_reproduced_by_replay() {
     let nodes = |count: usize| {
         format!(
             "schema = 1\nname = \"lab\"\n[[node]]\nname = \"n\"\ncount = {count}\n\

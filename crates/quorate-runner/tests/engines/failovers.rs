@@ -89,7 +89,7 @@ fn shipped(path: &str, replications: u64) -> Vec<String> {
 }
 
 #[test]
-fn pacemaker_takes_over() {
+fn pacemaker_failover_times_agree_between_replay_and_run() {
     assert_eq!(shipped("pacemaker-drbd/with-fencing", 10), ["web"]);
     assert_eq!(shipped("pacemaker-drbd/without-avoids", 10), ["web"]);
     let campus = shipped("openstack-campus/with-fencing", 10);
@@ -97,7 +97,7 @@ fn pacemaker_takes_over() {
 }
 
 #[test]
-fn galera_forms_a_new_view() {
+fn galera_failover_times_agree_between_replay_and_run() {
     let as_printed = shipped("galera-3/as-printed", 10);
     // Also the writes at db1 hang while another one is given up.
     assert_eq!(as_printed, ["write_anywhere", "write_on_db1"]);
@@ -105,13 +105,13 @@ fn galera_forms_a_new_view() {
 }
 
 #[test]
-fn mold_restarts_machines_and_its_servers_go_to_the_other_database() {
+fn mold_failover_times_agree_between_replay_and_run() {
     let mold = shipped("mold/as-described", 2);
     assert_eq!(mold, ["all_machines", "templates", "ui"]);
 }
 
 #[test]
-fn every_layer_of_the_full_copy_takes_over() {
+fn full_copy_failover_times_agree_between_replay_and_run() {
     assert!(shipped("full-copy/4-node", 2).len() > 4);
     assert!(shipped("full-copy/4-node-haproxy", 2).len() > 4);
     assert!(shipped("full-copy/3-node-with-replicas", 2).len() > 4);
@@ -163,7 +163,7 @@ const OWN: [(&str, &str); 6] = [
 ];
 
 #[test]
-fn the_others_take_over() {
+fn failover_times_of_other_protocols_agree_between_replay_and_run() {
     for (service, protocol) in OWN {
         let text = format!("{SMALL}{service}\n{protocol}\n");
         let around = read::ReadContext {

@@ -91,7 +91,7 @@ fn between(value: f64, low: f64, high: f64, what: &str) {
 }
 
 #[test]
-fn shares_of_the_four_node_design() {
+fn four_node_unavailability_per_service_matches_analytic_estimates() {
     let four = downtimes("4-node", &[], &SERVICES, 400);
     // Masters without replicas are a series system: any one of four stops it.
     agrees(&four, "sessions", 1.0 - (1.0 - P).powi(4), 0.03);
@@ -119,7 +119,7 @@ fn shares_of_the_four_node_design() {
 }
 
 #[test]
-fn the_operator_decides_how_long_the_database_is_down() {
+fn a_slower_operator_multiplies_database_downtime() {
     let slow = [("operator.dba.notices", "24h")];
     let with_nobody = downtimes("3-node", &slow, &["database_write"], 100);
     let ratio = unavailability(&with_nobody, "database_write")
@@ -128,7 +128,7 @@ fn the_operator_decides_how_long_the_database_is_down() {
 }
 
 #[test]
-fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
+fn the_comparison_explains_why_a_fourth_server_is_worse() {
     let designs = vec![THREE_NODES.clone(), FOUR_NODES.clone()];
     let comparison = Comparison::new(designs);
     let [sentence] = &more_is_worse(&comparison, Wording::NEUTRAL)[..] else {
@@ -152,7 +152,7 @@ fn a_fourth_server_makes_it_worse_and_the_sentence_says_why() {
 
 /// Most of the time in which sessions are gone a single server is down.
 #[test]
-fn one_server_is_enough_to_lose_the_sessions() {
+fn most_session_downtime_has_only_one_server_down() {
     let alone = service(&FOUR_NODES, "sessions").nodes_down.iter();
     let alone: f64 = alone.filter(|l| l.nodes == 1).map(|l| l.share).sum();
     assert!(alone > 0.9, "{alone}");

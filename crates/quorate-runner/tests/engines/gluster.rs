@@ -73,7 +73,7 @@ const QUORUM_LOST: f64 = 2.98e-4;
 /// of the first of three clients (1.25 T): 1.4e-5 with the document's 10 s, 5.8e-5
 /// with the default of 42 s.
 #[test]
-fn four_servers_of_99_per_cent_give_three_in_ten_thousand() {
+fn unavailability_is_quorum_loss_plus_ping_timeout_stalls() {
     let (a, b) = (0.99f64, 0.01f64);
     let exact = 3.0 * a * a * b * b + 4.0 * a * b.powi(3) + b.powi(4);
     assert!((exact - QUORUM_LOST).abs() < 1e-12);

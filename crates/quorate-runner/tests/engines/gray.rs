@@ -63,7 +63,7 @@ fn a_link_flaps_until_its_end() {
 }
 
 #[test]
-fn a_disk_has_one_state() {
+fn a_new_disk_state_replaces_the_previous_one() {
     let faults = [
         "at = '10s', do = 'disk', nodes = 'n', state = 'full'",
         "at = '20s', do = 'disk', nodes = 'n1', state = 'slow', latency = '1s'",
@@ -119,7 +119,7 @@ fn a_staged_push_follows_its_list_and_stops_when_it_is_fixed() {
 }
 
 #[test]
-fn mistakes_in_a_script_are_named() {
+fn invalid_gray_faults_in_a_script_get_specific_errors() {
     for (fault, message) in [
         (
             "do = 'degrade', nodes = 'n1'",

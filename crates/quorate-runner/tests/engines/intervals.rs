@@ -263,7 +263,7 @@ impl Score {
 }
 
 #[test]
-fn a_few_seeds_hold_the_truth() {
+fn confidence_intervals_cover_the_true_values_over_a_few_seeds() {
     let (mut held, mut all) = (0, 0);
     for case in cases()
         .iter()

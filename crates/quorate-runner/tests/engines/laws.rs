@@ -130,7 +130,7 @@ proptest! {
     }
 
     #[test]
-    fn twice_the_times_are_twice_the_downtime(servers in servers(), count in 1usize..5) {
+    fn doubling_all_durations_doubles_the_downtime(servers in servers(), count in 1usize..5) {
         let play = |stretch: f64| {
             let nodes = servers.table(&format!("name = \"server\"\ncount = {count}"), stretch);
             let body = nodes + "[service.s]\nup = \"majority(node.up)\"\n";
@@ -148,7 +148,7 @@ proptest! {
     }
 
     #[test]
-    fn the_more_are_needed_the_less_is_available(servers in servers(), count in 2usize..7) {
+    fn downtime_never_decreases_as_more_nodes_are_required(servers in servers(), count in 2usize..7) {
         let mut body = servers.group(count);
         for k in 1..=count {
             body += &format!("[service.k{k}]\nup = \"count(node.up) >= {k}\"\n");
@@ -176,7 +176,7 @@ proptest! {
     }
 
     #[test]
-    fn a_crew_for_each_node_is_no_crew_at_all(servers in servers(), count in 1usize..5) {
+    fn one_repairer_per_node_equals_unlimited_repair_capacity(servers in servers(), count in 1usize..5) {
         let tally = "[tally.up]\nof = \"count(node.up)\"\n";
         let crew = format!("[[crew]]\nname = \"crew\"\nsize = {count}\n");
         let joins = format!("name = \"server\"\ncount = {count}\ncrew = \"crew\"");

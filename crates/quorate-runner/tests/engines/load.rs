@@ -79,7 +79,7 @@ count = 4
 ";
 
 #[test]
-fn four_servers_with_a_queue_as_published() {
+fn a_four_core_queue_matches_published_erlang_c_values() {
     // Reference case H01: Erlang C with 4 servers and 2.8 erlangs.
     let text = "
         [load]
@@ -139,7 +139,7 @@ fn sharing_the_processor_delays_in_proportion_to_size() {
 }
 
 #[test]
-fn balanced_work_gives_the_document_its_table_but_for_the_last_figure() {
+fn balanced_utilisation_after_node_losses_matches_the_closed_form() {
     let survey = survey(&format!(
         "{FOUR}
         [load]
@@ -167,7 +167,7 @@ fn balanced_work_gives_the_document_its_table_but_for_the_last_figure() {
 }
 
 #[test]
-fn the_holder_of_an_address_bears_all() {
+fn the_virtual_ip_holder_takes_all_the_load() {
     let survey = survey(
         "
         [[node]]
@@ -244,7 +244,7 @@ fn all_demands_can_be_scaled() {
 }
 
 #[test]
-fn a_service_that_nobody_takes_has_no_capacity() {
+fn capacity_analysis_considers_only_nodes_that_can_serve() {
     let survey = survey(&format!(
         "{FOUR}
         [service.pages]
@@ -256,7 +256,7 @@ fn a_service_that_nobody_takes_has_no_capacity() {
 }
 
 #[test]
-fn the_hours_of_the_day_are_the_clock_s() {
+fn a_daily_peak_builds_a_backlog_that_drains_afterwards() {
     // Overloaded for 8 hours of each day: 2.4 times the mean of 0.5, then 0.3 times. The
     // backlog of 8 h x 0.2 of capacity drains within the next hours at 0.85 of capacity.
     let outcome = run("
@@ -358,7 +358,7 @@ fn an_outage_fails_requests_or_lets_them_wait() {
 }
 
 #[test]
-fn levels_of_load_are_signals() {
+fn load_thresholds_can_be_used_as_signals() {
     // Two of four servers down: the others have 60% each, three have 40%.
     let survey = survey(&format!(
         "{FOUR}
@@ -387,7 +387,7 @@ fn levels_of_load_are_signals() {
 }
 
 #[test]
-fn levels_follow_the_hours_of_the_day() {
+fn load_thresholds_follow_the_daily_profile() {
     let outcome = run("
         [run]
         horizon = \"30d\"
@@ -410,7 +410,7 @@ fn levels_follow_the_hours_of_the_day() {
 }
 
 #[test]
-fn the_documents_own_scenarios_give_its_table() {
+fn full_copy_utilisation_matches_its_document_except_the_last_value() {
     for path in [
         "scenarios/full-copy/4-node-haproxy.toml",
         "scenarios/full-copy/4-node.toml",
@@ -443,7 +443,7 @@ fn the_documents_own_scenarios_give_its_table() {
 }
 
 #[test]
-fn a_survey_ends_soon_after_somebody_stops_it() {
+fn capacity_analysis_stops_promptly_when_cancelled() {
     // Millions of losses, of which thousands would be played.
     let many = [("nodes", "24")];
     let (scenario, files) = cases::load("scenarios/full-copy/4-node.toml", &many);

@@ -129,7 +129,7 @@ fn begin(name: &str, at: u32) -> String {
 }
 
 #[test]
-fn a_checked_round_goes_from_server4_to_server1_and_keeps_the_quorum() {
+fn a_checked_rolling_update_takes_one_node_at_a_time_and_keeps_quorum() {
     let lab = Lab::new(&format!("{CLUSTER}{CHECKED}"));
     let script = format!("until = \"20m\"\n{}", begin("update", 60));
     for t in lab.replay(&script, 20) {
@@ -177,7 +177,7 @@ fn the_deployment_to_all_at_once_takes_the_portal_down_each_time() {
 }
 
 #[test]
-fn no_round_begins_by_itself_under_a_script() {
+fn scheduled_maintenance_does_not_start_under_a_script() {
     let lab = Lab::new(&format!("{CLUSTER}{CHECKED}"));
     let t = &lab.replay("until = \"100d\"\n", 1)[0];
     assert_eq!(t.changes("maintenance.update").len(), 1);
@@ -214,7 +214,7 @@ fn without_checks_the_servers_overlap_when_they_are_slow_to_return() {
 }
 
 #[test]
-fn a_round_whose_check_fails_is_abandoned_and_the_next_put_off() {
+fn a_failed_check_aborts_or_postpones_maintenance() {
     let script = |crash: u32| {
         format!(
             "until = \"2h\"\n{}[[fault]]\nat = \"{crash}s\"\ndo = \"power_off\"\nnodes = [\"server1\"]\n",
@@ -252,7 +252,7 @@ fn a_round_whose_check_fails_is_abandoned_and_the_next_put_off() {
 }
 
 #[test]
-fn nobody_waits_in_a_round_without_a_check() {
+fn maintenance_without_a_check_is_never_postponed() {
     let failing = [
         (
             "node.server.failure",
@@ -270,7 +270,7 @@ fn nobody_waits_in_a_round_without_a_check() {
 }
 
 #[test]
-fn a_bad_version_stops_a_checked_round_after_the_first_server_and_a_parallel_one_nowhere() {
+fn a_bad_release_hits_one_server_if_checked_and_all_if_parallel() {
     let bad = "bad = { probability = 1, rollback = \"20min\", processes = [\"portal\"] }\n";
     let script = |name: &str| {
         format!(
@@ -346,7 +346,7 @@ fn a_reboot_keeps_the_age_of_a_node_and_is_over_when_it_has_booted() {
 }
 
 #[test]
-fn work_on_the_wrong_node_is_no_plan() {
+fn maintenance_on_the_wrong_node_causes_unplanned_downtime() {
     let slip = CHECKED.replace("takes", "wrong_node = 1\ntakes");
     let lab = Lab::new(&format!("{CLUSTER}{CHECKED}").replace("takes", "wrong_node = 1\ntakes"));
     // Under a script nobody slips.
@@ -395,7 +395,7 @@ proptest! {
     /// Whatever is planned: what is planned and what is not make up the whole, and
     /// no round is forgotten.
     #[test]
-    fn planned_and_unplanned_are_all(text in plan()) {
+    fn planned_and_unplanned_downtime_add_up_to_the_total(text in plan()) {
         let found = run(&text, &[]);
         for (name, service) in &found.services {
             let apart = service.planned.as_ref().expect("there is maintenance");

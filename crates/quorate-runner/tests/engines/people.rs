@@ -65,7 +65,7 @@ fn one_failure((fails, seen): (u32, u32), repair: &str, hours: &str) -> String {
 }
 
 #[test]
-fn repairs_stand_still_out_of_hours() {
+fn repairs_pause_outside_working_hours() {
     let close = |found: f64, expected: f64| {
         assert!(
             (found - expected).abs() < 1e-6,
@@ -121,7 +121,7 @@ up = "any(proc.nginx)"
 "#;
 
 #[test]
-fn a_monthly_check_finds_what_nobody_notices() {
+fn downtime_with_monthly_inspections_matches_the_closed_form() {
     let found = run(CHECKED, &NoFiles).services[0].1.unavailability;
     // A life of 10,000 h; then to the next of looks T apart, and an hour. A new life
     // begins an hour after a look, so the rest to a look is T - 1 h at first. By the
@@ -142,7 +142,7 @@ fn a_monthly_check_finds_what_nobody_notices() {
 }
 
 #[test]
-fn nobody_looks_under_a_script() {
+fn periodic_inspections_do_not_run_under_a_script() {
     let lab = Lab::new(CHECKED);
     let script = "until = \"100d\"\n[[fault]]\nat = \"1h\"\ndo = \"kill\"\nprocess = \"nginx\"\nnodes = [\"server\"]\n";
     let t = &lab.replay(script, 1)[0];
@@ -172,7 +172,7 @@ fn a_botched_repair_is_repeated() {
 }
 
 #[test]
-fn the_wrong_plug_takes_the_other_server_as_often_as_it_should() {
+fn unplugging_the_wrong_server_turns_each_failure_into_an_outage() {
     // A failure of one of two is followed at once by the other going down for some
     // minutes, whenever it is up; besides that both are down by chance.
     let error = "[human_error.wrong_plug]\nprobability = 1\nhits = \"other\"\nlasts = \"6min\"";
@@ -195,7 +195,7 @@ impl Files for Base {
 }
 
 #[test]
-fn a_scenario_that_extends_another_says_only_what_differs() {
+fn extends_inherits_from_the_base_file_and_fingerprints_it() {
     const BELOW: &str = "schema = 1\nname = \"below\"\n[[node]]\nname = \"server\"\ncount = 2\n\
         failure = \"100h\"\nrepair = \"1h\"\n[service.work]\nup = \"all(node.up)\"\n";
     let own = "extends = \"below.toml\"\nname = \"own\"\n[[node]]\nname = \"server\"\ncount = 3\n";
@@ -252,7 +252,7 @@ const PAIR: &str = "schema = 1\nname = \"pair\"\n[node]\nname = \"web\"\ncount =
     availability = \"99%\"\nrepair = \"10 hours\"\n[service.web]\nup = \"any(node.up)\"\n";
 
 #[test]
-fn an_availability_and_a_repair_are_a_time_between_failures() {
+fn mtbf_is_derived_from_availability_and_repair_time() {
     let hours = |scenario: &Scenario| scenario.nodes[1].failure.mean() / 3600.0;
     assert_eq!(hours(&sound(PAIR, &[])), 990.0);
     // Faster repairs do not make machines fail more often.
@@ -366,7 +366,7 @@ fn recorded_repairs_are_the_same_however_a_spreadsheet_saves_them() {
 }
 
 #[test]
-fn slips_of_other_keyboards_are_named() {
+fn locale_specific_typos_get_a_correction_hint() {
     for (from, to, help) in [
         ("\"99%\"", "“99%”", "availability = \"99%\""),
         ("\"99%\"", "0,99", "availability = 0.99"),

@@ -29,7 +29,7 @@ fn cuts_of(path: &str) -> Cuts {
 }
 
 #[test]
-fn minimal_cuts_of_the_textbook() {
+fn minimal_cut_sets_of_k_of_n_systems_have_the_expected_sizes() {
     let sizes = |path| -> Vec<usize> {
         let found = cuts_of(path);
         assert!(!found.down_at_start && found.complete_to >= 4, "{found:?}");
@@ -77,7 +77,7 @@ fn holds(what: &str, found: Estimate, truth: f64, half_width: f64) {
 }
 
 #[test]
-fn both_methods_find_the_textbook_answers() {
+fn splitting_and_failure_biasing_match_the_exact_solutions() {
     for (name, replications, width) in [
         ("one-of-four", 12, 0.5),
         ("three-of-four", 24, 0.5),
@@ -160,19 +160,19 @@ of = "count(node.up)"
 "#;
 
 #[test]
-fn splitting_agrees_with_simulation_under_any_law() {
+fn splitting_agrees_with_simulation_for_general_distributions() {
     agree("any law", &scenario(ANY_LAW), 400, 4000);
 }
 
 #[test]
-fn splitting_agrees_with_simulation_where_repairs_stand_still() {
+fn splitting_agrees_with_simulation_with_limited_repair_hours() {
     let hours = "repair_hours = \"Mon-Fri 08-18\"\nrepair = { dist";
     let text = ANY_LAW.replace("repair = { dist", hours);
     agree("hours", &scenario(&text), 400, 4000);
 }
 
 #[test]
-fn splitting_agrees_with_simulation_where_repairs_wait() {
+fn splitting_agrees_with_simulation_with_one_repair_crew() {
     let text = ANY_LAW
         .replace("repair = { dist", "crew = \"day\"\nrepair = { dist")
         .replace(
@@ -249,7 +249,7 @@ fn the_result_does_not_depend_on_threads() {
 }
 
 #[test]
-fn intervals_hold_the_truth_as_often_as_they_say() {
+fn confidence_intervals_reach_their_nominal_coverage() {
     let (scenario, files) = scenarios::load("scenarios/textbook/two-of-three.toml", &[]);
     let scenario = untraced(scenario);
     let truth = 2.98e-4;
@@ -271,7 +271,7 @@ fn intervals_hold_the_truth_as_often_as_they_say() {
 }
 
 #[test]
-fn what_cannot_be_biased_is_refused_with_the_reason() {
+fn unsupported_scenarios_are_refused_with_the_reason() {
     let refusal = |path: &str| {
         let (scenario, files) = scenarios::load(path, &[]);
         let effort = effort(&scenario, 1);
@@ -294,7 +294,7 @@ fn what_cannot_be_biased_is_refused_with_the_reason() {
 }
 
 #[test]
-fn nothing_seen_is_an_upper_bound() {
+fn splitting_gives_a_positive_upper_bound_for_unobserved_outages() {
     let never = ANY_LAW
         .replace("\"400h\"", "\"1e9h\"")
         .replace("\"300h\"", "\"1e9h\"");

@@ -39,7 +39,7 @@ fn why(text: &str) -> &str {
 }
 
 #[test]
-fn every_protocol_says_why() {
+fn every_protocol_reports_why_its_service_is_still_down() {
     let mut wrong = Vec::new();
     for case in catalogue::cases() {
         let kind = case.kind;
@@ -56,7 +56,7 @@ fn every_protocol_says_why() {
 }
 
 #[test]
-fn a_rule_of_one_workload_is_not_told_of_another() {
+fn an_outage_reason_of_one_workload_is_not_reported_for_another() {
     let case = Case { kind: "kubernetes" };
     let more = "[protocol.k8s.workload.web]\n[service.web]\nup = 'any(k8s.web)'\n";
     let (text, json) = play(&(case.scenario() + more), &case.script());
@@ -89,7 +89,7 @@ fn kills(times: &[u32]) -> String {
 }
 
 #[test]
-fn a_unit_says_why_systemd_does_not_start_it() {
+fn replay_reports_why_systemd_does_not_restart_a_unit() {
     let with =
         |restart: &str, faults: &[u32]| play(&WEB.replace("RESTART", restart), &kills(faults)).0;
     let text = with("", &[60]);
@@ -105,7 +105,7 @@ fn a_unit_says_why_systemd_does_not_start_it() {
 }
 
 #[test]
-fn a_rule_of_one_instant_is_not_told() {
+fn an_outage_reason_of_zero_duration_is_not_reported() {
     let case = Case { kind: "galera" };
     let (text, json) = play(&case.scenario(), &case.script());
     // db2 dies and leaves one of the two of the last view; then all are back at one instant.
@@ -153,7 +153,7 @@ fn share(waited: &[(String, String, f64)], kind: &str, timer: &str) -> f64 {
 }
 
 #[test]
-fn an_accident_that_ends_an_outage_is_not_what_was_waited_for() {
+fn downtime_is_attributed_to_the_missing_restart_not_a_later_repair() {
     // nginx is down for some 100 days until its machine happens to fail; a repair takes an hour.
     let web = r#"
 schema = 1
@@ -178,7 +178,7 @@ up = "any(proc.nginx)"
 }
 
 #[test]
-fn a_person_who_does_not_come_is_what_is_waited_for() {
+fn galera_downtime_is_attributed_to_the_missing_operator() {
     // Without anybody who bootstraps, a dead Galera runs again when the failure of one more
     // server happens to leave just the members of its last primary component.
     let waited = waited_for(

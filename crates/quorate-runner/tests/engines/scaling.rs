@@ -100,7 +100,7 @@ proptest! {
     /// one crew for n! r^n of it; that all are down is the last step of n, each of which
     /// is rarer by r in the next, so the rest is at most n n! r of that.
     #[test]
-    fn one_of_n_is_down_for_the_nth_power(
+    fn one_of_n_unavailability_is_the_nth_power_of_mttr_over_mttf(
         count in 1u32..6,
         log_ratio in -5.0..-2.0f64,
         mttr_h in 0.5..50.0f64,
@@ -124,7 +124,7 @@ proptest! {
 
     /// Twice the MTTF is the same downtime halved once for each server that has to fail.
     #[test]
-    fn twice_the_mttf_halves_for_each_failure(
+    fn doubling_the_mttf_halves_downtime_per_required_failure(
         count in 2u32..6,
         spare in 0u32..4,
         one_crew in any::<bool>(),
@@ -145,7 +145,7 @@ proptest! {
 
 /// Both see the same outages, one by waiting for them and one by copying what comes near.
 #[test]
-fn splitting_agrees_with_simulation_where_both_can_see() {
+fn splitting_agrees_with_simulation_when_outages_are_frequent() {
     let servers = (
         2u32..5,
         0u32..3,

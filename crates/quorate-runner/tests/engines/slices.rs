@@ -87,20 +87,20 @@ fn check_words<const W: usize>(path: &str, scenario: Scenario, files: DiskFiles)
 }
 
 #[test]
-fn however_it_is_played_a_replication_is_the_same() {
+fn memoisation_and_slicing_do_not_change_any_shipped_scenario() {
     let shipped = scenarios::shipped("scenarios");
     assert!(shipped.len() > 100, "{}", shipped.len());
     shipped.iter().for_each(|path| check(path));
 }
 
 #[test]
-fn what_a_condition_alone_reads_is_part_of_slices_and_memories() {
+fn slicing_and_memoisation_track_signals_read_only_by_conditions() {
     check("tests/data/slices/begins-if.toml");
     check("tests/data/slices/heeds-stop.toml");
 }
 
 #[test]
-fn clients_of_slurm_are_played_where_a_measure_reads_them() {
+fn slurm_clients_are_simulated_only_if_a_measure_reads_them() {
     let events = |set: &[(&str, &str)]| {
         let (scenario, files) = scenarios::load("scenarios/full-copy/4-node.toml", set);
         let built = || build::model(&scenario, &files).expect("it is sound");
@@ -114,7 +114,7 @@ fn clients_of_slurm_are_played_where_a_measure_reads_them() {
 }
 
 #[test]
-fn a_memory_that_knows_most_steps_of_a_large_design_changes_nothing() {
+fn memoisation_does_not_change_long_runs_of_large_designs() {
     for path in [
         "scenarios/full-copy/4-node-rolling.toml",
         "scenarios/openstack-campus/with-fencing.toml",
@@ -143,12 +143,12 @@ fn memory_changes_nothing(path: &str) {
 }
 
 #[test]
-fn an_order_that_was_in_vain_is_obeyed_when_something_has_changed() {
+fn memoisation_preserves_retries_of_a_command_that_had_no_effect() {
     memory_changes_nothing("tests/data/slices/in-vain.toml");
 }
 
 #[test]
-fn a_memory_leaves_the_ledger_as_it_is_whomever_the_clients_reach() {
+fn memoisation_preserves_lost_writes_when_clients_are_partitioned() {
     memory_changes_nothing("tests/data/slices/clients-apart.toml");
 }
 
@@ -164,7 +164,7 @@ fn long_lived() -> (Model<1>, Nanos) {
 }
 
 #[test]
-fn a_known_call_whose_timer_does_not_run_this_time_changes_nothing() {
+fn memoisation_handles_a_cached_call_whose_timer_is_not_scheduled() {
     let (model, long) = long_lived();
     let new = || Simulator::new(&model, 5, Nanos::ZERO, long, u64::MAX);
     let (mut with, mut without) = (new(), new().without_memory());
@@ -176,7 +176,7 @@ fn a_known_call_whose_timer_does_not_run_this_time_changes_nothing() {
 }
 
 #[test]
-fn a_memory_changes_nothing_in_the_copies_of_splitting() {
+fn memoisation_does_not_change_splitting_results() {
     let (model, long) = long_lived();
     let down = |state: &_| model.services()[2].read(state).is_down();
     let found = cuts(

@@ -106,7 +106,7 @@ fn c09_frequency_and_duration() {
 }
 
 #[test]
-fn d05_moves_of_an_address_with_the_clocks_of_keepalived() {
+fn d05_vip_failover_rate_matches_the_published_value() {
     let outcome = textbook("vip-moves");
     let address = service(&outcome, "address");
     let moves = address.outages_per_year;
@@ -138,7 +138,7 @@ fn i01_the_first_day() {
 }
 
 #[test]
-fn stages_stand_for_other_distributions_where_their_shape_does_not_matter() {
+fn phase_type_approximation_is_accurate_for_independent_nodes() {
     // W2g: independent machines are down 1% of the time, whatever the distributions.
     let outcome = solved("scenarios/benchmarks/w2g.toml", &[]);
     let (_, all_down) = &outcome.services[0];
@@ -176,7 +176,7 @@ fn w2_has_five_states() {
 }
 
 #[test]
-fn ten_equal_servers_are_eleven_states_and_the_same_figures() {
+fn ten_identical_servers_lump_to_eleven_states_with_exact_results() {
     for needed in [1, 6, 8, 10] {
         let up = format!("count(node.up) >= {needed}");
         let set = [("nodes", "10"), ("service.quorum.up", up.as_str())];
@@ -191,7 +191,7 @@ fn ten_equal_servers_are_eleven_states_and_the_same_figures() {
 }
 
 #[test]
-fn w5_is_small_once_its_servers_have_no_names() {
+fn w5_unavailability_matches_the_closed_form() {
     let outcome = solved("scenarios/benchmarks/w5.toml", &[]);
     let found = &outcome.services[0].1;
     is(found.unavailability, 1.1603905e-6, 3e-6);
@@ -206,7 +206,7 @@ fn w5_is_small_once_its_servers_have_no_names() {
 /// Everything that can happen to equal servers at once and in turn: whoever names each of them
 /// gets a list in which they are different, and the same figures.
 #[test]
-fn servers_without_names_behave_like_those_with_names() {
+fn lumping_identical_servers_does_not_change_results() {
     let shared = "schema = 1\nname = 'equal'\n[run]\nhorizon = '10y'\n\
         [[node]]\nname = 's'\ncount = 4\nfailure = { dist = 'exponential', mean = '900h' }\n\
         repair = { dist = 'exponential', mean = '30h' }\n\
@@ -248,7 +248,7 @@ fn servers_without_names_behave_like_those_with_names() {
 
 /// Five of twenty equal servers at once: 15,504 sets, and many more orders.
 #[test]
-fn a_shock_takes_sets_and_no_orders() {
+fn a_shock_on_five_of_twenty_servers_is_solved_exactly() {
     let outcome = scenarios::solve_text(
         "schema = 1\nname = 'storm'\n[[node]]\nname = 's'\ncount = 20\nfailure = 'never'\n\
          repair = { dist = 'exponential', mean = '1h' }\n[[shock]]\nname = 'storm'\n\
@@ -305,20 +305,20 @@ fn years_agree(path: &str, set: &[(&str, &str)], how: &str, more: f64) {
 }
 
 #[test]
-fn single_years_of_a_majority_are_as_bad_as_simulated() {
+fn yearly_downtime_quantiles_agree_with_simulation() {
     let set = [("run.horizon", "10y")];
     years_agree("scenarios/textbook/two-of-three.toml", &set, "exact", 0.0);
     years_agree("scenarios/textbook/one-crew.toml", &set, "exact", 0.0);
 }
 
 #[test]
-fn single_years_of_take_overs_are_nearly_as_bad_as_simulated() {
+fn yearly_downtime_quantiles_with_failovers_are_close_to_simulation() {
     let set = [("run.horizon", "10y")];
     years_agree("scenarios/benchmarks/w5.toml", &set, "approximate", 0.01);
 }
 
 #[test]
-fn a_year_without_an_outage_is_the_one_without_a_failure() {
+fn probability_of_a_year_without_downtime_matches_the_closed_form() {
     // A single server that was up when the year began, or not.
     let year = solve_year("scenarios/textbook/single-unit.toml", &[]);
     let up = 0.990_099_009_900_990 * (-8766.0f64 / 1000.0).exp();
@@ -327,7 +327,7 @@ fn a_year_without_an_outage_is_the_one_without_a_failure() {
 }
 
 #[test]
-fn simulated_w5_says_what_it_need_not_have_seen() {
+fn simulated_w5_warns_of_unobserved_long_outages() {
     let seen = scenarios::run("scenarios/benchmarks/w5.toml", 0.95);
     let longest_s = seen.services[0].1.outage_s.expect("take-overs").max;
     assert!(longest_s < 3600.0, "another seed is needed: {longest_s}");
@@ -346,7 +346,7 @@ fn simulated_w5_says_what_it_need_not_have_seen() {
 }
 
 #[test]
-fn a_list_of_states_that_is_too_short_is_refused_in_words() {
+fn exceeding_the_state_limit_gives_an_error_that_suggests_simulate() {
     let (scenario, files) = scenarios::load("scenarios/textbook/vip-moves.toml", &[]);
     let limits = Limits {
         states: 50,
@@ -379,7 +379,7 @@ const ENDS: &str = "
 ";
 
 #[test]
-fn what_ends_soon_was_still_up_for_a_while() {
+fn uptime_before_an_early_permanent_failure_is_counted() {
     let up = 30.0 / 3652.5 * (1.0 - (-3652.5f64 / 30.0).exp());
     let found = solved_text(ENDS);
     is_exact(&found);
@@ -388,7 +388,7 @@ fn what_ends_soon_was_still_up_for_a_while() {
 }
 
 #[test]
-fn where_too_many_states_end_the_way_there_and_the_long_run_are_added() {
+fn a_large_absorbing_chain_combines_transient_and_steady_state() {
     // Eight machines of their own kinds that come and go every few seconds.
     let nodes = (0..8).map(|node| {
         format!(

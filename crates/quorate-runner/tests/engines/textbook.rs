@@ -173,7 +173,7 @@ fn check(
 }
 
 #[test]
-fn solve_has_every_digit() {
+fn solve_matches_every_reference_value() {
     let outcomes = run_all("solve", solve_soon);
     check("solve", &outcomes, |case, found| {
         let off = (found.estimate / case.value - 1.0).abs();
@@ -182,7 +182,7 @@ fn solve_has_every_digit() {
 }
 
 #[test]
-fn simulate_has_every_value_in_its_interval() {
+fn simulated_intervals_contain_every_reference_value() {
     let outcomes = run_all("simulate", |path, set| {
         run_untraced(path, set, |effort| effort.confidence = CONFIDENCE)
     });
@@ -336,7 +336,7 @@ fn primary_component(nodes: u32, bootstrap: f64) -> f64 {
 }
 
 #[test]
-fn w3_by_hand() {
+fn w3_matches_an_independently_solved_markov_chain() {
     for (nodes, with, without) in [(3, 5.514472e-5, 5.910499e-4), (4, 1.091864e-6, 1.185901e-5)] {
         for (bootstrap, printed) in [(1.0, with), (0.0, without)] {
             let found = primary_component(nodes, bootstrap);

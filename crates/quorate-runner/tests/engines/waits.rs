@@ -41,7 +41,7 @@ fn silent(scenario: &Scenario, files: &dyn Files, words: &WaitWords) -> BTreeSet
 }
 
 #[test]
-fn every_timer_has_words() {
+fn every_timer_has_a_wait_description() {
     let words = WaitWords::built_in().expect("words");
     let (mut models, mut without) = (0, BTreeSet::new());
     for path in scenarios::shipped("scenarios") {

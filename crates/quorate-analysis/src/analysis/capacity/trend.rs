@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_peak_counts_at_its_date_and_with_the_growth_until_then() {
+    fn a_peak_applies_at_its_date_scaled_by_growth_until_then() {
         let trend = Trend::new(2.0, &[surge(3.0, 100.0, DAYS_PER_YEAR)]);
         assert_eq!(trend.exceeds(0.9), 0.0);
         assert_eq!(trend.exceeds(2.0), 100.0);

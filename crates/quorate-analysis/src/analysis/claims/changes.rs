@@ -371,7 +371,7 @@ mod tests {
     }
 
     #[test]
-    fn a_second_cause_comes_while_the_first_lasts() {
+    fn a_second_fault_is_injected_on_another_node_during_the_first() {
         let another = |moment| Change::Another("b".to_owned(), moment);
         let text = changed(&another(Moment::Later), ORDERLY).expect("changed");
         assert!(text.contains("at = \"900s\"\ndo = \"power_off\"\nnodes = [\"b\"]"));

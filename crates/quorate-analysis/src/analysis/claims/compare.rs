@@ -387,7 +387,7 @@ mod tests {
     }
 
     #[test]
-    fn an_interval_that_holds_the_bound_decides_nothing() {
+    fn an_interval_containing_the_bound_gives_unknown() {
         let bound = about(2.0, 2.0);
         assert_eq!(
             decide(&about(2.5, 3.0), Relation::AtLeast, &bound),

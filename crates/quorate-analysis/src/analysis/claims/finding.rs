@@ -332,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn cases_that_differ_depend() {
+    fn cases_with_different_outcomes_give_depends() {
         let of = |cases: &[Truth]| Truth::of_cases(cases.iter().copied());
         assert_eq!(of(&[Truth::Yes, Truth::Yes]), Truth::Yes);
         assert_eq!(of(&[Truth::Yes, Truth::No]), Truth::Depends);

@@ -322,7 +322,7 @@ mod tests {
     }
 
     #[test]
-    fn every_choice_comes_once() {
+    fn node_combinations_are_enumerated_without_repeats() {
         let of_four = choices(&names(&["a", "b", "c", "d"]), 2).expect("few");
         assert_eq!(of_four.len(), 6);
         assert_eq!(of_four[5], names(&["c", "d"]));
@@ -330,7 +330,7 @@ mod tests {
     }
 
     #[test]
-    fn scripts_are_read() {
+    fn generated_node_loss_scripts_parse() {
         for how in [
             LossOrder::AtOnce,
             LossOrder::InSequence,

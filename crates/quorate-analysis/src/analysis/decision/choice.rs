@@ -361,7 +361,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_undecided_target_is_no_doubt_if_the_design_is_overloaded() {
+    fn an_overloaded_design_with_undecided_targets_cannot_change_the_choice() {
         let in_doubt = |utilisation| {
             let design = |name: &str, cost, targets, utilisation| DesignFigures {
                 name: name.to_owned(),

@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn lost_writes_lose_unless_they_buy_materially_less_downtime_or_are_allowed() {
+    fn lost_writes_are_accepted_only_if_allowed_or_for_materially_less_downtime() {
         let choice = |safe_minutes, may_lose| {
             let both = offers(&[100.0, safe_minutes]);
             Rule::Cheapest.choose(&[
@@ -216,7 +216,7 @@ mod tests {
     }
 
     #[test]
-    fn larger_losses_that_the_sample_cannot_confirm_make_a_close_call() {
+    fn larger_write_losses_with_overlapping_intervals_are_a_close_call() {
         let both = offers(&[100.0, 100.0]);
         let mut both = [losing(both[0], 1.0, 50.0), losing(both[1], 1.0, 0.01)];
         both[0].lost.as_mut().unwrap().lost_seconds.low = 0.5;
@@ -228,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wide_interval_does_not_save_the_design_that_loses_most() {
+    fn a_wide_interval_does_not_favour_the_design_with_most_lost_writes() {
         let all = offers(&[100.0; 3]);
         let mut all = [
             losing(all[0], 1.0, 500.0),
@@ -300,7 +300,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_material_difference_buys_a_node() {
+    fn a_larger_design_is_chosen_only_for_materially_less_downtime() {
         let choice = |minutes: &[f64]| Rule::NotMateriallyWorse.choose(&offers(minutes));
         assert_eq!(choice(&[126.0, 100.0, 110.0]), Some(1));
         assert_eq!(choice(&[124.0, 100.0, 110.0]), Some(0));
@@ -310,7 +310,7 @@ mod tests {
     }
 
     #[test]
-    fn the_total_cost_changes_sides_at_the_break_even_price() {
+    fn the_total_cost_choice_switches_at_the_break_even_price() {
         let choice =
             |per_minute: f64| Rule::TotalCost(per_minute / MINUTE).choose(&offers(&[150.0, 50.0]));
         assert_eq!([9.9, 10.1].map(choice), [Some(0), Some(1)]);

@@ -145,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wide_interval_does_not_save_the_point_that_loses_most() {
+    fn the_point_with_most_lost_writes_is_ruled_out_despite_a_wide_interval() {
         let exact = |value| Estimate::exact(value, 0.95);
         let uncertain = Estimate {
             low: 10.0,

@@ -270,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_label_moves_the_wrapped_lines_of_an_outline() {
+    fn only_a_label_changes_the_hanging_indent() {
         let text = format!("two  spaces {}", "word ".repeat(30));
         let mut document = Document::new(Wording::NEUTRAL);
         document.indented(1, text.as_str());

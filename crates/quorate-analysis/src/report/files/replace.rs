@@ -130,7 +130,7 @@ mod tests {
     }
 
     #[test]
-    fn only_leftovers_are_taken_away() {
+    fn tidy_removes_only_unlocked_temporary_files() {
         let folder = folder("tidy");
         let make = |name: &str| File::create(folder.join(name)).expect("a file");
         for left in [".run.json.123.part", ".a.svg.123-7.part"] {

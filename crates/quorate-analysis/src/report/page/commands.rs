@@ -164,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_as_it_was_given_and_safe_in_a_shell() {
+    fn the_command_line_is_reconstructed_with_shell_quoting() {
         let settings = json!({
             "files": ["my designs/a.toml"], "set": ["nodes=3", "x={ mean = \"2h\" }"],
             "horizon": "5y", "all": true, "rel-err": "-1",

@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_in_the_data_ends_the_script() {
+    fn embedded_json_cannot_close_the_script_element() {
         let text = inside_script(&json!({ "text": "</script><script>alert(1)</script><!--" }));
         assert!(!text.contains('<'));
         let back: Value = serde_json::from_str(&text).expect("JSON");

@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn names_say_what_differs_and_nothing_else() {
+    fn names_include_only_the_settings_that_differ() {
         let nodes = |n: u8| of(json!({ "set": [format!("nodes={n}"), "x=1"] }));
         assert_eq!(
             named(&[nodes(3), nodes(5)]),

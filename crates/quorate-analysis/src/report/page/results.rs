@@ -466,7 +466,7 @@ mod tests {
     }
 
     #[test]
-    fn runs_of_one_scenario_are_both_there_and_the_same_run_is_there_once() {
+    fn distinct_runs_are_kept_and_identical_runs_are_deduplicated() {
         let mut report = Results::default();
         for (folder, nodes) in [("a", 3), ("b", 5), ("c", 5)] {
             let text = run("pair", nodes, "vip");

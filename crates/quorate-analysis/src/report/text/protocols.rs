@@ -309,7 +309,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_comment_above_a_parameter_says_what_it_is() {
+    fn the_comment_above_a_parameter_is_its_description() {
         let text = "# The model.\n\n# How long,\n# and why.\na = { value = 1 }\nb = { value = 2 }\n# Third.\n[c]\nvalue = 3\n";
         let at = |value: &str| comment_before(text, text.find(value).expect("there"));
         assert_eq!(at("1 }"), "How long, and why.");
@@ -318,7 +318,7 @@ mod tests {
     }
 
     #[test]
-    fn every_protocol_says_what_its_signals_and_actions_are() {
+    fn every_protocol_documents_its_signals_and_actions() {
         let all = all().expect("sound models");
         assert_eq!(all.len(), CATALOGUE.len());
         for model in all {

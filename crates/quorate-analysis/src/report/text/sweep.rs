@@ -98,7 +98,7 @@ mod tests {
     }
 
     #[test]
-    fn values_that_differ_look_different() {
+    fn shortened_values_stay_distinguishable() {
         let means = [
             "{dist=\"exponential\", mean=\"500h\"}",
             "{dist=\"exponential\", mean=\"1000h\"}",

@@ -363,7 +363,7 @@ mod tests {
     }
 
     #[test]
-    fn a_run_of_misses_follows_a_heartbeat_that_arrived() {
+    fn datagram_timeout_rate_matches_the_consecutive_loss_formula() {
         for loss in [0.01, 0.3, 0.9, 0.999] {
             let expected = (1.0 - loss) * loss * loss * loss / 2.0;
             let actual = frequency(Transport::Datagram, 2.0, 7.0, loss);

@@ -569,7 +569,7 @@ mod tests {
     }
 
     #[test]
-    fn people_get_quicker_under_any_distribution() {
+    fn faster_operator_proposal_rescales_any_distribution() {
         for written in [
             "\"2h\"",
             "{ dist = \"deterministic\", value = \"2h\" }",
@@ -612,7 +612,7 @@ mod tests {
     }
 
     #[test]
-    fn a_catalogue_that_makes_no_sense_is_refused() {
+    fn a_catalogue_with_an_invalid_condition_is_rejected() {
         let broken = "[[change]]\nid = \"x\"\ntext = \"x\"\nwhen = \"nodes ===\"\nover = \"\"\n";
         let catalogue = Catalogue::read("own.toml", broken).expect("TOML");
         let design = document::parse("design.toml", DESIGN).expect("TOML");

@@ -146,7 +146,7 @@ mod tests {
     "#;
 
     #[test]
-    fn overrides_make_the_merged_tree() {
+    fn overrides_reproduce_the_merged_document() {
         let base = Variant {
             name: "a 'b'.toml",
             text: TEXT,

@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_catalogue_is_read() {
+    fn the_built_in_catalogue_loads_with_non_empty_entries() {
         let catalogue = Catalogue::built_in().expect("valid");
         assert!(!catalogue.is_empty());
         assert!(catalogue.entries.iter().all(|entry| !entry.set.is_empty()));

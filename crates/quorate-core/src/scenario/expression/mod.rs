@@ -376,7 +376,7 @@ mod tests {
     }
 
     #[test]
-    fn mixed_up_words_get_advice() {
+    fn errors_for_confused_operators_suggest_the_right_one() {
         for (text, advice) in [
             ("any(a) & any(b)", "`and`"),
             ("any(a and b)", "`&`"),

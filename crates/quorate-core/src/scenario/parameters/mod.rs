@@ -397,7 +397,7 @@ mod tests {
     }
 
     #[test]
-    fn names_have_the_defaults_of_their_family() {
+    fn named_members_inherit_the_defaults_of_their_family() {
         let params = parameters(
             "[resource.web]\nstart = \"3s\"\n[resource.db]\nmonitor.interval = \"5s\"\non = false",
         )

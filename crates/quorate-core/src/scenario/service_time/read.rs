@@ -209,7 +209,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mean_leaves_the_percentiles_as_measured() {
+    fn fitting_a_mean_preserves_the_measured_percentiles() {
         let all = [(0.5, 0.012), (0.9, 0.03), (0.99, 0.09)];
         for mean_s in [0.014, 0.02] {
             let times = Percentiles(&all).with_mean(mean_s).expect("possible");

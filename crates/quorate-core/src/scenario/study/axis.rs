@@ -112,7 +112,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_unit_is_the_end_of_its_value(value in "[0-9./ ,kMGiBsh월€]{0,10}") {
+        fn reading_a_value_and_its_unit_never_panics(value in "[0-9./ ,kMGiBsh월€]{0,10}") {
             prop_assert!(value.ends_with(unit_of(&value)));
             prop_assert!(number_in(unit_of(&value), "x").is_none());
         }

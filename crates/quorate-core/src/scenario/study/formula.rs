@@ -101,7 +101,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn only_whole_paths_outside_of_texts_are_variables() {
+    fn only_whole_paths_outside_string_literals_become_variables() {
         let text = "nodes>2 and scenario == 'three-nodes.toml' or a.nodes";
         let written = with_variables(text, &["nodes", "scenario", "a"]);
         assert_eq!(

@@ -332,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn a_grid_has_every_combination_and_the_last_path_is_the_fastest() {
+    fn a_grid_has_every_combination_and_the_last_axis_varies_fastest() {
         let study = study(
             "[vary]\nnodes = { from = 2, to = 4 }\n\
              \"node.a.repair\" = { from = \"1h\", to = \"100h\", steps = 3, scale = \"log\" }\n",
@@ -345,7 +345,7 @@ mod tests {
     }
 
     #[test]
-    fn conditions_name_paths_and_leave_points_out() {
+    fn a_where_condition_filters_grid_points() {
         let study = study(
             "where = \"nodes < 4 or node.a.repair <= 3600\"\n[vary]\nnodes = [2, 4]\n\
              \"node.a.repair\" = [\"1h\", \"2h\"]\n",
@@ -396,7 +396,7 @@ mod tests {
     }
 
     #[test]
-    fn steps_that_lie_close_together_stay_apart() {
+    fn closely_spaced_steps_stay_distinct_after_rounding() {
         let close =
             study("[vary]\na.b = { from = '99.99%', to = '99.999%', steps = 4 }\n").unwrap();
         assert_eq!(

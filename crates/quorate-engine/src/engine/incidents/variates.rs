@@ -110,7 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn sixteen_incidents_take_one_number_from_each_sixteenth() {
+    fn variates_of_sixteen_incidents_are_stratified() {
         for seed in 0..20 {
             let cells = BTreeSet::from_iter(numbers(seed, 7).map(|u| (u * 16.0) as u32));
             assert_eq!(cells, BTreeSet::from_iter(0..16));

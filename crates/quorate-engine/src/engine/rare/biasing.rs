@@ -547,7 +547,7 @@ mod tests {
     }
 
     #[test]
-    fn rare_failures_share_half_of_the_steps() {
+    fn biasing_gives_rare_failures_half_of_the_probability() {
         let actual = biased(&[(true, 1e-6), (true, 1e-3), (false, 1.0)]);
         for (actual, expected) in actual.iter().zip([0.25, 0.25, 0.5]) {
             assert!((actual - expected).abs() < 1e-12, "{actual} {expected}");

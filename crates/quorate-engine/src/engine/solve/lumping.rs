@@ -365,7 +365,7 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_that_differs_a_little_stays_apart() {
+    fn machines_with_slightly_different_rates_are_not_lumped() {
         let mut rates = [(1.0 / 990.0, 0.1); 4];
         assert_eq!(merged(machines(&rates, 1)).len(), 5);
         rates[2].0 *= 1.0 + 1e-9;

@@ -501,7 +501,7 @@ mod tests {
     }
 
     #[test]
-    fn a_repairable_unit_is_down_for_its_share() {
+    fn steady_state_of_a_repairable_unit_matches_the_closed_form() {
         let run = long_run(&chain(
             &[(990.0, &[(1, 1.0)]), (10.0, &[(0, 1.0)])],
             &[(0, 1.0)],

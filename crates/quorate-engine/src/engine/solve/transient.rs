@@ -485,7 +485,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_day_of_a_server() {
+    fn first_day_availability_matches_reference_case_i01() {
         // Reference case I01: times in hours, initially up, 24 h horizon.
         let chain = unit(990.0, 10.0);
         let span = span(&chain, &long_run(&chain), 0.0, 24.0).expect("small");

@@ -385,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn a_unit_follows_the_known_series() {
+    fn yearly_downtime_of_one_unit_matches_barlow_hunter() {
         let (fails, repair_rate, year) = (1.0 / 990.0, 0.1, 8766.0);
         let down = DownTime::of(&unit(fails, repair_rate), 0, &[1.0, 0.0], year).expect("small");
         assert!((down.any - 1.0 + (-fails * year).exp()).abs() < 1e-7);

@@ -120,7 +120,7 @@ fn all_layouts_of_last_give_the_same_reboots_and_crash() {
 }
 
 #[test]
-fn last_needs_a_year_and_one_host_in_a_file() {
+fn last_output_needs_a_year_and_a_single_host_per_file() {
     let (without_year, _) = LAST[0].split_once("wtmp begins").expect("a last line");
     assert!(refusal(without_year, &in_seoul()).contains("last -x -F"));
     let parsed = history(without_year, &year());
@@ -202,7 +202,7 @@ fn all_layouts_of_slurm_give_the_same_outages() {
 }
 
 #[test]
-fn events_are_paired_in_every_wrapping() {
+fn events_are_paired_in_every_json_layout() {
     assert!(refusal(EVENTS, &year()).contains("time_unit"));
     let options = ReadOptions {
         time_unit_s: Some(86_400.0),
@@ -314,7 +314,7 @@ fn a_node_is_down_when_all_its_targets_are_and_gaps_are_unknown() {
 }
 
 #[test]
-fn consecutive_replies_give_what_one_would() {
+fn a_series_split_across_responses_gives_the_same_outages() {
     let (a, b) = ("0011100001111001", "1111111111110111");
     let part =
         |from: usize, to: usize| reply(from, &[("n", "a", &a[from..to]), ("n", "b", &b[from..to])]);

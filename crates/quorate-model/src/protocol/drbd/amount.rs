@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_amount_follows_the_time_within_an_eighth() {
+    fn resync_size_tracks_the_disconnected_time_in_25_percent_steps() {
         let change_steps = ChangeSteps::new(1e11, 1e6, 1e8);
         let (mut at_s, mut step) = (0.0, 0);
         while let Some(length) = change_steps.length(step) {

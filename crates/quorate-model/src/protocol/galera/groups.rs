@@ -146,7 +146,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn groups_are_what_each_member_would_keep_by_itself(
+        fn groups_match_a_naive_per_member_implementation(
             acts in proptest::collection::vec((any::<bool>(), 0..64u8), 0..30),
         ) {
             let mut registry = Registry::<16>::new((0..130).map(|i| format!("n{i}")).collect());

@@ -527,7 +527,7 @@ mod tests {
     }
 
     #[test]
-    fn a_dependent_draws_its_targets_off_a_node_that_it_avoids() {
+    fn colocation_targets_avoid_a_node_that_their_dependent_avoids() {
         // WebServer with VirtualIP with WebFS; WebServer avoids node 2.
         let free = || primitive(&[0, 0]);
         let web = primitive(&[100, -INFINITY]);
@@ -650,7 +650,7 @@ mod tests {
     }
 
     #[test]
-    fn frozen_means_that_nothing_new_starts() {
+    fn no_stopped_resource_is_started_while_frozen() {
         let policy = policy(vec![primitive(&[0, 0]), primitive(&[0, 0])], vec![]);
         let statuses = [
             ResourceStatus {

@@ -45,7 +45,7 @@ fn restarted(t: &Timeline<'_>) -> f64 {
 }
 
 #[test]
-fn a_dead_host_with_a_living_bmc_is_given_up_after_ten_checks() {
+fn a_crashed_host_is_reset_after_ten_checks_and_its_vms_restart_later() {
     let lab = Lab::new(DESIGN);
     for t in lab.replay(&script(&[(RANDOM, CRASH_1)]), 100) {
         let reset = t
@@ -61,7 +61,7 @@ fn a_dead_host_with_a_living_bmc_is_given_up_after_ten_checks() {
 }
 
 #[test]
-fn without_host_ha_pings_and_an_investigation_decide() {
+fn without_host_ha_vms_restart_after_a_crash_but_not_a_network_cut() {
     let lab = Lab::with(DESIGN, &[("cloud.host_ha", "false")]);
     for t in lab.replay(&script(&[(RANDOM, CRASH_1)]), 100) {
         let back = restarted(&t);
@@ -76,7 +76,7 @@ fn without_host_ha_pings_and_an_investigation_decide() {
 }
 
 #[test]
-fn a_bmc_without_power_fences_for_ever_and_then_shoots_a_healthy_host() {
+fn fencing_blocks_on_an_unpowered_bmc_then_kills_the_recovered_host() {
     let lab = Lab::new(DESIGN);
     for t in lab.replay(&script(&[(RANDOM, OFF_1), ("\"6h\"", ON_1)]), 20) {
         assert_eq!(t.members("cloud.fencing", 21000.0), ["host1"]);
@@ -92,7 +92,7 @@ fn a_bmc_without_power_fences_for_ever_and_then_shoots_a_healthy_host() {
 }
 
 #[test]
-fn an_operator_is_needed_and_suffices() {
+fn vms_of_an_unpowered_host_restart_once_an_operator_marks_it_down() {
     let lab = Lab::new(DESIGN);
     let down = "\"operator\"\naction = \"down\"\nnodes = [\"host1\"]";
     for t in lab.replay(&script(&[(RANDOM, OFF_1), ("\"2h\"", down)]), 10) {
@@ -102,7 +102,7 @@ fn an_operator_is_needed_and_suffices() {
 }
 
 #[test]
-fn without_management_machines_go_on_and_nothing_is_restarted() {
+fn without_management_servers_vms_keep_running_but_do_not_restart() {
     let lab = Lab::new(DESIGN);
     let faults = [
         ("\"100s\"", MGMT_OFF),
@@ -117,7 +117,7 @@ fn without_management_machines_go_on_and_nothing_is_restarted() {
 }
 
 #[test]
-fn a_tag_that_no_host_carries_stops_every_restart() {
+fn an_ha_tag_on_too_few_hosts_prevents_vm_recovery() {
     let lab = Lab::with(DESIGN, &[("cloud.ha_tag", "true")]);
     for t in lab.replay(&script(&[(RANDOM, CRASH_1)]), 10) {
         assert_eq!(t.service("ha_vms", 40000.0), "down");
@@ -139,7 +139,7 @@ fn local_storage_has_no_high_availability() {
 }
 
 #[test]
-fn machines_return_with_their_storage() {
+fn vms_resume_after_a_short_storage_outage_and_reboot_after_a_long_one() {
     let text = DESIGN
         .replace(
             "[protocol.cloud]",

@@ -66,7 +66,7 @@ fn stalls(run: &Timeline<'_>, path: &str) -> Vec<f64> {
 }
 
 #[test]
-fn the_majority_keeps_its_quorum_and_stands_still_as_measured() {
+fn the_majority_keeps_quorum_and_stalls_as_measured() {
     for (nodes, path) in PATHS {
         let lab = lab(nodes, "");
         let runs = lab.replay(&script(path), REPLICATIONS);
@@ -104,7 +104,7 @@ fn the_majority_keeps_its_quorum_and_stands_still_as_measured() {
 }
 
 #[test]
-fn the_lower_end_is_left_out_but_not_always_the_lowest_id() {
+fn the_lower_id_of_a_cut_link_is_excluded_but_node_1_not_always() {
     for (nodes, path) in PATHS {
         let lab = lab(nodes, "");
         let runs = lab.replay(&script(path), REPLICATIONS);
@@ -126,7 +126,7 @@ fn the_lower_end_is_left_out_but_not_always_the_lowest_id() {
 }
 
 #[test]
-fn a_path_between_nodes_that_are_not_neighbours_has_no_effect() {
+fn a_cut_link_between_non_adjacent_ring_members_has_no_effect() {
     assert_eq!(in_lab(4, "1-3", "rings"), [0.0; 5]);
     for run in lab(4, "").replay(&script("1-3"), 5) {
         assert!(stalls(&run, "1-3").is_empty());
@@ -138,7 +138,7 @@ fn a_path_between_nodes_that_are_not_neighbours_has_no_effect() {
 }
 
 #[test]
-fn searches_end_although_the_ring_never_settles() {
+fn searches_terminate_although_the_ring_never_stabilises() {
     let cut = "[gray_failure.path]\ndo = 'cut'\nlink = ['n1', 'n3']\nmtbf = '1y'\nmttr = '4h'";
     let model: Model<1> = build::model(lab(3, cut).scenario(), &NoFiles).unwrap();
     let never = |_: &State<1>| false;
@@ -156,7 +156,7 @@ fn searches_end_although_the_ring_never_settles() {
 }
 
 #[test]
-fn pacemaker_fences_the_outsider_and_the_others_settle() {
+fn pacemaker_fences_the_excluded_node_and_the_ring_stabilises() {
     let pacemaker = "[process.pacemaker]\n[protocol.pacemaker]\nkind = 'pacemaker'\nstonith_action = 'off'\nresource.web = {}\nstonith.ipmi = {}";
     let lab = Lab::new(&design(3, pacemaker));
     let mut model = Vec::new();
@@ -190,7 +190,7 @@ fn pacemaker_fences_the_outsider_and_the_others_settle() {
 }
 
 #[test]
-fn proxmox_resets_the_outsider_and_sometimes_all_nodes() {
+fn proxmox_resets_the_excluded_node_and_sometimes_others() {
     let proxmox = "[process.pve_ha_crm]\n[process.pve_ha_lrm]\n[protocol.ha]\nkind = 'proxmox'\nguest = { a.node = 'n1', b.node = 'n2', c.node = 'n3' }";
     // As in the real trials, a node that is reset stays away.
     let lab = Lab::new(&design(3, proxmox).replace("count = 3", "count = 3, boot = '1h'"));

@@ -148,7 +148,7 @@ fn in_steady_state_nothing_happens() {
 }
 
 #[test]
-fn a_dead_member_is_missed_after_the_token_and_the_consensus() {
+fn a_dead_member_is_removed_after_the_token_and_consensus_timeouts() {
     for (nodes, text, low, high) in [(2, TWO, 6.03, 6.62), (4, FOUR, 8.64, 9.48)] {
         for experiment in ["poweroff", "kill9"] {
             let what = match experiment {
@@ -166,12 +166,12 @@ fn a_dead_member_is_missed_after_the_token_and_the_consensus() {
 
 /// 18 trials: 7.36 to 8.03 s.
 #[test]
-fn with_three_nodes_the_coefficient_counts_once() {
+fn three_nodes_add_the_token_coefficient_once() {
     within(&new_rings(3, &off(&[2])), 7.34, 8.05);
 }
 
 #[test]
-fn who_is_stopped_says_good_bye() {
+fn a_graceful_stop_forms_a_new_ring_without_a_timeout() {
     for (nodes, text) in [(2, TWO), (4, FOUR)] {
         let model = new_rings(nodes, &daemon("stop", &[2]));
         let lab = in_lab(text, "graceful", "t_new_membership_first_s");
@@ -181,7 +181,7 @@ fn who_is_stopped_says_good_bye() {
 }
 
 #[test]
-fn all_survivors_change_together() {
+fn both_sides_of_a_partition_form_their_rings_at_the_same_time() {
     let faults = [(r#"["100s", "110s"]"#, split(&[1, 2], &[3, 4, 5]))];
     for timeline in lab(5, "").replay(&script(200, &faults), 50) {
         // Both sides lose the same token; agreement takes up to 10 ms.
@@ -242,7 +242,7 @@ fn a_member_comes_back_when_its_links_are_up() {
 /// Known by its range over two to four nodes: 2.7 to 6 s from the heal to the joint
 /// membership.
 #[test]
-fn a_partition_heals_without_a_time_out() {
+fn a_healed_partition_merges_within_seconds() {
     for (nodes, a, b) in [(2, vec![1], vec![2]), (4, vec![1, 2], vec![3, 4])] {
         let faults = [
             (r#"["100s", "110s"]"#, split(&a, &b)),
@@ -267,7 +267,7 @@ fn a_partition_heals_without_a_time_out() {
 
 /// `memb_state_consensus_timeout_expired`: who had joined is waited for once more.
 #[test]
-fn a_second_loss_while_members_gather_costs_another_consensus() {
+fn a_second_failure_during_gather_adds_another_consensus_timeout() {
     let after = |second: f64| {
         let second = format!("\"{second}s\"");
         let faults = [("\"100s\"", off(&[4])), (second.as_str(), off(&[3]))];
@@ -290,7 +290,7 @@ fn a_second_loss_while_members_gather_costs_another_consensus() {
 }
 
 #[test]
-fn a_short_cut_changes_no_ring() {
+fn a_brief_network_cut_does_not_change_the_membership() {
     let faults = [
         ("\"100s\"", "do = \"cut\"\nnodes = [\"n2\"]".to_owned()),
         ("\"101.2s\"", heal()),
@@ -340,7 +340,7 @@ fn two_node_is_quorate_on_both_sides() {
 }
 
 #[test]
-fn wait_for_all_blocks_a_lone_node_until_a_person_helps() {
+fn wait_for_all_blocks_a_lone_node_until_an_operator_overrides_it() {
     let two_node = lab(2, "quorum.two_node = true");
     for help in ["expected_votes", "cancel_wait_for_all"] {
         play(
@@ -374,7 +374,7 @@ fn wait_for_all_blocks_a_lone_node_until_a_person_helps() {
 }
 
 #[test]
-fn without_wait_for_all_a_lone_node_starts_and_two_sides_do() {
+fn without_wait_for_all_isolated_nodes_are_quorate_at_startup() {
     let lab = lab(2, "quorum.two_node = true\nquorum.wait_for_all = \"off\"");
     play(
         &lab,
@@ -389,7 +389,7 @@ fn without_wait_for_all_a_lone_node_starts_and_two_sides_do() {
 }
 
 #[test]
-fn majorities_without_options() {
+fn default_quorum_needs_a_strict_majority_of_expected_votes() {
     play(&lab(2, ""), &[(off(&[2]), &[])]);
     play(
         &lab(3, ""),
@@ -416,7 +416,7 @@ fn majorities_without_options() {
 }
 
 #[test]
-fn last_man_standing_follows_one_by_one() {
+fn last_man_standing_survives_sequential_failures_down_to_two_nodes() {
     let lab = lab(4, "quorum.last_man_standing = true");
     play(
         &lab,
@@ -433,7 +433,7 @@ fn last_man_standing_follows_one_by_one() {
 /// The window counts from the new ring: losses 3 s apart are one for the token, and
 /// losses 14 s apart are detected within 10 s of each other's ring.
 #[test]
-fn the_window_of_last_man_standing_counts_from_the_ring() {
+fn the_last_man_standing_window_starts_at_the_new_ring() {
     let lab = lab(4, "quorum.last_man_standing = true");
     for (second, quorate) in [("\"103s\"", 0), ("\"108s\"", 0), ("\"114s\"", 2)] {
         let faults = [("\"100s\"", off(&[4])), (second, off(&[3]))];
@@ -445,7 +445,7 @@ fn the_window_of_last_man_standing_counts_from_the_ring() {
 }
 
 #[test]
-fn last_man_standing_with_a_tie_breaker_needs_the_lowest() {
+fn last_man_standing_with_a_tie_breaker_needs_the_lowest_node_id() {
     let lab = lab(
         4,
         "quorum.last_man_standing = true\nquorum.auto_tie_breaker = true",
@@ -469,7 +469,7 @@ fn last_man_standing_with_a_tie_breaker_needs_the_lowest() {
 }
 
 #[test]
-fn the_tie_breaker_takes_the_side_of_the_lowest() {
+fn auto_tie_breaker_favours_the_side_with_the_lowest_node_id() {
     let four = lab(4, "quorum.auto_tie_breaker = true");
     play(&four, &[(split(&[1, 2], &[3, 4]), &[1, 2])]);
     play(&four, &[(split(&[2, 3], &[1, 4]), &[1, 4])]);
@@ -579,7 +579,7 @@ fn ffsplit_gives_its_vote_to_one_half() {
 
 /// Two sides never hold the vote together: no is said before yes.
 #[test]
-fn the_sides_of_a_split_are_never_both_quorate_for_longer_than_an_answer_takes() {
+fn ffsplit_leaves_one_side_quorate_within_100_ms_of_the_new_rings() {
     let lab = with_qnetd(4, FFSPLIT);
     let faults = [("\"60s\"", split_seen(&[1, 2], &[3, 4], &[1, 2, 3, 4]))];
     for timeline in lab.replay(&script(120, &faults), 50) {
@@ -595,7 +595,7 @@ fn the_sides_of_a_split_are_never_both_quorate_for_longer_than_an_answer_takes()
 }
 
 #[test]
-fn lms_lets_a_single_survivor_live() {
+fn lms_keeps_a_single_survivor_quorate() {
     let lab = with_qnetd(4, LMS);
     play(&lab, &[(off(&[3, 4]), &[1, 2]), (off(&[2]), &[1])]);
     play(&lab, &[(off(&[1, 2]), &[3, 4]), (off(&[3]), &[4])]);
@@ -637,7 +637,7 @@ fn a_split_under_lms_may_have_two_quorate_sides_for_two_seconds() {
 /// A new ring waits for its device, and tells nobody meanwhile, until the device notices that qnetd
 /// is silent: 8 to 16 s after the cut.
 #[test]
-fn a_ring_that_hears_nothing_of_qnetd_is_told_late() {
+fn a_node_cut_off_from_qnetd_reports_quorum_loss_late() {
     let lab = with_qnetd(4, FFSPLIT);
     let faults = [("\"60s\"", "do = \"cut\"\nnodes = [\"n4\"]".to_owned())];
     let told: Vec<f64> = lab
@@ -654,7 +654,7 @@ fn a_ring_that_hears_nothing_of_qnetd_is_told_late() {
 }
 
 #[test]
-fn refusals_say_why() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let four = design(4, "qdevice.algorithm = \"lms\"");
     for (path, value, part) in [
         (

@@ -520,7 +520,7 @@ fn differs(number: u64, plays: &[Play], folder: &Path, counted: &AtomicUsize) ->
 }
 
 #[test]
-fn the_quorum_rules_are_those_of_the_original() {
+fn quorum_decisions_match_corosync_vqsim() {
     if Command::new(PROGRAM).arg("-h").output().is_err() {
         tools::missing(PROGRAM, "apt-get install corosync-vqsim");
         return;

@@ -79,7 +79,7 @@ fn writes_freeze_until_a_dead_peer_is_noticed() {
 }
 
 #[test]
-fn protocol_a_freezes_nothing_and_loses_the_last_writes() {
+fn protocol_a_does_not_block_writes_but_loses_the_last_on_failover() {
     let a = Lab::with(DESIGN, &[("r0.protocol", "A")]);
     let t = &a.replay(&script(&[("100s", OFF_2)]), 1)[0];
     assert!(t.first("r0.writable", &[], 100.0).is_none());
@@ -94,7 +94,7 @@ fn protocol_a_freezes_nothing_and_loses_the_last_writes() {
 }
 
 #[test]
-fn what_changed_meanwhile_is_copied_at_the_rate_of_the_link() {
+fn resync_copies_the_missed_writes_at_the_link_rate() {
     // 1000 s at 1 MB/s and 100 MB/s: 10 s, within the eighth that the steps leave.
     let lab = Lab::with(DESIGN, &[NO_ROLE]);
     let t = &lab.replay(&script(&[("100s", OFF_2), ("1100s", ON_2)]), 1)[0];
@@ -112,7 +112,7 @@ fn what_changed_meanwhile_is_copied_at_the_rate_of_the_link() {
 }
 
 #[test]
-fn a_source_that_dies_during_the_copy_leaves_nothing_to_start() {
+fn losing_the_source_during_resync_leaves_no_promotable_node() {
     let lab = Lab::with(DESIGN, &[NO_ROLE]);
     let faults = [("100s", OFF_2), ("10000s", ON_2), ("10040s", OFF_1)];
     let t = &lab.replay(&script(&faults), 1)[0];
@@ -121,7 +121,7 @@ fn a_source_that_dies_during_the_copy_leaves_nothing_to_start() {
 }
 
 #[test]
-fn a_crashed_primary_gets_its_activity_log_back() {
+fn a_crashed_primary_resyncs_its_activity_log() {
     let lab = Lab::with(DESIGN, &[LATE_ROLE, ("r0.activity_log", "1GB")]);
     let faults = [("100s", OFF_1), ("101s", PROMOTE_2), ("150s", ON_1)];
     let t = &lab.replay(&script(&faults), 1)[0];
@@ -132,7 +132,7 @@ fn a_crashed_primary_gets_its_activity_log_back() {
 }
 
 #[test]
-fn a_lone_primary_that_dies_leaves_a_stale_copy_that_starts() {
+fn a_stale_secondary_is_promotable_after_the_lone_primary_dies() {
     let lab = Lab::with(DESIGN, &[LATE_ROLE]);
     let faults = [("100s", OFF_2), ("200s", OFF_1), ("300s", ON_2)];
     let t = &lab.replay(&script(&faults), 1)[0];
@@ -143,7 +143,7 @@ fn a_lone_primary_that_dies_leaves_a_stale_copy_that_starts() {
 }
 
 #[test]
-fn both_sides_of_a_partition_diverge_and_wait_for_a_person() {
+fn split_brain_persists_until_an_operator_or_policy_discards_one_side() {
     let faults = [
         ("100s", CUT),
         ("110s", PROMOTE_2),
@@ -172,7 +172,7 @@ fn both_sides_of_a_partition_diverge_and_wait_for_a_person() {
 }
 
 #[test]
-fn without_a_primary_the_younger_or_the_smaller_side_loses() {
+fn after_sb_0pri_policy_selects_the_side_to_discard() {
     let faults = [
         ("100s", CUT),
         ("110s", PROMOTE_2),
@@ -221,7 +221,7 @@ fn stonith_policy_holds_writes_until_the_peer_is_off() {
 }
 
 #[test]
-fn quorum_of_three_stops_the_lone_side() {
+fn majority_quorum_blocks_writes_on_an_isolated_node() {
     let three = DESIGN.replace("count = 2", "count = 3").replace(
         "[service.disk]",
         "diskless = \"node3\"\nquorum.votes = \"majority\"\n[service.disk]",

@@ -186,7 +186,7 @@ fn the_write_stall_after_a_crash_is_distributed_as_measured() {
 }
 
 #[test]
-fn survivors_without_quorum_turn_non_primary_when_measured() {
+fn survivors_without_quorum_turn_non_primary_after_the_measured_delay() {
     let two = cluster(2, "");
     let runs = play(&two, &[fault(100.0, "power_off", &["n2"])], RUNS);
     let times = delays(&runs, "galera.nonprimary", 100.0, &["n1"]);
@@ -217,7 +217,7 @@ fn survivors_without_quorum_turn_non_primary_when_measured() {
 // 1. Orderly leave, idle cluster, options.
 
 #[test]
-fn an_orderly_leave_costs_whole_rounds_at_most() {
+fn a_graceful_shutdown_stalls_writes_only_briefly() {
     for (n, high) in [(2, 0.11), (3, 1.2), (4, 2.2), (5, 3.2)] {
         let lab = cluster(n, "");
         let runs = play(&lab, &[process_fault(100.0, "stop", &["n1"])], RUNS);
@@ -251,7 +251,7 @@ fn an_idle_cluster_notices_up_to_a_keepalive_period_earlier() {
 }
 
 #[test]
-fn the_stall_follows_the_options() {
+fn shorter_evs_timeouts_shorten_the_write_stall() {
     let text = scenario(3, "", "");
     let lab = Lab::with(
         &text,
@@ -271,7 +271,7 @@ fn the_stall_follows_the_options() {
 // 2 and 3. Quorum: the table of the facts.
 
 #[test]
-fn half_is_no_quorum_and_the_denominator_shrinks() {
+fn quorum_needs_more_than_half_of_the_last_primary_component() {
     let lab = cluster(4, "");
     let both = [
         fault(100.0, "power_off", &["n3", "n4"]),
@@ -461,7 +461,7 @@ fn an_arbitrator_breaks_the_tie() {
 }
 
 #[test]
-fn dangerous_options_do_what_they_say() {
+fn ignore_sb_and_ignore_quorum_allow_writes_without_quorum() {
     let lab = cluster(2, "pc = { ignore_sb = true }");
     let runs = play(&lab, &[fault(100.0, "power_off", &["n2"])], 20);
     always(&runs, "galera.writable", 120.0, &["n1"]);
@@ -477,7 +477,7 @@ fn dangerous_options_do_what_they_say() {
 // 4. Partitions.
 
 #[test]
-fn partitions_and_their_healing() {
+fn only_a_majority_partition_stays_primary_and_healing_restores_all() {
     let lab = cluster(4, "");
     let runs = play(
         &lab,
@@ -562,7 +562,7 @@ fn a_cut_between_two_nodes_is_relayed_by_the_third() {
 // 5. What brings the primary component back.
 
 #[test]
-fn all_crashed_and_all_restarted_forms_again_but_a_majority_does_not() {
+fn recovery_from_a_full_crash_needs_all_nodes_not_a_majority() {
     for (n, all) in [
         (3, vec!["n1", "n2", "n3"]),
         (4, vec!["n1", "n2", "n3", "n4"]),
@@ -589,7 +589,7 @@ fn all_crashed_and_all_restarted_forms_again_but_a_majority_does_not() {
 }
 
 #[test]
-fn crashed_one_by_one_and_restarted_together_stays_down() {
+fn a_cluster_stays_down_after_sequential_crashes_and_a_joint_restart() {
     let lab = cluster(3, "");
     let all = &["n1", "n2", "n3"];
     let mut faults = vec![
@@ -646,7 +646,7 @@ fn a_gracefully_stopped_cluster_needs_a_bootstrap() {
 }
 
 #[test]
-fn bootstrap_takes_a_survivor_first() {
+fn bootstrap_restores_writes_after_quorum_loss_or_a_full_crash() {
     let lab = cluster(4, "");
     let all = &["n1", "n2", "n3", "n4"];
     let mut faults = vec![
@@ -795,7 +795,7 @@ fn a_long_absence_costs_an_sst_that_blocks_the_donor() {
 // Addendum: losses while a view is formed, freezes.
 
 #[test]
-fn a_second_loss_of_four_is_fatal_until_the_view_of_three_is_installed() {
+fn a_second_crash_loses_quorum_until_the_new_view_is_installed() {
     let lab = cluster(4, "");
     for (gap, quorum) in [(3.0, false), (4.9, false), (9.0, true)] {
         let runs = play(
@@ -923,7 +923,7 @@ fn a_frozen_node_hangs_the_writes_or_leaves() {
 // The machinery.
 
 #[test]
-fn without_recovery_nobody_is_recognised() {
+fn without_pc_recovery_a_fully_crashed_cluster_does_not_re_form() {
     let lab = cluster(3, "pc = { recovery = false }");
     let all = &["n1", "n2", "n3"];
     let runs = play(
@@ -945,7 +945,7 @@ fn without_recovery_nobody_is_recognised() {
 }
 
 #[test]
-fn an_operator_without_orders_also_starts_what_gave_up() {
+fn bootstrap_without_named_nodes_also_restarts_exited_members() {
     let lab = cluster(3, "");
     let all = &["n1", "n2", "n3"];
     let faults = [
@@ -959,7 +959,7 @@ fn an_operator_without_orders_also_starts_what_gave_up() {
 }
 
 #[test]
-fn nothing_runs_while_nothing_happens() {
+fn an_idle_cluster_schedules_no_events_and_a_view_change_few() {
     let text = scenario(4, "", "write_rate = \"0B\"");
     let scenario = read(&text).expect("a scenario");
     let model = build::model::<1>(&scenario, &NoFiles).expect("a model");

@@ -172,7 +172,7 @@ fn the_client_that_is_cut_off_hangs_and_then_fails() {
 }
 
 #[test]
-fn a_brick_process_that_dies_costs_nothing() {
+fn a_killed_brick_process_does_not_interrupt_clients() {
     let design = Lab::new(DESIGN);
     let runs = design.replay(&script("140s", &[(AT, KILL), (BACK, START)]), REPLICATIONS);
     let (mut connected, mut whole) = (Vec::new(), Vec::new());
@@ -221,7 +221,7 @@ fn returns(fault: &str, end: &str, until: &str) -> [Vec<f64>; 3] {
 }
 
 #[test]
-fn the_return_of_a_link() {
+fn reconnect_and_heal_times_after_a_link_returns_match_measurements() {
     let [seen, stall, whole] = returns(CUT, HEAL, "1000s");
     agree(
         "seen",
@@ -250,7 +250,7 @@ fn the_return_of_a_link() {
 }
 
 #[test]
-fn the_return_of_a_machine() {
+fn reconnect_and_heal_times_after_a_power_on_match_measurements() {
     let [seen, stall, whole] = returns(POWER_OFF, POWER_ON, "200s");
     let kill = "poweroff_1_of_4_kill";
     agree("seen", &lab(kill, "reconnect_all_clients_s"), &seen);
@@ -273,7 +273,7 @@ fn rows(prefix: &str) -> Vec<[String; 3]> {
 
 /// Two or three of four are lost at once: who works 22 s later?
 #[test]
-fn which_survivors_work_is_as_measured() {
+fn reads_and_writes_after_multiple_node_failures_match_measurements() {
     let mut checked = 0;
     for [experiment, metric, outcome] in rows("loss_") {
         let (survivors, quorum) = experiment.split_once("_quorum_").expect("quorum");
@@ -352,7 +352,7 @@ fn a_healed_partition_is_seen_in_seconds() {
 }
 
 #[test]
-fn a_split_brain_needs_quorum_none_and_stays_until_somebody_decides() {
+fn split_brain_needs_quorum_none_and_lasts_until_an_operator_resolves_it() {
     let decide = "\"operator\"\naction = \"resolve_split_brain\"";
     let faults = [(AT, HALVES), (BACK, HEAL), (r#""800s""#, decide)];
     for t in Lab::with(DESIGN, &[NONE]).replay(&script("900s", &faults), 50) {
@@ -381,7 +381,7 @@ fn a_split_brain_needs_quorum_none_and_stays_until_somebody_decides() {
 /// Two nodes that do not see each other, and everybody else sees both: no side, so
 /// everybody writes, around one brick each, and that is repaired when the path is back.
 #[test]
-fn one_broken_path_leaves_two_copies_behind() {
+fn one_cut_link_leaves_two_bricks_stale_without_split_brain() {
     let link = "link = [\"server2\", \"server4\"]";
     let (cut, heal) = (format!("\"cut\"\n{link}"), format!("\"heal\"\n{link}"));
     let faults = [(r#""60s""#, cut.as_str()), (r#""2000s""#, heal.as_str())];
@@ -395,7 +395,7 @@ fn one_broken_path_leaves_two_copies_behind() {
 }
 
 #[test]
-fn the_operator_may_name_the_winner() {
+fn the_operator_can_choose_the_source_that_resolves_a_split_brain() {
     let decide = "\"operator\"\naction = \"resolve_split_brain\"\nnodes = [\"server3\"]";
     let faults = [(AT, HALVES), (BACK, HEAL), (r#""200s""#, decide)];
     for t in Lab::with(DESIGN, &[NONE]).replay(&script("300s", &faults), 5) {
@@ -405,7 +405,7 @@ fn the_operator_may_name_the_winner() {
 }
 
 #[test]
-fn a_process_that_stands_still_is_as_silent_as_a_dead_machine() {
+fn a_frozen_brick_blocks_writes_until_it_thaws_or_times_out() {
     let freeze = "\"freeze\"\nprocess = \"glusterfsd\"\nnodes = [\"server4\"]";
     let thaw = freeze.replace("freeze", "thaw");
     let lab = Lab::new(DESIGN);
@@ -434,7 +434,7 @@ fn a_process_that_stands_still_is_as_silent_as_a_dead_machine() {
 }
 
 #[test]
-fn pairs_and_fixed_quorums() {
+fn quorum_type_and_count_decide_which_brick_failure_is_tolerated() {
     let two = DESIGN.replace("count = 4", "count = 2");
     let off = |n: u8| format!("\"power_off\"\nnodes = [\"server{n}\"]");
     let works = |lab: &Lab, lost: u8| {
@@ -465,7 +465,7 @@ fn pairs_and_fixed_quorums() {
 }
 
 #[test]
-fn clients_may_be_elsewhere_and_mounts_may_die() {
+fn a_remote_client_survives_a_brick_loss_but_needs_its_mount_process() {
     let design = DESIGN.replace(
         "[process.glusterfsd]",
         "[[node]]\nname = \"web\"\n[process.glusterfsd]\non = \"server\"\n[process.glusterfs]\non = \"web\"",
@@ -521,7 +521,7 @@ fn refusal(path: &str, value: &str) -> Option<String> {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let wrong = [
         ("process", "\"glusterd\"", "needs a process"),
         ("mount", "\"glusterfs\"", "needs a process"),
@@ -606,7 +606,7 @@ mod anything_goes {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 200, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn one_side_writes_and_in_the_end_everybody_does(
+        fn at_most_one_side_writes_and_all_recover_after_random_faults(
             faults in proptest::collection::vec((0u32..90_000, 0usize..16, 0usize..16), 0..16),
             server_quorum in prop_oneof![3 => Just("\"none\""), 1 => Just("\"server\"")],
             quorum in prop_oneof![3 => Just("\"auto\""), 1 => Just("\"none\""), 1 => Just("\"fixed\"")],

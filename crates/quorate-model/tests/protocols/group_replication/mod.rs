@@ -27,7 +27,7 @@ fn gaps(experiment: &str, fault: &str) -> [Vec<f64>; 2] {
 }
 
 #[test]
-fn a_lost_primary_costs_an_expulsion_and_any_other_member_a_stall() {
+fn write_gaps_after_losing_a_member_match_measurements() {
     for (experiment, fault) in [
         ("power_off", "'power_off', nodes = ['db1']"),
         (

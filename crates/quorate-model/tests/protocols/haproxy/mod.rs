@@ -134,7 +134,7 @@ fn in_steady_state_nothing_happens() {
 }
 
 #[test]
-fn a_refused_connection_takes_4_to_6_s_and_2_to_4_s_back() {
+fn a_killed_server_is_marked_down_in_4_to_6_s_and_up_in_2_to_4_s() {
     let (down, up) = down_and_up(&Lab::new(DESIGN), &fault_and_end(KILL, START));
     agree("a_kill_to_DOWN", &down);
     agree("a_kill_recover_to_UP", &up);
@@ -143,7 +143,7 @@ fn a_refused_connection_takes_4_to_6_s_and_2_to_4_s_back() {
 }
 
 #[test]
-fn a_black_hole_takes_10_to_12_s() {
+fn an_unreachable_server_is_marked_down_in_10_to_12_s() {
     let lab = Lab::new(DESIGN);
     for fault in [CUT, "\"power_off\"\nnodes = [\"server1\"]"] {
         let runs = lab.replay(
@@ -185,7 +185,7 @@ fn a_server_that_hangs_is_noticed_as_late_as_a_black_hole() {
 }
 
 #[test]
-fn fast_checks_help_between_the_states_and_downinter_below() {
+fn fastinter_speeds_up_detection_and_downinter_paces_recovery() {
     let set = [
         ("protocol.haproxy.check.fastinter", "\"500ms\""),
         ("protocol.haproxy.check.downinter", "\"10s\""),
@@ -196,7 +196,7 @@ fn fast_checks_help_between_the_states_and_downinter_below() {
 }
 
 #[test]
-fn a_timeout_of_its_own_shortens_the_answer_not_the_connection() {
+fn check_timeout_shortens_the_response_wait_but_not_the_connect_wait() {
     let lab = Lab::with(DESIGN, &[("protocol.haproxy.check.timeout", "\"1s\"")]);
     let (hang, _) = down_and_up(&lab, &fault_and_end(FREEZE, THAW));
     follows(&hang, uniform(7.0, 9.0));
@@ -205,7 +205,7 @@ fn a_timeout_of_its_own_shortens_the_answer_not_the_connection() {
 }
 
 #[test]
-fn a_new_balancer_trusts_everybody_until_the_first_check() {
+fn a_restarted_balancer_assumes_all_servers_up_until_the_first_check() {
     let lab = Lab::new(DESIGN);
     let events = [
         (
@@ -264,7 +264,7 @@ fn mean_failures(lab: &Lab, fault: &str) -> f64 {
 /// [M a, b, f]: failures = rate / n x time to DOWN: about 62 for a kill, 137 for
 /// a black hole, 130..150 for a server that hangs, at 50/s and 4 servers.
 #[test]
-fn failed_requests_are_the_rate_times_the_time_of_misplaced_trust() {
+fn failed_requests_equal_request_rate_times_detection_time() {
     let default = Lab::new(DESIGN);
     assert!((mean_failures(&default, KILL) - 62.5).abs() < 1.5);
     assert!((mean_failures(&default, CUT) - 137.5).abs() < 1.5);
@@ -298,7 +298,7 @@ fn redispatch_turns_the_failures_of_a_black_hole_into_delays() {
 /// A balancer on every server: each has its own belief, and a cut one loses all
 /// but itself.
 #[test]
-fn each_balancer_has_its_own_belief() {
+fn each_balancer_tracks_server_health_independently() {
     let design = DESIGN.replace("on = \"lb\"", "on = \"server\"");
     let lab = Lab::new(&design);
     let isolate =
@@ -319,7 +319,7 @@ fn refusal(path: &str, value: &str) -> Option<String> {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let wrong = [
         ("servers", "\"\"", "must name nodes"),
         ("servers", "\"proc.nginx\"", "must name nodes"),
@@ -371,7 +371,7 @@ mod anything_goes {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn when_all_is_well_again_everybody_is_trusted(
+        fn all_servers_return_to_the_pool_after_random_faults_end(
             faults in proptest::collection::vec((0usize..14, 0usize..5, 0u32..40_000), 0..16),
             timeout in prop_oneof![Just("\"\""), Just("\"5s\""), Just("\"300ms\"")],
         ) {
@@ -401,7 +401,7 @@ mod anything_goes {
 
 /// The shipped scenarios say that a frozen nginx accepts and does not answer.
 #[test]
-fn a_frozen_nginx_of_the_full_copies_hangs_the_check() {
+fn a_frozen_nginx_times_out_the_health_check_in_the_full_copy_designs() {
     for design in [
         include_str!("../../../../../scenarios/full-copy/4-node-haproxy.toml"),
         include_str!("../../../../../scenarios/full-copy/4-node-haproxy-pair.toml"),

@@ -114,7 +114,7 @@ fn fills(values: &[f64], low: f64, high: f64) {
 const NOW: &str = r#"["60s", "62s"]"#;
 
 #[test]
-fn in_steady_state_the_best_node_holds_and_nothing_happens() {
+fn in_steady_state_the_virtual_ip_stays_on_the_highest_priority_node() {
     let lab = Lab::new(DESIGN);
     for timeline in lab.replay("until = \"1000s\"", 3) {
         assert_eq!(timeline.changes("vip"), [(0.0, vec!["server1".to_owned()])]);
@@ -127,7 +127,7 @@ fn in_steady_state_the_best_node_holds_and_nothing_happens() {
 }
 
 #[test]
-fn a_silent_loss_and_the_return_of_the_link() {
+fn failover_and_failback_times_after_a_link_loss_match_measurements() {
     let lab = Lab::new(DESIGN);
     let events = [
         (
@@ -162,7 +162,7 @@ nodes = ["server1"]"#,
 }
 
 #[test]
-fn a_power_off_is_a_silent_loss() {
+fn failover_time_after_a_power_off_matches_measurements() {
     let lab = Lab::new(DESIGN);
     let events = [(
         NOW,
@@ -178,7 +178,7 @@ nodes = ["server1"]"#,
 }
 
 #[test]
-fn the_best_survivor_takes_over_from_several() {
+fn the_highest_priority_survivor_takes_over_after_multiple_failures() {
     let lab = Lab::new(DESIGN);
     for lost in 2..=3 {
         let nodes = format!("\"power_off\"\nnodes = {:?}", &SERVERS[..lost]);
@@ -192,7 +192,7 @@ fn the_best_survivor_takes_over_from_several() {
 }
 
 #[test]
-fn a_backup_that_dies_meanwhile_costs_only_the_difference_of_the_skews() {
+fn losing_a_backup_during_failover_adds_only_the_skew_difference() {
     let lab = Lab::new(DESIGN);
     let events = [
         (
@@ -213,7 +213,7 @@ nodes = ["server2"]"#,
 }
 
 #[test]
-fn a_graceful_leave_costs_the_skew_only() {
+fn failover_after_a_graceful_shutdown_takes_only_the_skew_time() {
     let lab = Lab::new(DESIGN);
     let process = r#""stop"
 process = "keepalived"
@@ -293,7 +293,7 @@ nodes = ["server1"]"#,
 /// [M 6_child]: no holder from 0.05 s on, a backup at 2.7..3.6 s, and server1
 /// again at 3.65..3.87 s, in 16 of 16 trials.
 #[test]
-fn a_killed_child_costs_two_moves() {
+fn a_killed_vrrp_child_causes_a_failover_and_a_failback() {
     let lab = Lab::new(DESIGN);
     let events = [(
         NOW,
@@ -387,7 +387,7 @@ fn when_three_checks_fail_the_fourth_node_takes_over() {
 }
 
 #[test]
-fn a_script_without_weight_means_fault_and_a_quick_successor() {
+fn a_failing_unweighted_script_causes_fault_state_and_a_fast_failover() {
     let lab = Lab::with(DESIGN, &[WEIGHTLESS]);
     let events = [
         (
@@ -418,7 +418,7 @@ nodes = ["server1"]"#,
 }
 
 #[test]
-fn without_weight_nobody_holds_while_every_check_fails() {
+fn no_node_holds_the_virtual_ip_while_all_unweighted_checks_fail() {
     let lab = Lab::with(DESIGN, &[WEIGHTLESS]);
     let kill = format!("\"kill\"\nprocess = \"nginx\"\nnodes = {SERVERS:?}");
     let start = format!("\"start\"\nprocess = \"nginx\"\nnodes = {SERVERS:?}");
@@ -485,7 +485,7 @@ nodes = ["server1"]"#,
 }
 
 #[test]
-fn preempt_delay_comes_before_the_timer() {
+fn preempt_delay_adds_to_the_master_down_timer() {
     let set = [
         ("protocol.keepalived.preempt_delay", "\"30s\""),
         ("protocol.keepalived.state.first", "\"BACKUP\""),
@@ -536,7 +536,7 @@ nodes = ["server1"]"#,
 /// starts at once raise: the spread of the lab is wider (0.07..2.2 s) than four
 /// independent starts allow, so range and median are compared.
 #[test]
-fn after_a_cold_boot_the_first_daemon_holds_and_the_best_one_in_the_end() {
+fn a_cold_boot_never_has_two_masters_and_ends_on_the_highest_priority() {
     let mut lab_times = experiment("9_coldboot_seedconf");
     lab_times.extend(experiment("9_coldboot_all_backup"));
     lab_times.extend(experiment("9_coldboot_all_master"));
@@ -565,7 +565,7 @@ fn after_a_cold_boot_the_first_daemon_holds_and_the_best_one_in_the_end() {
 }
 
 #[test]
-fn a_frozen_daemon_keeps_the_address_until_it_hears_the_other() {
+fn a_frozen_master_keeps_a_duplicate_virtual_ip_until_it_thaws() {
     let lab = Lab::new(DESIGN);
     for (freeze, thaw) in [
         (
@@ -595,7 +595,7 @@ fn a_frozen_daemon_keeps_the_address_until_it_hears_the_other() {
 
 /// systemd.kill(5): SIGTERM is followed by SIGCONT.
 #[test]
-fn a_frozen_daemon_that_is_stopped_takes_its_address_along() {
+fn stopping_a_frozen_daemon_removes_its_virtual_ip() {
     let lab = Lab::new(DESIGN);
     let freeze = "\"freeze\"\nprocess = \"keepalived\"\nnodes = [\"server1\"]";
     let stop = "\"stop\"\nprocess = \"keepalived\"\nnodes = [\"server1\"]";
@@ -607,7 +607,7 @@ fn a_frozen_daemon_that_is_stopped_takes_its_address_along() {
 
 /// All links at once, as when a switch restarts: everybody starts a full timer.
 #[test]
-fn after_the_switch_the_best_one_holds_and_of_equals_the_highest_address() {
+fn after_a_switch_outage_priority_then_ip_address_elects_the_master() {
     for (priority, holder) in [
         ("[100, 99, 98, 97]", "server1"),
         ("[7, 7, 7, 7]", "server4"),
@@ -703,7 +703,7 @@ fn version_3_scales_the_skew_and_short_intervals_help() {
 }
 
 #[test]
-fn two_addresses_live_side_by_side() {
+fn two_virtual_ips_fail_over_independently() {
     let second = "[protocol.second]\nkind = \"keepalived\"\naddress = \"vip2\"\n\
         priority = { server2 = 150, server1 = 90, server3 = 80, server4 = 70 }\n[service.web]";
     let lab = Lab::new(&DESIGN.replace("[service.web]", second));
@@ -718,7 +718,7 @@ fn two_addresses_live_side_by_side() {
 /// The usual pair: balancers behind one address, checked by what they serve. The
 /// script sees signals of a protocol that comes later in the file.
 #[test]
-fn a_balancer_without_servers_gives_the_address_away() {
+fn the_virtual_ip_fails_over_when_haproxy_stops_serving() {
     let balancers = "[process.haproxy]\n[protocol.keepalived]";
     let behind = "[protocol.haproxy]\nkind = \"haproxy\"\ncheck.ok = \"proc.nginx\"\n[service.web]";
     let design = DESIGN
@@ -750,7 +750,7 @@ fn refusal(path: &str, value: &str) -> Option<String> {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let wrong = [
         ("priority", "[100, 99, 98]", "3 priorities for 4 members"),
         ("priority", "[100, 99, 98, 255]", "255"),
@@ -889,7 +889,7 @@ mod anything_goes {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn when_all_is_well_again_the_best_node_holds(
+        fn the_highest_priority_node_is_master_after_random_faults_end(
             faults in proptest::collection::vec((0usize..14, 0usize..4, 0usize..3, 0u32..40_000), 0..16),
             weight in prop_oneof![Just("-20"), Just("0"), Just("5")],
         ) {
@@ -903,7 +903,7 @@ mod anything_goes {
         }
 
         #[test]
-        fn without_preemption_somebody_holds_alone(
+        fn one_master_remains_after_random_faults_with_any_preemption_setting(
             faults in proptest::collection::vec((0usize..14, 0usize..4, 0usize..3, 0u32..40_000), 0..16),
             how in prop_oneof![
                 Just(("nopreempt", "true")),

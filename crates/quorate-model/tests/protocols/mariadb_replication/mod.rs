@@ -40,7 +40,7 @@ fn first_with(t: &Timeline<'_>, signal: &str, from: f64, node: &str) -> f64 {
 }
 
 #[test]
-fn a_source_that_dies_takes_writes_with_it_in_five_of_nine_cases() {
+fn a_source_crash_leaves_the_replica_behind_in_five_of_nine_runs() {
     let lab = Lab::new(DESIGN);
     let n = 900;
     let timelines = lab.replay(&script(&[("[\"60s\", \"70s\"]", OFF_1)]), n);
@@ -54,7 +54,7 @@ fn a_source_that_dies_takes_writes_with_it_in_five_of_nine_cases() {
 }
 
 #[test]
-fn what_is_written_while_the_replica_is_away_is_always_missing() {
+fn writes_made_while_the_replica_is_down_are_lost_on_failover() {
     let lab = Lab::new(DESIGN);
     let faults = [("\"60s\"", OFF_2), ("\"200s\"", OFF_1), ("\"210s\"", ON_2)];
     for t in lab.replay(&script(&faults), 20) {
@@ -66,7 +66,7 @@ fn what_is_written_while_the_replica_is_away_is_always_missing() {
 }
 
 #[test]
-fn a_source_that_returns_brings_everything_back_within_two_minutes() {
+fn the_replica_catches_up_within_two_minutes_of_the_source_returning() {
     let lab = Lab::with(DESIGN, &[("sql.loss", "1")]);
     let faults = [("[\"60s\", \"70s\"]", OFF_1), ("\"600s\"", ON_1)];
     for t in lab.replay(&script(&faults), 100) {
@@ -94,7 +94,7 @@ fn both_servers_are_written_to_until_the_slowest_connection_returns() {
 }
 
 #[test]
-fn a_read_only_failover_writes_nowhere_until_the_first_server_is_back() {
+fn a_read_only_failover_blocks_writes_until_the_first_server_is_back() {
     let lab = Lab::with(DESIGN, &[("sql.clients.fail_over_read_only", "true")]);
     let t = &lab.replay(&script(&[("\"60s\"", KILL_1), ("\"120s\"", RUN_1)]), 1)[0];
     assert!(t.members("sql.writing", 100.0).is_empty());
@@ -103,7 +103,7 @@ fn a_read_only_failover_writes_nowhere_until_the_first_server_is_back() {
 }
 
 #[test]
-fn conflicts_stop_both_sides_or_diverge_in_silence() {
+fn a_write_conflict_stops_replication_or_diverges_silently() {
     let faults = [
         ("\"60s\"", KILL_1),
         ("\"120s\"", RUN_1),
@@ -125,7 +125,7 @@ fn conflicts_stop_both_sides_or_diverge_in_silence() {
 }
 
 #[test]
-fn a_chain_passes_on_what_flows_and_breaks_in_its_middle() {
+fn a_replication_chain_lags_downstream_of_a_failed_middle_node() {
     let three = DESIGN.replace("\"db\", count = 2", "\"db\", count = 3");
     let lab = Lab::new(&three);
     let t = &lab.replay(&script(&[("\"60s\"", OFF_2), ("\"300s\"", ON_2)]), 1)[0];

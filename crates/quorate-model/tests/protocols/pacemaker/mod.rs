@@ -95,7 +95,7 @@ fn in_lab(file: &str, experiment: &str, metric: &str) -> Vec<f64> {
 }
 
 #[test]
-fn a_node_that_dies_is_replaced_after_membership_and_overhead() {
+fn failover_time_after_a_power_off_matches_measurements() {
     let lab = Lab::new(&design(2, false));
     let model = after_fault(&lab, &script(&[(RANDOM, OFF_1)]), 400, "node2");
     within(&model, 6.2, 8.5);
@@ -111,7 +111,7 @@ fn a_node_that_dies_is_replaced_after_membership_and_overhead() {
 }
 
 #[test]
-fn a_returning_node_takes_part_and_takes_nothing_back() {
+fn a_returning_node_rejoins_without_failback() {
     let lab = Lab::new(&design(2, false));
     let faults = script(&[(RANDOM, OFF_1), ("[\"500s\", \"560s\"]", ON_1)]);
     let mut joined = Vec::new();
@@ -205,7 +205,7 @@ fn a_restart_that_fails_moves_the_group_at_once() {
 }
 
 #[test]
-fn a_stop_that_fails_blocks_for_ever_or_gets_the_node_shot() {
+fn a_failed_stop_blocks_the_resource_or_gets_the_node_fenced() {
     let set = [("crm.resource.server.stop_failure", "1")];
     let lab = Lab::with(&design(2, false), &set);
     let t = &lab.replay(&script(&[("\"400s\"", KILL_VIP)]), 1)[0];
@@ -240,7 +240,7 @@ fn a_stop_that_fails_blocks_for_ever_or_gets_the_node_shot() {
 }
 
 #[test]
-fn with_fencing_the_shot_comes_on_top() {
+fn fencing_time_adds_to_the_failover_time() {
     let lab = Lab::new(&design(2, true));
     let model = after_fault(&lab, &script(&[(RANDOM, CRASH_1)]), 200, "node2");
     within(&model, 7.9, 11.4);
@@ -250,7 +250,7 @@ fn with_fencing_the_shot_comes_on_top() {
 }
 
 #[test]
-fn a_device_without_power_leaves_the_node_unclean_until_somebody_confirms() {
+fn an_unpowered_fence_device_blocks_failover_until_an_operator_confirms() {
     let lab = Lab::new(&design(2, true));
     let confirm = "\"operator\"\naction = \"confirm\"\nnodes = [\"node1\"]";
     let faults = script(&[(RANDOM, OFF_1), ("\"3000s\"", confirm)]);
@@ -292,7 +292,7 @@ fn started_twice(t: &Timeline<'_>, from: f64) -> f64 {
 }
 
 #[test]
-fn two_nodes_with_fencing_shoot_each_other() {
+fn two_partitioned_nodes_fence_each_other_unless_one_is_delayed() {
     let lab = Lab::with(&design(2, true), &[("crm.no_quorum_policy", "stop")]);
     let both_off = |t: &Timeline<'_>| t.first("node.up", &[], t.fault(0)).is_some();
     let cut = script(&[(RANDOM, CUT_1)]);
@@ -320,7 +320,7 @@ fn two_nodes_with_fencing_shoot_each_other() {
 }
 
 #[test]
-fn three_nodes_stop_the_minority_and_start_the_majority_in_no_order() {
+fn minority_stop_and_majority_start_can_overlap_without_fencing() {
     let lab = Lab::new(&design(3, false));
     let (mut overlaps, mut gaps) = (0, 0);
     for t in lab.replay(&script(&[(RANDOM, CUT_1)]), 200) {
@@ -430,7 +430,7 @@ fn fencing_without_any_device_starts_nothing() {
 }
 
 #[test]
-fn what_avoids_node_2_has_no_failover() {
+fn a_resource_banned_from_node2_does_not_fail_over() {
     let text = design(2, false)
         .replace("group.web.members = [\"vip\", \"server\"]", "location = [\"server prefers node1=100\", \"server avoids node2\"]\ncolocation = [\"server with vip INFINITY\"]\norder = [\"vip then server\"]");
     let lab = Lab::new(&text);
@@ -443,7 +443,7 @@ fn what_avoids_node_2_has_no_failover() {
 }
 
 #[test]
-fn failures_that_repeat_drive_a_resource_away() {
+fn reaching_the_migration_threshold_moves_a_resource() {
     let set = [("crm.resource.server.migration_threshold", "2")];
     let lab = Lab::with(&design(2, false), &set);
     let faults = script(&[("\"400s\"", KILL_SERVER), ("\"500s\"", KILL_SERVER)]);
@@ -454,7 +454,7 @@ fn failures_that_repeat_drive_a_resource_away() {
 }
 
 #[test]
-fn a_mirror_follows_the_promoted_node_and_the_group_follows_the_mirror() {
+fn the_group_fails_over_with_drbd_and_a_partition_causes_split_brain() {
     let text = r#"
 schema = 1
 name = "mirror"

@@ -42,7 +42,7 @@ fn a_hung_postmaster_fails_only_new_connections() {
 }
 
 #[test]
-fn after_a_hang_of_all_processes_the_old_leader_retakes_the_key() {
+fn after_a_full_hang_the_old_leader_retakes_the_lock_only_before_3_0_3() {
     for (release, retakes) in [("3.0.2", true), ("3.0.3", false)] {
         let lab = lab(&[("pg.release", release)]);
         let runs = lab.replay(&script("", ""), 100);

@@ -73,13 +73,13 @@ fn a_killed_primary_is_started_again_at_the_next_loop() {
 }
 
 #[test]
-fn without_its_patroni_a_primary_goes_on_beside_the_next() {
+fn postgres_keeps_accepting_writes_after_its_patroni_is_killed() {
     let fault = "do = 'kill', process = 'patroni', nodes = ['db2'] }, { at = '106s', do = 'start', process = 'patroni', nodes = ['db2']";
     compare("patroni_killed", &[], fault, &[NEW_PRIMARY, BALANCED, LOST]);
 }
 
 #[test]
-fn a_frozen_primary_is_replaced_and_may_take_the_key_back() {
+fn a_frozen_primary_is_replaced_and_may_retake_the_leader_lock() {
     let both = |verb, at| {
         format!(
             "do = '{verb}', process = 'patroni', nodes = ['db2'] }}, {{ at = '{at}s', do = '{verb}', process = 'postgres', nodes = ['db2']"
@@ -107,7 +107,7 @@ fn a_frozen_primary_is_replaced_and_may_take_the_key_back() {
 }
 
 #[test]
-fn a_loss_of_power_costs_the_rest_of_the_key() {
+fn failover_after_primary_power_loss_matches_measurements() {
     compare(
         "power_off",
         &[],
@@ -117,7 +117,7 @@ fn a_loss_of_power_costs_the_rest_of_the_key() {
 }
 
 #[test]
-fn with_the_leader_of_the_store_it_costs_more_than_a_whole_key() {
+fn failover_after_losing_primary_and_etcd_leader_matches_measurements() {
     compare(
         "power_off_store_leader",
         &[WITH_STORE_LEADER],
@@ -127,7 +127,7 @@ fn with_the_leader_of_the_store_it_costs_more_than_a_whole_key() {
 }
 
 #[test]
-fn a_primary_steps_down_without_the_store() {
+fn the_primary_steps_down_when_etcd_loses_quorum() {
     compare(
         "store_without_quorum",
         &[],
@@ -137,7 +137,7 @@ fn a_primary_steps_down_without_the_store() {
 }
 
 #[test]
-fn in_failsafe_mode_it_does_not() {
+fn failsafe_mode_keeps_the_primary_when_etcd_loses_quorum() {
     within(
         &held_out(CSV, "failsafe_store_without_quorum", GAP.0),
         0.0,
@@ -151,7 +151,7 @@ fn in_failsafe_mode_it_does_not() {
 }
 
 #[test]
-fn an_isolated_primary_loses_what_it_takes_until_it_steps_down() {
+fn an_isolated_primary_loses_the_writes_accepted_before_it_steps_down() {
     compare(
         "partition",
         &[],
@@ -161,7 +161,7 @@ fn an_isolated_primary_loses_what_it_takes_until_it_steps_down() {
 }
 
 #[test]
-fn in_synchronous_mode_it_takes_nothing() {
+fn a_partition_in_synchronous_mode_matches_measurements() {
     compare(
         "synchronous_partition",
         &[SYNCHRONOUS],
@@ -171,7 +171,7 @@ fn in_synchronous_mode_it_takes_nothing() {
 }
 
 #[test]
-fn commits_wait_for_the_key_of_a_dead_synchronous_standby() {
+fn commit_stall_after_losing_the_synchronous_standby_matches_measurements() {
     compare(
         "synchronous_standby_off",
         &[SYNCHRONOUS, WITH_STORE_LEADER],

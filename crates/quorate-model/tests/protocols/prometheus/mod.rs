@@ -61,7 +61,7 @@ fn follows(values: &[f64], cdf: impl Fn(f64) -> f64) {
 }
 
 #[test]
-fn people_know_after_scrape_evaluation_and_group_wait() {
+fn alert_delay_is_scrape_plus_evaluation_plus_group_wait() {
     let lab = Lab::new(DESIGN);
     follows(&known_after(&lab, KILL), two_minutes(30.0));
     let off = "\"power_off\"\nnodes = [\"server1\"]";
@@ -71,7 +71,7 @@ fn people_know_after_scrape_evaluation_and_group_wait() {
 }
 
 #[test]
-fn what_is_over_is_resolved_and_a_blink_is_seldom_seen() {
+fn alerts_resolve_after_recovery_and_brief_outages_rarely_alert() {
     let lab = Lab::new(DESIGN);
     let events = [(r#""400s""#, KILL), (r#""600s""#, START)];
     let mut resolved = Vec::new();
@@ -94,7 +94,7 @@ fn what_is_over_is_resolved_and_a_blink_is_seldom_seen() {
 }
 
 #[test]
-fn a_server_that_is_gone_notices_nothing_and_one_cut_off_tells_nobody() {
+fn a_dead_or_isolated_prometheus_sends_no_alerts() {
     let lab = Lab::new(DESIGN);
     let dead = "\"kill\"\nprocess = \"prometheus\"\nnodes = [\"monitor\"]";
     let back = "\"start\"\nprocess = \"prometheus\"\nnodes = [\"monitor\"]";
@@ -119,7 +119,7 @@ fn a_server_that_is_gone_notices_nothing_and_one_cut_off_tells_nobody() {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     use quorate_core::{scenario::NoFiles, scenario::read};
     use quorate_model::{model::build, protocol::CATALOGUE};
     let wrong = [

@@ -56,6 +56,6 @@ fn expired_certificates_stop_the_api_but_no_pods() {
 }
 
 #[test]
-fn a_dead_connection_costs_a_pod_its_toleration_and_a_start() {
+fn a_dead_connection_causes_downtime_of_toleration_plus_pod_start() {
     assert_prevented("kubernetes-48638", "web", 305.0, 340.0);
 }

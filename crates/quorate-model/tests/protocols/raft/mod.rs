@@ -40,7 +40,7 @@ fn outage(t: &Timeline<'_>, from: f64) -> f64 {
 }
 
 #[test]
-fn a_dead_leader_is_replaced_after_the_shortest_of_two_waits() {
+fn a_dead_leader_is_replaced_after_the_shorter_election_timeout() {
     let lab = Lab::new(DESIGN);
     let timelines = lab.replay(&script(&[("60s", &off(1))]), 2000);
     let outages: Vec<f64> = timelines.iter().map(|t| outage(t, 60.0)).collect();
@@ -75,7 +75,7 @@ fn a_minority_has_no_leader_that_commits() {
 }
 
 #[test]
-fn a_cut_off_leader_believes_until_it_checks_its_quorum() {
+fn an_isolated_leader_steps_down_only_with_check_quorum() {
     let cut = script(&[
         ("60s", "\"cut\"\nnodes = [\"server1\"]"),
         ("120s", "\"heal\""),
@@ -110,7 +110,7 @@ fn without_pre_vote_a_returning_node_unseats_the_leader() {
 }
 
 #[test]
-fn an_old_log_never_wins() {
+fn a_member_with_a_stale_log_is_not_elected() {
     // Server 3 misses what the others commit; then server 1 dies and server 3 is back: only
     // server 2 can lead.
     let on_3 = "\"start\"\nnodes = [\"server3\"]";
@@ -122,7 +122,7 @@ fn an_old_log_never_wins() {
 }
 
 #[test]
-fn a_member_that_has_asked_in_vain_is_anywhere_in_its_timeout() {
+fn election_timers_have_a_random_offset_when_a_partition_heals() {
     let cut = script(&[
         ("60s", "\"cut\"\nnodes = [\"server1\"]"),
         ("60s", "\"cut\"\nnodes = [\"server2\"]"),

@@ -164,7 +164,7 @@ fn in_steady_state_nothing_happens() {
 /// [M T1 one_kill, 24 trials]: whatever ends it, all keys of all nodes are refused
 /// 6.2-8.0 s later; there is no recovery until it is back.
 #[test]
-fn one_node_of_four_without_replicas_stops_every_key() {
+fn losing_one_master_without_replicas_makes_all_keys_unavailable() {
     let lab = lab(T1);
     let ends = [
         fault("60s", "power_off", "n1"),
@@ -198,7 +198,7 @@ fn one_node_of_four_without_replicas_stops_every_key() {
 
 /// [M]: its own keys after 2.0-2.1 s, the others' after 8.8-12.3 s.
 #[test]
-fn a_node_that_returns_after_fail_costs_the_others_two_time_outs() {
+fn other_keys_recover_two_node_timeouts_after_a_failed_node_returns() {
     let lab = lab(T1);
     let faults = [
         fault("60s", "power_off", "n1"),
@@ -226,7 +226,7 @@ fn a_node_that_returns_after_fail_costs_the_others_two_time_outs() {
 
 /// [M T1 reads_when_down]: reads go on where the owner lives; writes do not.
 #[test]
-fn reads_when_down_go_on() {
+fn allow_reads_when_down_restores_reads_before_writes() {
     let lab = lab_with(T1, "", &[READS]);
     let faults = [
         fault("60s", "power_off", "n1"),
@@ -250,7 +250,7 @@ fn reads_when_down_go_on() {
 /// [M quick_restart_100ms, kill9_under_*]: no failover, the others notice nothing;
 /// 2.0 s for its own keys.
 #[test]
-fn systemd_restarts_quicker_than_anybody_notices() {
+fn a_quick_systemd_restart_causes_no_failover() {
     let lab = lab_with(
         T2,
         "restart = \"always\"\nstart = { dist = \"uniform\", low = \"0s\", high = \"0.7s\" }",
@@ -275,7 +275,7 @@ fn systemd_restarts_quicker_than_anybody_notices() {
 /// [M T1 two_at_once, three_at_once]: the minority refuses everything, reads and
 /// writes, with full coverage or without, and a little sooner than one kill.
 #[test]
-fn a_lost_majority_stops_by_itself() {
+fn the_cluster_stops_serving_without_a_majority_of_masters() {
     for set in [&[][..], &[NO_COVERAGE]] {
         let lab = lab_with(T1, "", set);
         let runs = play(
@@ -323,7 +323,7 @@ fn a_lost_majority_stops_by_itself() {
 /// [M T1 two_at_once, step 2 and 3]: with the third node back the cluster still
 /// refuses everything (8 s), now by FAIL; the fourth ends that after 8.6-11.7 s.
 #[test]
-fn from_a_minority_back_to_a_cluster() {
+fn after_losing_two_masters_the_cluster_recovers_only_with_both_back() {
     let lab = lab(T1);
     let faults = [
         fault("60s", "power_off", "n1 n2"),
@@ -374,7 +374,7 @@ fn a_restarted_node_remembers_fail() {
 
 /// [M T2 requirepass_without_masterauth]: state ok, and no failover.
 #[test]
-fn a_replica_that_cannot_log_in_is_none() {
+fn a_replica_without_masterauth_is_never_promoted() {
     let lab = lab_with(T2, "", &[("redis.masterauth", "false")]);
     for timeline in play(&lab, 2000, &[fault("60s", "power_off", "n1")], 20) {
         assert_eq!(timeline.members("redis.ok", 59.0).len(), 6);
@@ -386,7 +386,7 @@ fn a_replica_that_cannot_log_in_is_none() {
 
 /// What was never started is in nobody's way.
 #[test]
-fn replicas_that_are_not_there_hurt_nobody() {
+fn replicas_that_were_never_started_do_not_affect_the_cluster() {
     let text = "schema = 1\nname = \"lab\"\nnode = [ { name = \"n\", count = 3 } ]\n\
         [process.redis_a]\n[process.redis_b]\nenabled = false\n\
         [protocol.redis]\nkind = \"redis_cluster\"\nprocess = [\"redis_a\", \"redis_b\"]\n\
@@ -402,7 +402,7 @@ fn replicas_that_are_not_there_hurt_nobody() {
 
 /// [M T1 cov_no_one_kill]: 75 % of the keys are never interrupted.
 #[test]
-fn without_full_coverage_the_other_keys_go_on() {
+fn without_full_coverage_the_other_keys_stay_available() {
     let lab = lab_with(T1, "", &[NO_COVERAGE]);
     let faults = [
         fault("60s", "power_off", "n1"),
@@ -477,7 +477,7 @@ fn failed_after(t: &Timeline<'_>) -> f64 {
 /// At 15 s the rules are 1.4 s quicker than the measured 21.15 s (mean), for an unknown
 /// reason, so there, as at 2.5 s (4.74 s), only the mean of the rules is checked.
 #[test]
-fn the_time_out_sets_the_pace() {
+fn failover_time_scales_with_the_node_timeout() {
     let quick = lab_with(T2, "", &[("redis.cluster_node_timeout", "\"1s\"")]);
     let runs = play(&quick, 90, &[fault("60s", "power_off", "n1")], REPLICATIONS);
     let failed = collect(&runs, |t| until(t, 0, "redis.failed", "n1", true));
@@ -555,7 +555,7 @@ fn an_isolated_master_takes_writes_and_loses_them() {
 /// [M T1 isolate_one_of_four]: without a replica nothing is lost; 5 s after it sees
 /// the majority again it serves.
 #[test]
-fn an_isolated_master_without_replica_waits_for_its_rejoin() {
+fn an_isolated_master_without_a_replica_stops_serving_until_it_rejoins() {
     let lab = lab(T1);
     let cut = fault("60s", "cut", "n1") + "carrier = true\n";
     let faults = [cut, fault("80s", "heal", "n1")];
@@ -577,7 +577,7 @@ fn an_isolated_master_without_replica_waits_for_its_rejoin() {
 /// [M T2 two_masters_at_once]: quorum is lost, replicas or not; one back is enough
 /// for the other's replica, 7.2-8.8 s after its start.
 #[test]
-fn two_masters_at_once_need_one_back() {
+fn after_losing_two_masters_failover_waits_for_one_to_return() {
     let lab = lab(T2);
     let faults = [
         fault("60s", "power_off", "n1 n2"),
@@ -651,7 +651,7 @@ fn a_replica_that_restarts_without_its_master_stays_a_replica() {
 /// [M T3 one_node, 8 of 8]: survives one server; nobody fails back, so the loss of
 /// the server that now owns two shards is a total outage.
 #[test]
-fn a_ring_survives_one_server_once() {
+fn a_replica_ring_survives_one_server_failure_but_not_the_next() {
     let lab = lab(T3);
     let faults = [
         fault("60s", "power_off", "n1"),
@@ -681,7 +681,7 @@ fn a_ring_survives_one_server_once() {
 /// [M T3 two_*_at_once, 6 of 6]: no majority of four, whichever two; one back
 /// brings everything, the slots of the other by its replica.
 #[test]
-fn a_ring_does_not_survive_two() {
+fn a_replica_ring_does_not_survive_two_simultaneous_failures() {
     let lab = lab(T3);
     for (pair, back) in [("n1 n2", "n1"), ("n1 n3", "n1"), ("n2 n4", "n2")] {
         let faults = [fault("60s", "power_off", pair), fault("93s", "start", back)];
@@ -700,7 +700,7 @@ fn a_ring_does_not_survive_two() {
 
 /// [M T2 manual_failover, 16 trials]: no FAIL, no CLUSTERDOWN, 0.02-1.3 s.
 #[test]
-fn a_person_fails_over_without_an_outage() {
+fn a_manual_failover_causes_no_outage() {
     let lab = lab(T2);
     let there = operator("60s", "failover") + "nodes = [\"n4\"]\n";
     let back = operator("90s", "failover");
@@ -721,7 +721,7 @@ fn a_person_fails_over_without_an_outage() {
 /// [M T1 manual_fix]: the slots move after 3.9 s, all keys are served again; the old
 /// owner returns as a replica.
 #[test]
-fn a_fix_gives_the_slots_to_others() {
+fn cluster_fix_reassigns_the_slots_of_a_dead_master() {
     let lab = lab(T1);
     let faults = [
         fault("60s", "power_off", "n1"),
@@ -740,7 +740,7 @@ fn a_fix_gives_the_slots_to_others() {
 
 /// Two processes on a node are two instances: the loss of one is not that of the other.
 #[test]
-fn instances_have_processes_of_their_own() {
+fn instances_on_one_node_fail_independently() {
     let text = "schema = 1\nname = \"lab\"\nnode = [ { name = \"n\", count = 4 } ]\n\
         [process.redis_a]\n[process.redis_b]\n[protocol.redis]\nkind = \"redis_cluster\"\n\
         process = [\"redis_a\", \"redis_b\"]\ncluster_node_timeout = \"5s\"\n\
@@ -762,7 +762,7 @@ fn instances_have_processes_of_their_own() {
 /// More than a limit later no replica dares: 10 s + 10 NT + NT after the loss of its
 /// master, while no majority could vote.
 #[test]
-fn a_majority_that_comes_back_too_late_does_not_help() {
+fn a_replica_is_not_promoted_if_quorum_returns_after_its_validity_limit() {
     let lab = lab(T2);
     for (back, promoted) in [("100s", true), ("140s", false)] {
         let faults = [
@@ -785,7 +785,7 @@ fn refusal(path: &str, value: &str) -> Option<String> {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let wrong = [
         ("masters", "0", "0"),
         ("masters", "5", "5"),
@@ -909,7 +909,7 @@ mod trouble {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 120, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn when_all_is_well_again_every_slot_is_served_once(
+        fn every_slot_is_served_by_its_owner_after_random_faults_end(
             mut faults in proptest::collection::vec((0usize..10, 0usize..6, 0usize..64, 0u32..90_000), 0..16),
             topology in 0usize..3,
             set in prop_oneof![
@@ -942,7 +942,7 @@ mod trouble {
 /// What a script should do after a failover: `spread` gives the free server a master
 /// again, so the next loss takes one master away and not two.
 #[test]
-fn a_ring_that_is_spread_again_survives_the_next_server() {
+fn a_rebalanced_replica_ring_survives_a_second_server_failure() {
     let faults = [
         fault("60s", "power_off", "n1"),
         fault("80s", "start", "n1"),

@@ -125,7 +125,7 @@ fn a_dead_master_is_replaced() {
 
 /// [M S1 two_of_three_hosts_lost]: no failover in 60 s; here for good.
 #[test]
-fn two_hosts_of_three_are_too_many() {
+fn losing_two_of_three_hosts_blocks_failover_until_one_returns() {
     let found = measured(MEASURED, "trial", |cell| {
         cell("experiment") == "two_of_three_hosts_lost" && cell("value") == "False"
     });
@@ -194,7 +194,7 @@ fn a_quick_restart_is_not_noticed() {
 
 /// A restart loses all writes, some or none, as it did in each trial.
 #[test]
-fn a_restarted_master_keeps_what_the_real_one_does() {
+fn data_loss_on_a_master_restart_matches_measurements() {
     let extent = |share: f64| [share > 0.0, share >= 1.0];
     for (name, set) in [
         ("default", &[][..]),
@@ -235,7 +235,7 @@ fn a_restarted_master_keeps_what_the_real_one_does() {
 
 /// Without a replica the attempt is lost; the next comes after twice the time-out.
 #[test]
-fn a_lost_attempt_costs_two_failover_time_outs() {
+fn a_failed_failover_is_retried_after_twice_the_failover_timeout() {
     let lab = Lab::new(DESIGN);
     let faults = [
         process("60s", "stop", "n1 n2 n3"),
@@ -249,7 +249,7 @@ fn a_lost_attempt_costs_two_failover_time_outs() {
 }
 
 #[test]
-fn a_person_needs_no_votes() {
+fn a_manual_failover_completes_in_about_a_second() {
     let lab = Lab::new(DESIGN);
     let text = "[[fault]]\nat = \"60s\"\ndo = \"operator\"\naction = \"failover\"\n".to_owned();
     for timeline in play(&lab, 200, &[text], 50) {
@@ -260,7 +260,7 @@ fn a_person_needs_no_votes() {
 }
 
 #[test]
-fn what_cannot_be_is_refused() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     use quorate_core::{scenario::NoFiles, scenario::read};
     use quorate_model::{model::build, protocol::CATALOGUE};
     for (path, value, expected) in [
@@ -304,7 +304,7 @@ mod trouble {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 100, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn when_all_is_well_again_one_master_serves(
+        fn exactly_one_master_serves_after_random_faults_end(
             mut faults in proptest::collection::vec((0usize..7, 0usize..3, any::<bool>(), 0u32..200_000), 0..14),
         ) {
             faults.sort_by_key(|f| f.3);

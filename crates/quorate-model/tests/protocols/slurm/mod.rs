@@ -146,14 +146,14 @@ fn the_first_backup_takes_over_when_the_primary_is_off() {
 
 /// 10 trials, known by their range and median: 19.4 to 25.0, 23.4 s.
 #[test]
-fn a_time_out_of_20_s() {
+fn takeover_time_with_a_20_s_timeout_matches_measurements() {
     let model = decisions(&Lab::with(DESIGN, &[(T, "\"20s\"")]), &once("500s", OFF));
     within(&model, 19.4, 27.0);
     within(&[quantile(&model, 0.5)], 21.5, 24.5);
 }
 
 #[test]
-fn a_time_out_of_120_s() {
+fn takeover_time_with_a_120_s_timeout_matches_measurements() {
     let lab = Lab::with(DESIGN, &[(T, "\"120s\"")]);
     let script = once("800s", OFF);
     let model = decisions(&lab, &script);
@@ -172,7 +172,7 @@ fn a_time_out_of_120_s() {
 }
 
 #[test]
-fn a_killed_process_is_noticed_no_faster() {
+fn a_killed_slurmctld_is_detected_no_faster_than_a_power_off() {
     let lab = Lab::new(DESIGN);
     let script = once("500s", KILL);
     let model = decisions(&lab, &script);
@@ -221,7 +221,7 @@ fn clients_hang_and_do_not_fail() {
 /// 4 trials: the second after 9.6 to 12.7 s; then, with it off as well, the third
 /// 11.8 to 13.0 s later, and running 2.0 s after that.
 #[test]
-fn the_third_follows_the_second() {
+fn the_third_controller_takes_over_when_the_second_fails() {
     let second_off = OFF.replace("server1", "server2");
     let events = [
         (r#"["400s", "460s"]"#, OFF),
@@ -246,7 +246,7 @@ fn the_third_follows_the_second() {
 
 /// 3 trials: 11.0 to 12.2 s, running 13.0 to 14.2 s.
 #[test]
-fn time_outs_of_several_ranks_do_not_add_up() {
+fn timeouts_do_not_add_up_when_two_controllers_fail_together() {
     let both = OFF.replace("[\"server1\"]", "[\"server1\", \"server2\"]");
     let lab = Lab::new(&of(4));
     for timeline in lab.replay(&once("500s", &both), REPLICATIONS) {
@@ -257,7 +257,7 @@ fn time_outs_of_several_ranks_do_not_add_up() {
 }
 
 #[test]
-fn a_primary_that_is_cut_off_and_still_writes_is_never_replaced() {
+fn an_isolated_primary_that_still_writes_its_heartbeat_is_not_replaced() {
     let lab = Lab::new(DESIGN);
     assert!(
         MEASURED.contains("isolated_primary_state_folder_reachable,3,takeover_within_45s,none")
@@ -277,7 +277,7 @@ fn a_primary_that_is_cut_off_and_still_writes_is_never_replaced() {
 }
 
 #[test]
-fn once_its_heartbeat_stops_too_it_is_replaced_and_both_stay() {
+fn an_isolated_primary_losing_its_heartbeat_causes_lasting_split_brain() {
     let lab = Lab::new(DESIGN);
     let no_folder = NO_FOLDER.replace(", \"server2\"", "");
     let events = [
@@ -344,7 +344,7 @@ fn the_primary_takes_control_back() {
 
 /// 5 of 14 give-backs by processes that had given back before, always the 4th.
 #[test]
-fn a_backup_that_has_given_back_often_hangs_over_it() {
+fn a_backup_hangs_after_repeated_failbacks() {
     let mut events = Vec::new();
     let times: Vec<String> = (0..10).map(|i| format!("\"{}s\"", 400 + 60 * i)).collect();
     for pair in times.chunks(2) {
@@ -383,7 +383,7 @@ fn a_backup_that_has_given_back_often_hangs_over_it() {
 }
 
 #[test]
-fn a_person_restarts_what_hangs() {
+fn an_operator_restart_recovers_a_hung_backup() {
     let set = [("protocol.slurm.give_back.hangs_at", "[1]")];
     let lab = Lab::with(DESIGN, &set);
     let events = [
@@ -403,7 +403,7 @@ fn a_person_restarts_what_hangs() {
 }
 
 #[test]
-fn a_take_over_without_the_folder_forgets_every_job_and_kills_them() {
+fn a_takeover_without_the_state_directory_kills_all_jobs() {
     let lab = Lab::new(DESIGN);
     let both = [
         (r#"["400s", "400s"]"#, NO_FOLDER),
@@ -425,7 +425,7 @@ fn a_take_over_without_the_folder_forgets_every_job_and_kills_them() {
 }
 
 #[test]
-fn without_the_folder_and_the_database_it_ends_again_and_again() {
+fn slurmctld_crash_loops_without_the_state_directory_and_slurmdbd() {
     let design = DESIGN.replace(
         "[process.slurmctld]",
         "[process.slurmctld]\nrestart = \"on-failure\"\nrestart_delay = \"5s\"\nstart = \"1s\"",
@@ -451,7 +451,7 @@ fn without_the_folder_and_the_database_it_ends_again_and_again() {
 }
 
 #[test]
-fn newer_slurm_refuses_and_is_as_quick() {
+fn newer_slurm_refuses_takeover_without_state_and_is_otherwise_as_fast() {
     let set = [("protocol.slurm.unreadable_state", "\"refuse\"")];
     let lab = Lab::with(DESIGN, &set);
     let both = [(r#""400s""#, NO_FOLDER), (r#""400s""#, OFF)];
@@ -498,7 +498,7 @@ fn an_earlier_backup_that_returns_takes_control_from_a_later_one() {
 }
 
 #[test]
-fn a_silent_node_is_set_down_and_stays_so_until_resumed() {
+fn an_unresponsive_node_is_set_down_and_stays_down_until_resumed() {
     let (off, on) = (
         OFF.replace("server1", "server2"),
         "\"start\"\nnodes = [\"server2\"]",
@@ -536,7 +536,7 @@ fn a_silent_node_is_set_down_and_stays_so_until_resumed() {
 }
 
 #[test]
-fn accounting_that_is_down_only_queues() {
+fn an_accounting_outage_queues_records_and_keeps_the_controller_up() {
     let lab = Lab::with(DESIGN, &[("protocol.slurm.accounting", "\"proc.slurmd\"")]);
     let kill = "\"kill\"\nprocess = \"slurmd\"\nnodes = [\"server1\"]";
     for timeline in lab.replay(&script("500s", &[(r#""400s""#, kill)]), 2) {
@@ -547,7 +547,7 @@ fn accounting_that_is_down_only_queues() {
 }
 
 #[test]
-fn with_nobody_there_commands_fail_and_answer_again_at_once() {
+fn without_a_controller_commands_fail_fast_until_one_starts() {
     let both = KILL.replace("[\"server1\"]", "[\"server1\", \"server2\"]");
     let events = [(r#""400s""#, both.as_str()), (r#""500s""#, START)];
     for timeline in Lab::new(DESIGN).replay(&script("600s", &events), 10) {
@@ -565,7 +565,7 @@ fn with_nobody_there_commands_fail_and_answer_again_at_once() {
 
 /// 3 cycles with T=4: 4.8 to 5.9 s, all of nearly one phase.
 #[test]
-fn the_shortest_time_out_that_was_measured() {
+fn takeover_time_with_a_4_s_timeout_matches_measurements() {
     let model = decisions(&Lab::with(DESIGN, &[(T, "\"4s\"")]), &once("500s", KILL));
     within(&model, 4.0, 6.1);
 }
@@ -576,7 +576,7 @@ fn refusal(path: &str, value: &str) -> Option<String> {
 }
 
 #[test]
-fn what_cannot_be_is_refused_with_a_reason() {
+fn invalid_parameters_are_rejected_with_a_reason() {
     let wrong = [
         ("process", "\"slurmctl\"", "needs a process"),
         ("slurmd", "\"slurm\"", "needs a process"),
@@ -645,7 +645,7 @@ mod anything_goes {
     proptest! {
         #![proptest_config(ProptestConfig { cases: 150, failure_persistence: None, ..ProptestConfig::default() })]
         #[test]
-        fn when_all_is_well_again_the_primary_alone_has_control(
+        fn only_the_primary_has_control_after_random_faults_and_a_restart(
             faults in proptest::collection::vec((0usize..17, 1usize..5, 0u32..200_000), 0..20),
             policy in prop_oneof![Just("\"empty\""), Just("\"refuse\"")],
         ) {
@@ -670,7 +670,7 @@ mod anything_goes {
         /// After crashes and starts alone nobody has to start everything anew. Only a
         /// primary that starts during the 2 s of a take-over leaves two behind.
         #[test]
-        fn crashes_alone_need_nobody(
+        fn the_primary_regains_control_after_crashes_without_an_operator(
             faults in proptest::collection::vec((0usize..10, 1usize..5, 0u32..200_000), 0..20),
         ) {
             let lab = Lab::with(&of(4), &[FIXED]);

@@ -335,7 +335,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_change_that_differs_between_replications_is_simulated_in_all() {
+    fn only_an_uneven_change_is_simulated_in_all_replications() {
         assert_eq!(tried(1, |down| down), (5, true));
         assert_eq!(tried(1, |down| down * 1.1).0, 30);
         assert_eq!(
@@ -352,7 +352,7 @@ mod tests {
     }
 
     #[test]
-    fn a_random_change_is_seldom_mistaken_for_one_of_the_worst() {
+    fn a_random_change_rarely_stops_the_simulation_early() {
         let strikes = |down: f64| down + 500.0 * f64::from(uniform(&mut down.to_bits()) < 0.15);
         let stopped = (0..1000)
             .filter(|seed| tried(*seed, strikes).0 == 30)

@@ -359,7 +359,7 @@ mod tests {
     }
 
     #[test]
-    fn stages_follow_each_other() {
+    fn a_failure_order_must_contain_the_cut_stages_in_sequence() {
         assert!(in_order(&[vec![1], vec![2]], &[1, 7, 2]));
         assert!(!in_order(&[vec![1], vec![2]], &[2, 1]));
         assert!(in_order(&[vec![1, 2]], &[2, 1]), "at once: in any order");

@@ -565,7 +565,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_downtime_in_proportion_has_an_elasticity_of_one() {
+    fn proportional_downtime_has_an_elasticity_of_one() {
         let mut joint = Joint::<2>::default();
         for downtime in [1.0, 5.0, 3.0] {
             joint.push([1.5 * downtime, downtime]);
@@ -576,7 +576,7 @@ mod tests {
     }
 
     #[test]
-    fn what_never_fails_has_no_elasticity() {
+    fn elasticity_is_undefined_without_downtime() {
         let mut joint = Joint::<2>::default();
         joint.push([0.0, 0.0]);
         let slope = elasticity(&joint, 1.5, 0.95);

@@ -33,7 +33,7 @@ fn clauses(parts: &str, up: &str) -> Vec<String> {
 }
 
 #[test]
-fn every_signal_of_every_kind_and_preset_has_words() {
+fn every_signal_of_every_kind_and_preset_has_a_description() {
     let mut count = 0;
     for (kind, model) in CATALOGUE {
         let words = words::of(kind);
@@ -71,7 +71,7 @@ fn every_signal_of_every_kind_and_preset_has_words() {
 }
 
 #[test]
-fn every_cause_of_the_shipped_designs_and_templates_has_words() {
+fn every_cause_in_shipped_designs_and_templates_has_a_description() {
     let designs = library::shipped_names().into_iter();
     let designs = designs.map(|name| (name, library::shipped(name).expect("a text").to_owned()));
     let templates = TEMPLATES.iter().map(|template| {
@@ -218,7 +218,7 @@ fn instances_are_named_only_where_a_system_has_several() {
 }
 
 #[test]
-fn without_a_scenario_the_system_is_inferred_or_left_open() {
+fn without_a_scenario_the_description_is_inferred_or_generic() {
     for (cause, expected) in [
         ("galera.writable", "Galera cannot commit writes"),
         ("etcd.writable", "etcd cannot commit writes"),

@@ -231,13 +231,13 @@ mod tests {
     }
 
     #[test]
-    fn a_steep_power_law_has_its_lognormal_mean() {
+    fn the_estimate_of_a_steep_power_law_matches_its_lognormal_mean() {
         let estimate = mean(|z| (3.0 * z[0] - 2.0 * z[1]).exp());
         assert!((estimate / 6.5f64.exp() - 1.0).abs() < 0.05, "{estimate}");
     }
 
     #[test]
-    fn a_threshold_has_its_tail_probability() {
+    fn the_estimate_of_a_threshold_matches_its_tail_probability() {
         let estimate = mean(|z| f64::from(z[1] > 2.326));
         assert!((estimate / 0.01 - 1.0).abs() < 0.1, "{estimate}");
     }

@@ -163,7 +163,7 @@ fn a_small_budget_drops_large_losses_and_says_so() {
 }
 
 #[test]
-fn what_a_float_cannot_hold_is_an_upper_bound() {
+fn an_unavailability_that_underflows_is_reported_as_an_upper_bound() {
     let solved = |count: usize| {
         let scenario = independent(count);
         let effort = RunConfig::counted(&scenario.run, 1);
@@ -217,7 +217,7 @@ impl ProgressObserver for StopsLate {
 const SIMULATED: u64 = 33;
 
 #[test]
-fn a_run_that_is_stopped_while_it_is_refined_is_marked() {
+fn a_run_stopped_during_refinement_is_marked_as_interrupted() {
     let scenario = servers("commodity-server", 3, 1);
     let watcher = StopsLate {
         stop: AtomicBool::new(false),

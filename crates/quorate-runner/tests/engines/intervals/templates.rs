@@ -111,7 +111,7 @@ fn assert_no_outlier(name: &str, outcome: &RunOutcome) {
 /// Patroni's outage comes a time-out after the second failure; Redis has another master after the
 /// first failover.
 #[test]
-fn delayed_outages_and_moved_roles_are_split() {
+fn splitting_handles_delayed_outages_and_moved_roles() {
     let [rare_failures, _] = rates();
     for name in ["patroni", "redis-sentinel"] {
         let template = Template::named(name).expect("a template");
@@ -124,7 +124,7 @@ fn delayed_outages_and_moved_roles_are_split() {
 }
 
 #[test]
-fn a_failure_while_the_other_node_boots_is_split() {
+fn splitting_finds_a_failure_while_the_other_node_boots() {
     let pair = nodes(2, &exponential("1y"), &exponential("10min"));
     let pair = pair.replace("[service.s]", "boot = \"30min\"\n[service.s]");
     let text = format!("schema = 1\nname = \"slow boot\"\n{pair}up = \"any(node.up)\"\n");

@@ -84,7 +84,7 @@ fn an_idle_server_has_the_measured_percentiles() {
 }
 
 #[test]
-fn an_overload_is_unbounded_and_a_guess_says_so() {
+fn overload_latency_is_infinite_and_a_guessed_core_count_warns() {
     let text = servers(
         2,
         "rate = \"100/s\"\nper_server = \"45/s\"\nlatency = \"99% under 1s\"",

@@ -408,7 +408,7 @@ mod tests {
     }
 
     #[test]
-    fn names_fill_equal_cells() {
+    fn categorical_axes_have_equal_cells() {
         let names = Scale::new("", Unit::Names(vec![String::new(); 5]), &[0.0]).unwrap();
         let panel = MapPanel::trace(String::new(), [&names; 2], [None; 2], &|x, y| {
             assert!(x <= 4.0 && y >= 0.0);

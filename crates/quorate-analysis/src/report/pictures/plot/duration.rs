@@ -74,7 +74,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_unit_is_the_one_a_person_would_use() {
+    fn durations_are_formatted_in_a_readable_unit() {
         let cases = [
             (0.0, "0 s"),
             (3e-9, "3 ns"),

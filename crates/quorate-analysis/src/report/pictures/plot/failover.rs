@@ -211,7 +211,7 @@ mod tests {
     }
 
     #[test]
-    fn long_outages_show_beside_a_short_median() {
+    fn long_outages_appear_in_the_upper_percentile_despite_a_short_median() {
         let row = FailoverLatency {
             design: "d".to_owned(),
             service: "s".to_owned(),

@@ -198,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn letters_of_other_fonts_have_room() {
+    fn glyphs_missing_from_the_font_still_have_a_width() {
         assert!(
             !has('서', Weight::Regular) && "Größe ≥ 3".chars().all(|c| has(c, Weight::Regular))
         );

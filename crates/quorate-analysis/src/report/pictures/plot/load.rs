@@ -309,7 +309,7 @@ mod tests {
     }
 
     #[test]
-    fn no_load_is_nothing_to_draw() {
+    fn no_chart_is_drawn_without_load_or_with_too_many_points() {
         assert!(load(Vec::new()).chart().is_none());
         let idle = LoadPoint {
             lost: 0,
@@ -329,7 +329,7 @@ mod tests {
     }
 
     #[test]
-    fn the_axis_has_few_lines() {
+    fn the_axis_has_at_most_ten_steps() {
         for max in [0.3, 1.1, 1.8, 4.0, 30.0, 900.0] {
             assert!(max / step(max) <= 10.0 + 1e-9);
         }

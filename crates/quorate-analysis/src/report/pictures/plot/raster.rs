@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn the_resolution_chunk_is_that_of_other_encoders() {
+    fn the_png_phys_chunk_matches_reference_bytes() {
         let at_72_dpi = b"\0\0\0\x09pHYs\0\0\x0b\x13\0\0\x0b\x13\x01\0\x9a\x9c\x18";
         assert_eq!(resolution_chunk(72.0), at_72_dpi);
     }

@@ -324,7 +324,7 @@ mod tests {
     }
 
     #[test]
-    fn ticks_are_round_in_the_units_of_people() {
+    fn tick_labels_are_round_numbers_in_readable_units() {
         assert_eq!(labels(Unit::Nines, [2.1, 4.4]), "2.0|2.5|3.0|3.5|4.0|4.5");
         assert_eq!(
             labels(Unit::Seconds, [3600.0, 259_200.0]),

@@ -153,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn pixels_narrow_the_layout_or_scale_it_up() {
+    fn a_pixel_width_narrows_the_layout_or_scales_it_up() {
         assert_eq!(Size::new(None, None, None), Ok(Size::DEFAULT));
         let layout = |size: Size| (size.page_width, size.scale);
         assert_eq!(size("800px", None).map(layout), Ok((800.0, 1.0)));
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_illegible_or_huge_is_refused() {
+    fn illegible_huge_or_malformed_sizes_are_rejected() {
         for (width, dpi, code) in [
             ("60mm", None, "figure-too-narrow"),
             ("1200", Some(600.0), "figure-too-narrow"),

@@ -135,7 +135,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_stand_in_proportion_and_names_evenly() {
+    fn numeric_values_are_placed_to_scale_and_names_evenly() {
         assert_eq!(swept(None).positions(0.0, 1200.0), [200.0, 600.0, 1000.0]);
         let even = [INSET, 500.0, 1000.0 - INSET];
         assert_eq!(
@@ -149,7 +149,7 @@ mod tests {
     }
 
     #[test]
-    fn crowded_labels_give_way_to_the_ends() {
+    fn crowded_labels_are_thinned_and_both_ends_are_kept() {
         let labels: Vec<String> = (0..100).map(|n| n.to_string()).collect();
         let positions: Vec<f64> = (0..100).map(|n| 5.0 * f64::from(n)).collect();
         let kept = spread(&mut Scene::new(0.0, 0.0), &labels, &positions, 100.0);

@@ -507,7 +507,7 @@ fn a_chosen_height_is_met_unless_the_rows_need_more() {
 }
 
 #[test]
-fn a_lucky_estimate_on_the_front_is_not_named() {
+fn a_pareto_point_with_a_worse_lower_bound_is_not_labelled() {
     let point = |x: f64, y: f64, low: f64, name: &str| {
         let dot = Dot {
             x,
@@ -554,7 +554,7 @@ fn boxes(scene: &Scene) -> Vec<(String, [f64; 4])> {
 }
 
 #[test]
-fn every_text_is_legible_and_lies_on_the_page_and_on_no_other() {
+fn all_text_is_legible_inside_the_page_and_does_not_overlap() {
     let mut faults = Vec::new();
     for (name, scene) in scenes() {
         let is_small = |mark: &Mark| matches!(mark, Mark::Text(label) if label.px < 14.0);

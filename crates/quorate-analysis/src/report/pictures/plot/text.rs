@@ -171,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_letter_begins_after_its_bearing() {
+    fn glyphs_start_at_their_left_side_bearing() {
         // By fontTools, in units of which 2048 are an em.
         for (letter, bearing) in [("n", 186), ("t", 55), ("W", 68)] {
             let (left, _) = inked(&Label::new(letter, 0.0, 0.0).px(2048.0));

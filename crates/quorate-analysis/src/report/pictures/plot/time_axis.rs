@@ -273,7 +273,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_measured_gives_a_second_to_a_day() {
+    fn an_axis_without_data_spans_one_second_to_one_day() {
         let axis = logarithmic(&[0.0]);
         assert_eq!((axis.x(1.0), axis.x(DAY)), (0.0, 800.0));
     }

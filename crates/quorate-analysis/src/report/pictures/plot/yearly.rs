@@ -132,14 +132,14 @@ mod tests {
     }
 
     #[test]
-    fn years_without_downtime_are_told_in_the_legend() {
+    fn the_legend_reports_the_share_of_years_without_downtime() {
         let some = drawn(&[0.0, 60.0, 120.0, 3600.0], 100);
         assert_eq!(some.cells, ["400", "25%", "1 min", "1 h"]);
         assert_eq!(drawn(&[0.0], 400).cells, ["400", "100%", "0 s", "0 s"]);
     }
 
     #[test]
-    fn few_years_give_no_p99_and_a_handful_no_curve() {
+    fn small_samples_omit_the_p99_and_tiny_ones_the_curve() {
         assert_eq!(drawn(&[60.0], 50).cells, ["50", "0%", "1 min", "–"]);
         let handful = drawn(&[0.0, 60.0], 2);
         assert_eq!(handful.cells, ["4", "2/4", "–", "–"]);

@@ -222,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn units_are_those_a_person_would_use() {
+    fn durations_and_counts_are_formatted_in_readable_units() {
         assert_eq!(duration(&estimate(0.315, 0.2, 0.4)).0, "315 ms");
         assert_eq!(
             duration(&estimate(1334.0, 1200.0, 1400.0)),

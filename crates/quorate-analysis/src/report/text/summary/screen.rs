@@ -454,7 +454,7 @@ mod tests {
     }
 
     #[test]
-    fn a_long_first_look_gives_up_its_cause_but_no_caution() {
+    fn a_long_brief_summary_drops_the_root_cause_but_keeps_cautions() {
         for (rows, has_cause) in [(19, true), (20, false), (22, false)] {
             let mut summary = Summary {
                 max_lines: 40,
@@ -482,7 +482,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_cut_that_fits() {
+    fn a_summary_that_fits_is_not_truncated() {
         let text = summary(Language::English, 4, 3).render(Some("quorate"), false);
         assert_eq!(text.lines().count(), 12, "{text}");
         assert!(!text.contains("more"), "{text}");

@@ -28,7 +28,7 @@ fn overlaps_are_merged_and_a_failure_keeps_its_time() {
 }
 
 #[test]
-fn a_column_says_what_was_planned() {
+fn a_planned_or_unplanned_column_classifies_outages() {
     let text = march("a,@5 10:00,@5 11:00,maintenance,no\nb,@5 10:00,@5 11:00,disk,Yes");
     for (name, expected) in [("Planned?", [false, true]), ("unplanned", [true, false])] {
         let read = history(text.replace("cause", &format!("cause,{name}")), &options());
@@ -52,7 +52,7 @@ fn an_open_ticket_does_not_swallow_later_outages() {
 }
 
 #[test]
-fn the_status_of_a_ticket_says_whether_it_is_over() {
+fn ticket_status_determines_whether_an_outage_has_ended() {
     let text = "Host,Time,Recovery time,Duration,Status\na,2024-12-31 12:00,,5m,PROBLEM
         b,2024-03-05 10:00,,5m,RESOLVED\nc,2024-03-06 10:00,,,Closed\nd,2024-03-07 10:00,,,Cancelled";
     let expected = [
@@ -64,7 +64,7 @@ fn the_status_of_a_ticket_says_whether_it_is_over() {
 }
 
 #[test]
-fn what_is_left_out_is_reported() {
+fn skipped_rows_are_reported() {
     let rows = "a,@5 10:00,@5 10:00\na,@6 10:00,@6 09:00\nold,2023-01-01 10:00,2023-01-01 11:00
         b,2023-12-31 23:00,2024-01-01 01:00\nb,2025-01-01 10:00,2025-01-01 11:00\nc,,";
     let read = history(march(rows), &with(|o| o.nodes = Some(1)));
@@ -118,7 +118,7 @@ fn a_header_alone_is_a_record_of_no_outages() {
 }
 
 #[test]
-fn a_status_page_is_the_record_of_a_service() {
+fn a_status_page_export_is_read_as_service_outages_with_severity() {
     let text = "start_time,end_time,status\n0.0,600.0,0.0\n3000.0,3600.0,0.25\n3300.0,4200.0,0.5\n2e6,2000060.0,1";
     let read = history(text, &ReadOptions::default());
     assert_eq!(

@@ -122,7 +122,7 @@ Down,shop,2024-03-15 14:00:00,Timeout,\"2 hrs, 0 mins\",120";
 }
 
 #[test]
-fn a_log_of_probes_tells_its_period_and_its_gaps() {
+fn a_probe_log_gives_the_observation_period_and_its_gaps() {
     let minutes = (0..200).chain(1000..1200);
     let row = |minute: u32| {
         let state = if (190..200).contains(&minute) {
@@ -179,7 +179,7 @@ fn totals_and_unknown_states_are_refused() {
 }
 
 #[test]
-fn tickets_without_an_end_are_no_events() {
+fn tickets_without_an_end_column_are_rejected() {
     let text = JIRA
         .replace("Resolved", "Last Viewed")
         .replace("Done", "Closed");
@@ -267,7 +267,7 @@ wtmp begins Thu Jan  4 10:04:00 2024"
 }
 
 #[test]
-fn the_present_state_of_an_incident_does_not_say_that_it_was_none() {
+fn a_latest_status_column_does_not_discard_resolved_incidents() {
     let text = "host,begin,end,latest status
 db1,2024-03-15 14:00,2024-03-15 16:00,AVAILABLE
 db2,2024-06-20 08:00,2024-06-20 08:30,AVAILABLE";

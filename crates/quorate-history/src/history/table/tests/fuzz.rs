@@ -101,7 +101,7 @@ fn a_mangled_table_gives_an_error_or_a_sound_history() {
 }
 
 #[test]
-fn a_condition_and_its_negation_divide_the_rows() {
+fn a_condition_and_its_negation_partition_the_rows() {
     let mut random = Random::seeded(2);
     for round in 0..600 {
         let pattern = random.mangled(["d*k", "*", "power,*s*"][round % 3]);

@@ -108,7 +108,7 @@ fn the_fleet_and_the_period_must_be_known() {
 }
 
 #[test]
-fn a_misread_file_is_not_one_without_failures() {
+fn an_unreadable_file_is_rejected_rather_than_read_as_no_outages() {
     assert_refused(
         CLEAN.replace("start,end", "end,start"),
         &options(),

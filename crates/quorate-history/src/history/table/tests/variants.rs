@@ -185,7 +185,7 @@ fn a_date_and_its_time_may_be_in_two_columns() {
 }
 
 #[test]
-fn a_duration_stands_for_the_end() {
+fn a_duration_column_can_replace_the_end_column() {
     for (header, cells) in [
         ("duration", ["2:57:00", "1:30:00", "36:00:00"]),
         ("Downtime", ["2:57", "01:30", "1 day, 12:00:00"]),
