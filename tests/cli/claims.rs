@@ -493,16 +493,20 @@ fn an_undecided_interruption_time_suggests_more_runs_of_the_script() {
     // The median of 16 plays is known to some tenths of a second.
     let open = "holds = \"interruption('it', write).p50 <= MEDIAN s\"";
     let first = judged("median", DATABASE, off, &open.replace("MEDIAN", "100"));
-    let median = &first["measured"][0]["value"]["estimate"];
+    let median = first["measured"][0]["value"]["estimate"].as_f64();
+    let bound = median.expect("a number") + 0.01;
     let claim = judged(
         "open",
         DATABASE,
         off,
-        &open.replace("MEDIAN", &median.to_string()),
+        &open.replace("MEDIAN", &bound.to_string()),
     );
     assert_eq!(text(&claim, "/verdict"), "undecided");
     let decided_by = text(&claim, "/decided_by");
-    assert!(!decided_by.contains("`replications`"), "{decided_by}");
+    assert!(
+        decided_by.contains("runs of the fault script") && !decided_by.contains("replications"),
+        "{decided_by}"
+    );
 }
 
 #[test]

@@ -445,7 +445,7 @@ fn piped_output_has_no_colour_codes_or_progress_bar() {
             }
             let ran = program::Ran::from(command.output().expect("starts"));
             assert!(!ran.stdout.contains('\u{1b}') && !ran.stderr.contains('\u{1b}'));
-            assert!(!ran.stderr.contains("replications,"), "{}", ran.stderr);
+            assert!(!ran.stderr.contains("Ctrl-C keeps"), "{}", ran.stderr);
         }
     }
 }

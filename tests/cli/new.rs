@@ -104,7 +104,7 @@ fn a_profile_path_option_is_relative_to_the_working_directory() {
         "--parameters",
     ];
     let used = succeeds(&folder, &checked);
-    assert!(!used.is_empty());
+    assert!(used.contains("\"7y\""), "{used}");
     let run = [
         "run",
         "design/web.toml",

@@ -189,7 +189,11 @@ fn a_killed_sweep_does_not_block_the_next_one() {
     fs::write(out.join(".sweep.csv.123-4.part"), "half").expect("written");
     let ran = run(&sweep(&out, "4", &[]));
     assert_eq!(ran.code, Some(0), "{}", ran.stderr);
-    assert!(!ran.stderr.contains("waits"), "{}", ran.stderr);
+    assert!(
+        !ran.stderr.contains("waiting for it to finish"),
+        "{}",
+        ran.stderr
+    );
     assert!(
         !names(&out).iter().any(|name| name.starts_with('.')),
         "{:?}",

@@ -96,7 +96,10 @@ fn sensitivity_analysis_and_solve_for_never_vary_a_dependency() {
 #[test]
 fn explore_finds_a_dependency_as_a_single_point_of_failure() {
     let said = crate::unwrapped(&ask("explore", SHOP, &[]).stdout);
-    assert!(said.contains("payments") && said.contains("mail"), "{said}");
+    assert!(
+        said.contains("Single points of failure: payments, mail."),
+        "{said}"
+    );
 }
 
 #[test]

@@ -169,7 +169,13 @@ fn templates_have_no_input_without_effect() {
         .lines()
         .skip(1)
         .take_while(|line| line.starts_with(' '));
-    for name in names.filter_map(|line| line.split_whitespace().next()) {
+    let names = Vec::from_iter(names.filter_map(|line| line.split_whitespace().next()));
+    assert_eq!(
+        names.len(),
+        quorate::scenario::template::TEMPLATES.len(),
+        "{list}"
+    );
+    for name in names {
         assert_eq!(ask("check", &template(name, &[]), &[]).stderr, "", "{name}");
     }
 }

@@ -148,7 +148,9 @@ fn invalid_scenarios_give_the_expected_error_messages() {
 fn invalid_fault_scripts_give_the_expected_error_messages() {
     let scenario = try_read("sound.toml", SOUND, &[]).expect("sound");
     let model = build::model::<1>(&scenario, &Folder(folder())).expect("sound");
-    for path in toml_files(&folder().join("faults")) {
+    let files = toml_files(&folder().join("faults"));
+    assert!(files.len() >= 17);
+    for path in files {
         let name = name_of(&path);
         let text = std::fs::read_to_string(&path).expect("a text");
         let error = faults::script(&format!("{name}.toml"), &text)

@@ -251,6 +251,7 @@ fn compare(set: &str, files: &[&str]) {
     let table: Table = toml::from_str(&read("crates/quorate-analysis/tests/measure/daemons.toml"))
         .expect("a table");
     let all = experiments(files);
+    assert!(!all.is_empty(), "no trials in {files:?}");
     let (mut agreeing, mut wrong) = (0, Vec::new());
     for (name, trials) in &all {
         let (real, model) = (table.measured(trials), table.predicted(trials));

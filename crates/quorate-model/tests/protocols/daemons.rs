@@ -156,8 +156,11 @@ fn behaves_like_its_daemon(kind: &catalogue::Case) {
 #[test]
 fn cases_of_systems_without_their_own_protocol_pass() {
     let is_kind = |path: &Path| catalogue::cases().any(|kind| kind.path("cases.toml") == path);
-    let tables = catalogue::case_tables();
-    let wrong: Vec<String> = (tables.iter().filter(|(path, _)| !is_kind(path)))
+    let mut tables = catalogue::case_tables();
+    tables.retain(|(path, _)| !is_kind(path));
+    assert!(!tables.is_empty());
+    let wrong: Vec<String> = tables
+        .iter()
         .flat_map(|(path, text)| check(path, text))
         .collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));

@@ -199,7 +199,7 @@ fn only_minimal_cut_sequences_are_listed() {
     assert_eq!(cuts.iter().filter(|cut| cut.order == 2).count(), 6);
     assert_eq!(cuts.iter().filter(|cut| cut.order == 3).count(), 24);
     assert!(cuts.iter().all(|cut| cut.probability == 1.0));
-    assert!(found.notes.iter().all(|note| !note.contains("were tried;")));
+    assert!(found.complete, "{:?}", found.left_out);
 }
 
 #[test]

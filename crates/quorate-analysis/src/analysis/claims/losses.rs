@@ -324,8 +324,9 @@ mod tests {
     #[test]
     fn node_combinations_are_enumerated_without_repeats() {
         let of_four = choices(&names(&["a", "b", "c", "d"]), 2).expect("few");
-        assert_eq!(of_four.len(), 6);
-        assert_eq!(of_four[5], names(&["c", "d"]));
+        let mut pairs = Vec::from_iter(of_four.iter().map(|pair| pair.concat()));
+        pairs.sort();
+        assert_eq!(pairs, ["ab", "ac", "ad", "bc", "bd", "cd"]);
         assert!(choices(&names(&["a"]), 2).is_err());
     }
 

@@ -112,9 +112,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn reading_a_value_and_its_unit_never_panics(value in "[0-9./ ,kMGiBsh월€]{0,10}") {
-            prop_assert!(value.ends_with(unit_of(&value)));
-            prop_assert!(number_in(unit_of(&value), "x").is_none());
+        fn a_value_with_a_unit_is_no_number_without_it(value in "[0-9./ ,kMGiBsh월€]{0,10}") {
+            let unit = unit_of(&value);
+            prop_assert!(unit.is_empty() || number_in("", &value).is_none(), "{unit}");
         }
     }
 }

@@ -117,16 +117,23 @@ fn without_management_servers_vms_keep_running_but_do_not_restart() {
 }
 
 #[test]
-fn an_ha_tag_on_too_few_hosts_prevents_vm_recovery() {
+fn an_ha_tag_that_no_host_has_prevents_vm_restarts() {
     let lab = Lab::with(DESIGN, &[("cloud.ha_tag", "true")]);
     for t in lab.replay(&script(&[(RANDOM, CRASH_1)]), 10) {
         assert_eq!(t.service("ha_vms", 40000.0), "down");
     }
+}
+
+#[test]
+fn a_host_with_the_ha_tag_stays_empty_until_it_takes_the_restarted_vms() {
+    // Three hosts have 90 VMs. After the loss of one, 60 run, and 80 once those with HA restart.
+    let design = DESIGN.replace(">= 120", "> 90").replace(">= 110", ">= 80");
     let tagged = [("cloud.ha_tag", "true"), ("cloud.ha_tag_hosts", "host4")];
-    let lab = Lab::with(DESIGN, &tagged);
+    let lab = Lab::with(&design, &tagged);
     for t in lab.replay(&script(&[(RANDOM, CRASH_1)]), 10) {
-        // Room for 15 of 20 only.
-        assert_eq!(t.service("ha_vms", 40000.0), "down");
+        assert_eq!(t.service("all_vms", 300.0), "down");
+        assert_eq!(t.service("ha_vms", 500.0), "down");
+        assert_eq!(t.service("ha_vms", 40000.0), "up");
     }
 }
 

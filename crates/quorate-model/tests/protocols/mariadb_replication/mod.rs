@@ -121,6 +121,9 @@ fn a_write_conflict_stops_replication_or_diverges_silently() {
         if stops == "1" {
             assert!(t.members("sql.replicating", 400.0).is_empty());
         }
+        // The rebuild replaces db2's data and starts its replica; db1's needs a `skip`.
+        let left: &[&str] = if stops == "1" { &["db1"] } else { &[] };
+        assert_eq!(t.members(signal, 21_000.0), left, "{signal}");
     }
 }
 

@@ -154,6 +154,8 @@ mod tests {
         let positions: Vec<f64> = (0..100).map(|n| 5.0 * f64::from(n)).collect();
         let kept = spread(&mut Scene::new(0.0, 0.0), &labels, &positions, 100.0);
         assert!(kept.len() > 5 && kept.len() < 40);
-        assert!(kept.iter().any(|(_, label)| label == "99"));
+        for end in ["0", "99"] {
+            assert!(kept.iter().any(|(_, label)| label == end), "{end}");
+        }
     }
 }
