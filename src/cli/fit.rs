@@ -59,7 +59,7 @@ pub(super) fn execute(arguments: &FitArguments, invocation: &Invocation) -> Outc
         prior: arguments.prior.clone(),
     };
     options.validate()?;
-    let prints_profile = arguments.output.as_deref() == Some(Path::new("-"));
+    let prints_profile = arguments.output.as_deref().is_some_and(output::is_stdout);
     let file = arguments.output.as_deref().filter(|_| !prints_profile);
     if let Some(file) = file {
         super::overwrite::refuse_existing(file)?;

@@ -78,7 +78,7 @@ pub(super) fn fit(
     invocation: &Invocation,
 ) -> Outcome {
     options.validate()?;
-    let prints_fit = target == Some(Path::new("-"));
+    let prints_fit = target.is_some_and(output::is_stdout);
     let file = target.filter(|_| !prints_fit);
     if let Some(file) = file {
         let name = file.display();

@@ -97,7 +97,7 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
     let options = ImportOptions {
         profile: arguments.source.chosen_profile(invocation),
         name: arguments.name.clone(),
-        output: arguments.output.clone(),
+        output: arguments.file().map(Path::to_owned),
     };
     let progress = Progress::start("import", true);
     let mut import = api::import(
@@ -107,7 +107,7 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
     )?;
     invocation.record(&mut import.settings);
     if arguments.format == ImportFormat::Json {
-        if arguments.output.is_some() {
+        if arguments.file().is_some() {
             say::warning("--output has no effect: --format json includes the scenario in the JSON");
         }
         output::print(&marked_json(&import))?;
@@ -119,7 +119,7 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
             say::diagnostic(warning);
         }
     }
-    match &arguments.output {
+    match arguments.file() {
         None => output::print(&format!("{}\n", scenario.trim_end()))?,
         Some(file) => save(file, scenario)?,
     }
@@ -132,8 +132,15 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
 }
 
 impl ImportArguments {
+    /// The file for the scenario, unless it goes to stdout.
+    fn file(&self) -> Option<&Path> {
+        self.output
+            .as_deref()
+            .filter(|path| !output::is_stdout(path))
+    }
+
     fn next(&self, can_run: bool, invocation: &Invocation) -> Next {
-        match &self.output {
+        match self.file() {
             Some(file) => {
                 let command = if can_run { "run" } else { "check" };
                 Next::new(command, invocation).path(file)
@@ -156,17 +163,14 @@ fn print_summary(
         machines: &import.cluster,
         diagnostics: &import.diagnostics,
         scenario: design.as_ref().map(|design| design.scenario()),
-        file: arguments
-            .output
-            .as_ref()
-            .map(|file| file.display().to_string()),
+        file: arguments.file().map(|file| file.display().to_string()),
     };
     let can_run = imported
         .scenario
         .is_some_and(|scenario| !scenario.services.is_empty());
     let next = arguments.next(can_run, invocation).to_string();
     let summary = summary::of(&imported, invocation.wording());
-    if arguments.output.is_none() {
+    if arguments.file().is_none() {
         let has_colour = presentation::has_colour(&std::io::stderr());
         say::note(&format!(
             "\n{}",
@@ -187,7 +191,7 @@ fn print_details(import: &Import, arguments: &ImportArguments, invocation: &Invo
     for line in lines.chain(assumed.map(|text| format!("Assumed: {text}."))) {
         say::note(&terminal(&line));
     }
-    if let Some(file) = &arguments.output {
+    if let Some(file) = arguments.file() {
         let nodes = counted(import.machines, "node");
         let next = arguments.next(import.design().is_ok(), invocation);
         say::note(&format!("{} has {nodes}.\nNext: {next}", file.display()));

@@ -15,7 +15,7 @@ use quorate_core::scenario::library;
 use quorate_core::scenario::size::Size;
 use quorate_core::scenario::template::{TEMPLATES, Template};
 use std::io::{BufRead, IsTerminal};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[cfg(not(test))]
 pub use super::compat::commands::new;
@@ -92,7 +92,7 @@ pub(super) fn execute(arguments: &NewArguments, invocation: &Invocation) -> Outc
         }
         other => other?.text,
     };
-    if file == Path::new("-") {
+    if output::is_stdout(&file) {
         output::print(&text)?;
         return Ok(Ending::Ok);
     }
@@ -125,7 +125,7 @@ impl NewArguments {
             .unwrap_or_else(|| format!("{}.toml", template.replace('/', "-")).into());
         let is_template = library::shipped(template).is_none();
         options.profile = profile_in_scenario(options.profile.as_deref(), Some(&file));
-        if options.name.is_none() && is_template && file != Path::new("-") {
+        if options.name.is_none() && is_template && !output::is_stdout(&file) {
             options.name = file
                 .file_stem()
                 .map(|stem| stem.to_string_lossy().into_owned());

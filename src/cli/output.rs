@@ -27,6 +27,11 @@ const FIGURES: [&str; 6] = [
 /// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
 
+/// Whether the value of `-o` stands for stdout.
+pub(super) fn is_stdout(target: &Path) -> bool {
+    target == Path::new("-")
+}
+
 /// Prints a result. A reader that has gone away (`| head`) is no error; a full
 /// disk is.
 pub fn print(text: &str) -> Result<(), Failure> {

@@ -62,6 +62,27 @@ fn a_result_replaces_only_an_earlier_result() {
     }
 }
 
+#[test]
+fn a_dash_as_the_output_prints_the_result() {
+    let exercise = fs::read_to_string(paths::repository("exercises/majority.toml")).unwrap();
+    let files = [
+        ("pair.toml", PAIR),
+        ("haproxy.cfg", BALANCER),
+        ("mine.toml", &exercise),
+    ];
+    let folder = folder("dash", &files);
+    assert!(run(&folder, "run pair.toml --out r").0);
+    for (line, expected) in [
+        ("report r -o -", "id=\"data\""),
+        ("import haproxy.cfg -o -", "[[node]]"),
+        ("exercise pack ./mine.toml -o -", "id=\"quorate-exercises\""),
+    ] {
+        let (is_done, printed) = run(&folder, line);
+        assert!(is_done && printed.contains(expected), "{line}: {printed}");
+        assert!(!folder.join("-").exists(), "{line}");
+    }
+}
+
 const BALANCER: &str =
     "backend b\n server marker1 10.0.0.1:80 check\n server marker2 10.0.0.2:80 check\n";
 

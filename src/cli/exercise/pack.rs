@@ -4,6 +4,7 @@
 use super::check::check;
 use super::file::ExerciseFile;
 use crate::api::{CheckOptions, Language};
+use crate::cli::output::{is_stdout, print};
 use crate::cli::{Ending, Failure, Outcome, say};
 use crate::lab::{answer, exercise, packed};
 use clap::Args;
@@ -31,7 +32,7 @@ pub(super) struct PackArguments {
     /// Exercise files or built-in exercises, in the order in which the page lists them
     #[arg(required = true, value_name = "FILE")]
     exercises: Vec<String>,
-    /// The HTML file to write
+    /// The HTML file to write; - prints it
     #[arg(short, long, value_name = "FILE")]
     output: PathBuf,
     /// The single-file lab, or a packed page whose exercises are replaced [default:
@@ -42,7 +43,11 @@ pub(super) struct PackArguments {
 
 /// Checks the exercises and writes the page.
 pub(super) fn pack(arguments: &PackArguments) -> Outcome {
-    let output = arguments.output.display();
+    let output = if is_stdout(&arguments.output) {
+        "stdout".to_owned()
+    } else {
+        arguments.output.display().to_string()
+    };
     // `-o *.toml` would otherwise overwrite the first exercise.
     if arguments
         .output
@@ -64,7 +69,11 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     let files = checked_exercises(&arguments.exercises, lab.as_deref())?;
     let results = lab.is_none().then(|| results(&files)).transpose()?;
     let packed = page.with(&files, &results.unwrap_or_default());
-    crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
+    if is_stdout(&arguments.output) {
+        print(&packed)?;
+    } else {
+        crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
+    }
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
     let earlier = page
         .exercises
