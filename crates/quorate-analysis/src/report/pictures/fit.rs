@@ -66,8 +66,14 @@ fn repair_times(fit: &Fit, language: Language) -> Option<Chart> {
     let (times, mut shares): (Vec<f64>, Vec<f64>) = recorded.iter().chain(&fitted).copied().unzip();
     shares.push(1.0);
     let note = (fit.failures < FEW_FAILURES).then_some("figure-few-repairs");
+    // The estimate is sampled on a grid, so markers would be mistaken for single repairs.
+    let recorded = if recorded.len() > 1 {
+        Shape::Line(recorded)
+    } else {
+        Shape::Points(recorded)
+    };
     let series = [
-        ("figure-recorded-repairs", 0, Shape::Points(recorded)),
+        ("figure-recorded-repairs", 0, recorded),
         ("figure-fitted-repairs", 1, Shape::Line(fitted)),
     ];
     let chart = SeriesChart {
