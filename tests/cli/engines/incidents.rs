@@ -212,6 +212,43 @@ fn causes_keep_their_names_where_an_input_changes_the_model() {
 }
 
 #[test]
+fn the_risk_table_says_what_it_counts_and_what_a_fit_assumed() {
+    let design = |shock: &str| {
+        let rest = format!(
+            "{RARE_POWER}\n[[shock]]\nname = '{shock}'\nhits = '100%'\n\
+             every = {{ dist = 'exponential', mean = '5y' }}"
+        );
+        let node = "mtbf = '1000y'\nmttr = { between = ['1h', '4h'] }";
+        written(shock, &nodes(2, node, "any(node.up)", &rest))
+    };
+    let unwrapped =
+        |arguments: &[&str]| Vec::from_iter(succeeds(arguments).split_whitespace()).join(" ");
+    let note = "unseen_common_cause (99% of the downtime) is not in your outage record";
+    let fitted = design("unseen_common_cause");
+    let summary = unwrapped(&["explain", &fitted]);
+    assert!(summary.contains(note), "{summary}");
+    let own = unwrapped(&["explain", &design("flood")]);
+    assert!(
+        own.contains("flood") && !own.contains("outage record"),
+        "{own}"
+    );
+
+    let out = folder("incidents-risk-notes");
+    let out = out.to_str().unwrap();
+    succeeds(&["run", &fitted, "--out", out]);
+    let path = format!("{out}/report.html");
+    succeeds(&["report", out, "-o", &path]);
+    let page = std::fs::read_to_string(path).unwrap();
+    for sentence in [
+        note,
+        "counts incidents, not outages",
+        "can be several times the central",
+    ] {
+        assert!(page.contains(sentence), "{sentence}");
+    }
+}
+
+#[test]
 fn a_row_can_be_shown_as_a_timeline() {
     let rest = "[environment]\nfailover = { works = '95%', intervenes = '1h' }\n\
                 power = { mtbf = '5y', mttr = '2h' }";

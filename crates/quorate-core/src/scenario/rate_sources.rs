@@ -46,6 +46,9 @@ pub enum RateBasis {
     User,
 }
 
+/// The shock that `fit` adds to a profile for common causes that its record is too short to show.
+pub const UNSEEN_COMMON_CAUSE: &str = "unseen_common_cause";
+
 /// The rates of built-in profiles that rest on field data, by section. The profiles cite it.
 const MEASURED: [(&str, &[&str]); 3] = [
     (

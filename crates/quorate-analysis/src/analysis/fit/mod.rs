@@ -21,6 +21,7 @@ use crate::automaton::Nanos;
 use crate::diagnostic::Diagnosed;
 use crate::history::time::Zone;
 use crate::history::{History, Outage};
+use crate::scenario::rate_sources::UNSEEN_COMMON_CAUSE;
 use crate::sort::Sort;
 use belief::{Belief, EVENT_WINDOW_S, Sample, share_of};
 use model::{Model, Recurring, Shock};
@@ -147,7 +148,7 @@ fn fitted(observed: Option<f64>, belief: Belief, drift: f64, shown: impl Fn(f64)
 fn correlated(Shock { burst, .. }: &Shock, node_rate: Belief) -> CorrelatedFit {
     CorrelatedFit {
         name: burst.name.to_owned(),
-        is_recorded: burst.name != model::UNSEEN,
+        is_recorded: burst.name != UNSEEN_COMMON_CAUSE,
         per_year: node_rate.centre * YEAR_S * burst.share / burst.hits,
         hits: burst.hits,
         share_of_failures: burst.share,

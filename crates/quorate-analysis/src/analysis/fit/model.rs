@@ -8,6 +8,7 @@ use super::repair::{Lengths, Repair};
 use crate::automaton::special::log;
 use crate::history::{History, Outage};
 use crate::scenario::range::UPPER_SCORE;
+use crate::scenario::rate_sources::UNSEEN_COMMON_CAUSE;
 
 /// The share of LANL's failures that began together with another.
 const USUALLY_CORRELATED: f64 = 0.14;
@@ -25,7 +26,6 @@ const USUAL_EXCESS: f64 = 0.5;
 const MAX_ASSUMED_SHARE: f64 = 0.01;
 /// Overlap that comes from fewer episodes than this may not recur.
 const FEW_EPISODES: f64 = 4.0;
-pub(super) const UNSEEN: &str = "unseen_common_cause";
 
 /// A correlated failure.
 #[derive(Clone, Copy, Debug)]
@@ -208,7 +208,7 @@ fn unseen(nodes: usize, events: usize, missing_reach: f64) -> Shock {
     };
     let unobserved = beta * UNSEEN_EVENTS / (UNSEEN_EVENTS + expected) / UNSEEN_HITS;
     let burst = Burst {
-        name: UNSEEN,
+        name: UNSEEN_COMMON_CAUSE,
         hits: UNSEEN_HITS,
         share: unobserved.max((missing_reach / UNSEEN_HITS).min(MAX_ASSUMED_SHARE)),
     };

@@ -8,6 +8,7 @@ use crate::automaton::special::log;
 use crate::diagnostic::{Diagnostic, Severity};
 use crate::scenario::library::DEFAULT_PROFILE;
 use crate::scenario::range::{UPPER_SCORE, rounded};
+use crate::scenario::rate_sources::UNSEEN_COMMON_CAUSE;
 
 /// The names of ranges. Ranges with the same name move together.
 const MTBF: &str = "node MTBF";
@@ -231,7 +232,7 @@ fn shock(text: &mut ProfileWriter, Shock { burst, sigma }: &Shock, model: &Model
     let node_rate = model.rate;
     let share = percent(burst.share);
     let comment = match burst.name {
-        model::UNSEEN => format!(
+        UNSEEN_COMMON_CAUSE => format!(
             "ASSUMPTION: a common cause that the record is too short to show, with {share} of a node's failures."
         ),
         _ => format!(
@@ -247,7 +248,7 @@ fn shock(text: &mut ProfileWriter, Shock { burst, sigma }: &Shock, model: &Model
             centre: rate.centre,
             sigma: model::limited(*sigma, burst.share),
         };
-        if model.is_episodic && burst.name != model::UNSEEN {
+        if model.is_episodic && burst.name != UNSEEN_COMMON_CAUSE {
             let hits = burst.hits.min(MAX_HITS);
             // Overlap grows with the square of the hits.
             let (range, high) = share_range(hits, hits * REMNANT.sqrt());

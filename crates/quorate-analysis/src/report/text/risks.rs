@@ -5,7 +5,7 @@ use crate::estimate::Estimate;
 use crate::report::text::numbers;
 use crate::runner::incidents::risks::Risk;
 use crate::runner::main_cause::whole_percent;
-use crate::scenario::rate_sources::RateBasis;
+use crate::scenario::rate_sources::{RateBasis, UNSEEN_COMMON_CAUSE};
 
 /// The columns that hold numbers.
 #[cfg(feature = "terminal")]
@@ -77,6 +77,17 @@ pub(crate) fn floor(risks: &[Risk]) -> Diagnostic {
     } else {
         message("risk-no-floor")
     }
+}
+
+/// Points out the assumption of a fitted profile, which the table marks as the user's own rate.
+pub(crate) fn fitted_assumption(risks: &[Risk]) -> Option<Diagnostic> {
+    let is_assumed = |risk: &&Risk| risk.kind == "shock" && risk.subject == UNSEEN_COMMON_CAUSE;
+    let assumed_s = downtime_s(risks.iter().filter(is_assumed));
+    (assumed_s > 0.0).then(|| {
+        message("risk-assumed-by-fit")
+            .value("name", UNSEEN_COMMON_CAUSE)
+            .value("share", whole_percent(assumed_s / downtime_s(risks.iter())))
+    })
 }
 
 fn downtime_s<'a>(risks: impl Iterator<Item = &'a Risk>) -> f64 {

@@ -1,5 +1,6 @@
 //! Tables of the causes of downtime, for `explain` and for reports.
 
+use crate::diagnostic::message;
 use crate::report::causes;
 use crate::report::document::{Cell, Document, cells, headings};
 use crate::report::text::{numbers, risks};
@@ -15,6 +16,8 @@ pub fn add_risks(document: &mut Document, all: &[Risk], count: usize) {
     if !all.is_empty() {
         let wording = document.wording();
         document.table(risks::header(wording), risks::rows(all, count, wording));
+        document.sentence(message("risk-counts-incidents"));
+        document.sentences(risks::fitted_assumption(all));
         document.sentence(risks::floor(all));
     }
 }

@@ -93,11 +93,13 @@ fn why(parts: &Breakdown, language: Language) -> Diagnostic {
 }
 
 fn risk_table(parts: &Breakdown, downtime: &Estimate, wording: Wording) -> SummaryTable {
+    let total = [risks::total(downtime, wording)].into_iter();
+    let legend = total.chain(risks::fitted_assumption(&parts.risks));
     SummaryTable {
         header: risks::header(wording),
         rows: risks::rows(&parts.risks, RISKS, wording),
         numeric: risks::NUMERIC.into(),
-        legend: vec![risks::total(downtime, wording).text(wording)],
+        legend: legend.map(|line| line.text(wording)).collect(),
     }
 }
 
