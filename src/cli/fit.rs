@@ -59,8 +59,8 @@ pub(super) fn execute(arguments: &FitArguments, invocation: &Invocation) -> Outc
         prior: arguments.prior.clone(),
     };
     options.validate()?;
-    let prints_profile = arguments.output.as_deref().is_some_and(output::is_stdout);
-    let file = arguments.output.as_deref().filter(|_| !prints_profile);
+    let file = arguments.output.as_deref().and_then(output::as_file);
+    let prints_profile = arguments.output.is_some() && file.is_none();
     if let Some(file) = file {
         super::overwrite::refuse_existing(file)?;
     }

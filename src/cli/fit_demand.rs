@@ -78,8 +78,8 @@ pub(super) fn fit(
     invocation: &Invocation,
 ) -> Outcome {
     options.validate()?;
-    let prints_fit = target.is_some_and(output::is_stdout);
-    let file = target.filter(|_| !prints_fit);
+    let file = target.and_then(output::as_file);
+    let prints_fit = target.is_some() && file.is_none();
     if let Some(file) = file {
         let name = file.display();
         super::overwrite::refuse_existing(file)?;

@@ -134,9 +134,7 @@ pub(super) fn execute(arguments: &ImportArguments, invocation: &Invocation) -> O
 impl ImportArguments {
     /// The file for the scenario, unless it goes to stdout.
     fn file(&self) -> Option<&Path> {
-        self.output
-            .as_deref()
-            .filter(|path| !output::is_stdout(path))
+        self.output.as_deref().and_then(output::as_file)
     }
 
     fn next(&self, can_run: bool, invocation: &Invocation) -> Next {

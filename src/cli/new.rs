@@ -92,7 +92,7 @@ pub(super) fn execute(arguments: &NewArguments, invocation: &Invocation) -> Outc
         }
         other => other?.text,
     };
-    if output::is_stdout(&file) {
+    if output::as_file(&file).is_none() {
         output::print(&text)?;
         return Ok(Ending::Ok);
     }
@@ -125,7 +125,7 @@ impl NewArguments {
             .unwrap_or_else(|| format!("{}.toml", template.replace('/', "-")).into());
         let is_template = library::shipped(template).is_none();
         options.profile = profile_in_scenario(options.profile.as_deref(), Some(&file));
-        if options.name.is_none() && is_template && !output::is_stdout(&file) {
+        if options.name.is_none() && is_template && output::as_file(&file).is_some() {
             options.name = file
                 .file_stem()
                 .map(|stem| stem.to_string_lossy().into_owned());

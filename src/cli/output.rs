@@ -27,9 +27,9 @@ const FIGURES: [&str; 6] = [
 /// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
 
-/// Whether the value of `-o` stands for stdout.
-pub(super) fn is_stdout(target: &Path) -> bool {
-    target == Path::new("-")
+/// The file that the value of `-o` names; none for `-`, which stands for stdout.
+pub(super) fn as_file(target: &Path) -> Option<&Path> {
+    (target != Path::new("-")).then_some(target)
 }
 
 /// Prints a result. A reader that has gone away (`| head`) is no error; a full

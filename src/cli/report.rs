@@ -4,7 +4,7 @@ pub(super) mod date;
 
 use super::interrupted::marked_json;
 use super::options::Format;
-use super::output::{is_stdout, print};
+use super::output::{as_file, print};
 use super::{Ending, Failure, Invocation, Outcome, say};
 use crate::api::variants::price_list;
 use clap::Args;
@@ -94,7 +94,7 @@ pub(super) fn execute(arguments: &ReportArguments, invocation: &Invocation) -> O
         (_, Some(date)) => page::html(&data, settings.language, Some(date)),
         (_, None) => page::html(&data, settings.language, Some(&date::today()?)),
     };
-    match arguments.output.as_deref().filter(|path| !is_stdout(path)) {
+    match arguments.output.as_deref().and_then(as_file) {
         None => print(&text)?,
         Some(path) => {
             super::overwrite::write(path, text.as_bytes())?;

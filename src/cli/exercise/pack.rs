@@ -4,7 +4,7 @@
 use super::check::check;
 use super::file::ExerciseFile;
 use crate::api::{CheckOptions, Language};
-use crate::cli::output::{is_stdout, print};
+use crate::cli::output::{as_file, print};
 use crate::cli::{Ending, Failure, Outcome, say};
 use crate::lab::{answer, exercise, packed};
 use clap::Args;
@@ -43,15 +43,11 @@ pub(super) struct PackArguments {
 
 /// Checks the exercises and writes the page.
 pub(super) fn pack(arguments: &PackArguments) -> Outcome {
-    let output = if is_stdout(&arguments.output) {
-        "stdout".to_owned()
-    } else {
-        arguments.output.display().to_string()
-    };
+    let file = as_file(&arguments.output);
+    let output = file.unwrap_or(Path::new("stdout")).display();
     // `-o *.toml` would otherwise overwrite the first exercise.
-    if arguments
-        .output
-        .extension()
+    if file
+        .and_then(Path::extension)
         .is_some_and(|end| end.eq_ignore_ascii_case("toml"))
     {
         return Err(
@@ -69,10 +65,9 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     let files = checked_exercises(&arguments.exercises, lab.as_deref())?;
     let results = lab.is_none().then(|| results(&files)).transpose()?;
     let packed = page.with(&files, &results.unwrap_or_default());
-    if is_stdout(&arguments.output) {
-        print(&packed)?;
-    } else {
-        crate::cli::overwrite::write(&arguments.output, packed.as_bytes())?;
+    match file {
+        Some(file) => crate::cli::overwrite::write(file, packed.as_bytes())?,
+        None => print(&packed)?,
     }
     let names: Vec<&str> = files.iter().map(ExerciseFile::name).collect();
     let earlier = page
