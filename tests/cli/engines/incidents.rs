@@ -239,12 +239,14 @@ fn the_risk_table_says_what_it_counts_and_what_a_fit_assumed() {
     let path = format!("{out}/report.html");
     succeeds(&["report", out, "-o", &path]);
     let page = std::fs::read_to_string(path).unwrap();
+    let details = unwrapped(&["explain", &fitted, "--details"]);
     for sentence in [
         note,
         "counts incidents, not outages",
         "can be several times the central",
     ] {
         assert!(page.contains(sentence), "{sentence}");
+        assert!(details.contains(sentence), "{sentence}: {details}");
     }
 }
 

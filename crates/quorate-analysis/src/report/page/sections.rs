@@ -130,11 +130,14 @@ fn causes(design: &str, service: &ServiceOutcome, wording: Wording) -> Document 
     } else {
         add_root_causes(&mut document, &causes, downtime_s.estimate);
     }
-    add_risks(&mut document, service.expected_risks(), MAX_RISKS);
-    if service.expected.is_some() && !service.expected_risks().is_empty() {
-        document.sentence(message("risk-means-over-ranges"));
-    }
-    if service.expected.is_none() && !service.nodes_down.is_empty() {
+    let are_means = service.expected.is_some();
+    add_risks(
+        &mut document,
+        service.expected_risks(),
+        MAX_RISKS,
+        are_means,
+    );
+    if !are_means && !service.nodes_down.is_empty() {
         let levels = Vec::from_iter(service.nodes_down.iter().map(|level| {
             message("details-causes-level")
                 .value("share", level.share)

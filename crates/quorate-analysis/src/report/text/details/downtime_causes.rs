@@ -11,14 +11,16 @@ use crate::runner::outcome::CauseShare;
 /// The rows of a ranking that fit on half a screen. JSON has all.
 pub(super) const MAX_ROWS: usize = 12;
 
-/// Adds the first `count` risks, and one row for the others.
-pub fn add_risks(document: &mut Document, all: &[Risk], count: usize) {
+/// Adds the first `count` risks, and one row for the others. `are_means` says that their figures are
+/// means over the ranges of the inputs.
+pub fn add_risks(document: &mut Document, all: &[Risk], count: usize, are_means: bool) {
     if !all.is_empty() {
         let wording = document.wording();
         document.table(risks::header(wording), risks::rows(all, count, wording));
         document.sentence(message("risk-counts-incidents"));
         document.sentences(risks::fitted_assumption(all));
         document.sentence(risks::floor(all));
+        document.sentences(are_means.then(|| message("risk-means-over-ranges")));
     }
 }
 

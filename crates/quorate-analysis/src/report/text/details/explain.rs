@@ -33,7 +33,7 @@ impl Details for Explanation {
                 .value("service", &self.service),
         );
         if self.forecast.is_none() {
-            add_risks(document, &self.risks, usize::MAX);
+            add_risks(document, &self.risks, usize::MAX, false);
         }
         add_causes(document, self);
         add_importance(document, self);
@@ -102,7 +102,12 @@ fn add_forecast(document: &mut Document, explanation: &Explanation) {
         });
         document.table(header, rows);
     }
-    add_risks(document, &explanation.expected().1.risks, usize::MAX);
+    let are_means = explanation
+        .forecast
+        .as_ref()
+        .is_some_and(|forecast| forecast.expected.is_some());
+    let (_, breakdown) = explanation.expected();
+    add_risks(document, &breakdown.risks, usize::MAX, are_means);
     document.line(at_central_values());
 }
 
