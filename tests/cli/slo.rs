@@ -37,11 +37,14 @@ fn the_monthly_breach_probability_matches_the_closed_form() {
         1.0 - 0.99 * (-730.5f64 / 990.0).exp(),
     );
     holds(&month["budget_used"], 0.01 / 1e-9);
-    // No outage begins in a year: the server is down at its beginning, and back within it,
-    // or up, and in either case does not fail again; the first is hardly ever seen.
-    let none = 0.99 * (-8766.0f64 / 990.0).exp();
+}
+
+#[test]
+fn the_probability_of_a_year_without_outages_matches_the_closed_form() {
+    // Repairs are short, so outages begin as a Poisson process with one event a year.
+    let found = slo(&["--target", "99.9%", "--mtbf", "1y", "--mttr", "10h"]);
     let outages = &found["services"]["portal"]["outages_in_year"];
-    assert!(outages["none"]["high"].as_f64().expect("a number") >= none);
+    holds(&outages["none"], (-1.0f64).exp());
 }
 
 #[test]

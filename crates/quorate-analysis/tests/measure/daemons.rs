@@ -267,12 +267,18 @@ fn compare(set: &str, files: &[&str]) {
             agrees(&real, &model),
             table.exempt.get(&format!("{set} {name}")),
         ) {
-            (true, _) => {
+            (true, None) => {
                 agreeing += 1;
                 println!("{line}");
             }
+            (true, Some(_)) => wrong.push(format!("{line} agrees, so remove its exemption")),
             (false, Some(reason)) => println!("{line} EXEMPT: {reason}"),
             (false, None) => wrong.push(line),
+        }
+    }
+    for exempt in table.exempt.keys() {
+        if let Some(name) = exempt.strip_prefix(&format!("{set} ")) {
+            assert!(all.contains_key(name), "no experiment is called {name}");
         }
     }
     println!("{set} set: {agreeing} of {} experiments agree", all.len());

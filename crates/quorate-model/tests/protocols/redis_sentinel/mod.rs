@@ -123,7 +123,7 @@ fn a_dead_master_is_replaced() {
     }
 }
 
-/// [M S1 two_of_three_hosts_lost]: no failover in 60 s; here for good.
+/// The real cluster did not fail over in the 60 s of the experiment `two_of_three_hosts_lost`.
 #[test]
 fn losing_two_of_three_hosts_blocks_failover_until_one_returns() {
     let found = measured(MEASURED, "trial", |cell| {
@@ -132,7 +132,9 @@ fn losing_two_of_three_hosts_blocks_failover_until_one_returns() {
     assert_eq!(found.len(), 1);
     let lab = Lab::new(DESIGN);
     for timeline in play(&lab, 9000, &[fault("60s", "power_off", "n1 n2")], 20) {
-        assert!(timeline.members("sentinel.writable", 8999.0).is_empty());
+        assert!(timeline.members("sentinel.writable", 61.0).is_empty());
+        let promotion = timeline.first_where("sentinel.writable", 61.0, |now| !now.is_empty());
+        assert_eq!(promotion, None);
         assert_eq!(timeline.service("sessions", 8999.0), "down");
     }
     // A second sentinel is enough, and then it promotes at once.
