@@ -368,7 +368,9 @@ fn every_template_gets_the_same_short_recommendation_from_five_seeds() {
                 "{text}"
             );
             if !text.contains("close call") {
-                clear.push(text.split('.').next().unwrap().to_owned());
+                // "for SERVICE" follows the design if another service prefers a different one.
+                let sentence = text.split('.').next().unwrap();
+                clear.push(sentence.split(" for ").next().unwrap().to_owned());
             }
         }
         assert!(
