@@ -36,7 +36,6 @@ fn assert_within(found: &Value, expected: f64, tolerance: f64) {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn in_every_template_the_named_phases_add_up_to_the_mean() {
     let templates = TEMPLATES
         .iter()

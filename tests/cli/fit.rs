@@ -100,7 +100,6 @@ fn ranges_contain_the_truth_with_3_incidents() {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn ranges_contain_the_truth_with_30_incidents() {
     check_coverage(30.0, [3, 200]);
 }

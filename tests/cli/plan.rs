@@ -42,7 +42,6 @@ fn the_cheapest_design_that_meets_the_target_is_found() {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn on_the_front_more_money_is_less_downtime() {
     let found = plan(&["--target", "99.9999999%", "--nodes", "2,3,4"]);
     assert!(found["best"].is_null(), "nothing reaches that");
@@ -217,7 +216,6 @@ fn confidence_intervals_of_pilot_runs_cover_the_true_value() {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn a_slow_design_skips_what_cannot_win() {
     let path = folder("plan-slow").join("slow.toml");
     let text = "schema = 1\nname = 'slow'\n[run]\nreplications = 8\nhorizon = '1y'\n\

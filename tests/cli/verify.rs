@@ -118,7 +118,6 @@ fn plant(engine: &str, answers: &mut [Answer]) {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn an_engine_that_is_wrong_by_a_fifth_is_found_out() {
     find_out(&PRECISE[..5]);
 }

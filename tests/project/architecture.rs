@@ -510,6 +510,14 @@ fn every_ignored_test_is_in_a_long_group() {
         }
     }
     assert!(ignored.len() > 20, "only {ignored:?} were found");
+    // The evidence that the answers are right must run with every change.
+    for guard in [
+        "designs_of_each_kind_agree_with_their_formulas",
+        "single_faults_agree_as_often_as_the_validation_page_says",
+        "the_soak_test_agrees_as_well_as_the_validation_page_says",
+    ] {
+        assert!(!ignored.iter().any(|name| name == guard), "{guard}");
+    }
     ignored.retain(|name| !script.contains(&name.as_str()));
     assert!(ignored.is_empty(), ".ci/long lacks {ignored:?}");
 }

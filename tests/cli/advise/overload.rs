@@ -37,7 +37,6 @@ fn change<'a>(advice: &'a Value, id: &str) -> Option<&'a Value> {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn remedies_end_a_retry_storm_and_run_as_printed() {
     let path = written("advise-storm", STORM);
     let advice = result(&["advise", &path]);

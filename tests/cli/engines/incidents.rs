@@ -88,7 +88,6 @@ fn a_heavy_tailed_repair_time_gives_the_closed_form() {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn overlapping_failures_of_ageing_nodes_give_the_closed_form() {
     let node = "failure = { dist = 'weibull', shape = 2.5, mean = '0.5y' }\n\
                 repair = { dist = 'lognormal', mean = '8h', sigma = 1 }";

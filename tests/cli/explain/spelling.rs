@@ -118,7 +118,6 @@ fn without_fingerprints(value: &mut Value) {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn reordering_operands_changes_nothing() {
     let folder = folder("spelling");
     let mut random = Random(34);

@@ -134,7 +134,6 @@ fn disagreements(loads: &[f64], stops: &[f64], seeds: u64) -> Vec<String> {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn the_fluid_model_agrees_with_single_requests() {
     let wrong = disagreements(&[0.5, 0.8], &[2.0, 30.0], 3);
     assert!(wrong.is_empty(), "{wrong:#?}");

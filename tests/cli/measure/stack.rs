@@ -103,7 +103,6 @@ struct Trial {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn single_faults_agree_as_often_as_the_validation_page_says() {
     let mut cases: BTreeMap<_, Vec<Trial>> = BTreeMap::new();
     for trial in rows::<Trial>("stack/samples.csv") {
@@ -218,7 +217,6 @@ struct Totals {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn the_soak_test_agrees_as_well_as_the_validation_page_says() {
     let mut totals: BTreeMap<String, Totals> = BTreeMap::new();
     let mut table = "design,part,system,client,at_s,measured_s,predicted_s,agrees\n".to_owned();

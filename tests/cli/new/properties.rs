@@ -60,7 +60,6 @@ const RISKS: [&str; 7] = [
 ];
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn an_added_risk_removes_no_cause_and_does_not_lower_the_downtime() {
     for_each_design(|text, profile, what| {
         let assumed = |text: &str| {

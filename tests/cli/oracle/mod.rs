@@ -33,7 +33,6 @@ fn check_generated(seed: u64, count: usize, comparisons: usize) {
 }
 
 #[test]
-#[ignore = "runs 36 designs, for minutes"]
 fn designs_of_each_kind_agree_with_their_formulas() {
     check_generated(1, 36, 5);
 }

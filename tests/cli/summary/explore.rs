@@ -73,7 +73,6 @@ fn single_points_of_failure_are_named_and_can_be_replayed() {
 }
 
 #[test]
-#[ignore = "takes more than 15 s"]
 fn every_cut_has_the_reason_that_its_replay_gives() {
     for (number, design) in [
         "@galera-3/as-printed",
