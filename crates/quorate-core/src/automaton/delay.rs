@@ -45,6 +45,7 @@ impl Delay {
 
     /// A delay that is uniformly distributed between two times.
     #[doc(hidden)]
+    #[inline]
     pub fn between(low: Nanos, high: Nanos) -> Delay {
         Delay::Uniform { low, high }
     }

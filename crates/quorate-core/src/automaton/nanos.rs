@@ -45,6 +45,7 @@ impl Nanos {
     }
 
     /// This time `factor` times over.
+    #[inline]
     pub fn times(self, factor: u64) -> Nanos {
         Nanos(self.0.saturating_mul(factor).min(Self::NEVER.0))
     }

@@ -13,6 +13,7 @@ pub struct Node(pub u16);
 
 impl Node {
     /// The index, for use in slices.
+    #[inline]
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
@@ -62,6 +63,7 @@ impl<const W: usize> NodeSet<W> {
     pub const EMPTY: Self = NodeSet([0; W]);
 
     /// The set of one node.
+    #[inline]
     pub fn single(node: Node) -> Self {
         let mut set = Self::EMPTY;
         set.insert(node);
@@ -172,6 +174,7 @@ impl<const W: usize> NodeSet<W> {
     }
 
     /// This set if `holds`, else the empty set.
+    #[inline]
     pub fn when(self, holds: bool) -> Self {
         if holds { self } else { Self::EMPTY }
     }
@@ -194,6 +197,13 @@ impl<const W: usize> NodeSet<W> {
         self.0
     }
 
+    /// Like [`NodeSet::words`], without a copy.
+    #[inline]
+    #[doc(hidden)]
+    pub fn as_words(&self) -> &[u64; W] {
+        &self.0
+    }
+
     /// Flips bits in one word.
     #[inline]
     #[doc(hidden)]
@@ -202,6 +212,7 @@ impl<const W: usize> NodeSet<W> {
     }
 
     /// The members in the order of their index.
+    #[inline]
     pub fn iter(self) -> Members<W> {
         Members {
             words: self.0,
@@ -268,6 +279,7 @@ impl<const W: usize> IntoIterator for NodeSet<W> {
     type Item = Node;
     type IntoIter = Members<W>;
 
+    #[inline]
     fn into_iter(self) -> Members<W> {
         self.iter()
     }

@@ -24,6 +24,7 @@ impl Sets {
     }
 
     /// The variable of one node.
+    #[inline]
     pub fn at(self, node: Node) -> SetId {
         SetId(self.0 + u32::from(node.0))
     }
@@ -48,11 +49,13 @@ pub struct Counters(pub u32);
 
 impl Counters {
     /// The counter of one node.
+    #[inline]
     pub fn at(self, node: Node) -> Counter {
         Counter(self.0 + u32::from(node.0))
     }
 
     /// The counter with this index.
+    #[inline]
     pub fn nth(self, index: usize) -> Counter {
         Counter(self.0 + index as u32)
     }

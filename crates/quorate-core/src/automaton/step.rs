@@ -149,10 +149,12 @@ impl Disturbance {
         self.woken
     }
 
+    #[inline]
     fn plan(&mut self) {
         self.marks |= PLANNED;
     }
 
+    #[inline]
     fn act_by_itself(&mut self) {
         self.marks |= SELF_RECOVERY;
     }

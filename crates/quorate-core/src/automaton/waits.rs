@@ -46,6 +46,7 @@ impl Waits {
     }
 
     /// The variable that holds the waiting nodes.
+    #[inline]
     pub fn set(self) -> SetId {
         self.waiting
     }
@@ -57,6 +58,7 @@ impl Waits {
 
     /// The node that this timer belongs to; `None` for another timer.
     #[doc(hidden)]
+    #[inline]
     pub fn node(self, timer: Timer) -> Option<Node> {
         self.timers.node(timer)
     }
