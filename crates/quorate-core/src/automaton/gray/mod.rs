@@ -23,6 +23,19 @@ pub struct Impairment<const W: usize> {
     pub quality: Quality,
 }
 
+impl<const W: usize> Impairment<W> {
+    /// The quality of one direction, with this impairment at its sender, its receiver or both.
+    fn added_to(&self, mut quality: Quality, at_sender: bool, at_receiver: bool) -> Quality {
+        if self.outgoing && at_sender {
+            quality = quality.then(self.quality);
+        }
+        if self.incoming && at_receiver {
+            quality = quality.then(self.quality);
+        }
+        quality
+    }
+}
+
 /// The network as one failure detector sees it.
 #[derive(Clone, Copy, Debug)]
 pub struct Channel {
@@ -101,6 +114,17 @@ pub fn union<const W: usize>(sets: &[SetId], step: &Step<'_, W>) -> NodeSet<W> {
         .fold(NodeSet::EMPTY, |all, set| all | step.get(*set))
 }
 
+/// Those of `peers` whose path to `node` may be impaired, given [`Gray::impaired`].
+#[doc(hidden)]
+#[inline]
+pub fn suspects<const W: usize>(node: Node, peers: NodeSet<W>, impaired: NodeSet<W>) -> NodeSet<W> {
+    if impaired.contains(node) {
+        peers
+    } else {
+        peers & impaired
+    }
+}
+
 impl<const W: usize> Gray<W> {
     /// The sets behind [`Gray::path`].
     pub fn network_reads(&self) -> Vec<SetId> {
@@ -119,29 +143,31 @@ impl<const W: usize> Gray<W> {
         (!self.impairments.is_empty() || !self.disk_reads().is_empty()).then(|| self.clone())
     }
 
-    /// Loss and delay between two places; `None` is where the clients are.
-    pub fn path(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Path {
-        Path {
-            forward: self.quality(from, to, step),
-            back: self.quality(to, from, step),
-        }
+    /// The nodes on which some impairment is in effect. A path between two others is healthy.
+    #[doc(hidden)]
+    pub fn impaired(&self, step: &Step<'_, W>) -> NodeSet<W> {
+        let faults = self.impairments.iter();
+        faults.fold(NodeSet::EMPTY, |all, fault| all | step.get(fault.nodes))
     }
 
-    fn quality(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Quality {
-        let mut quality = Quality::default();
-        for fault in self.impairments.iter().filter(|_| from != to) {
+    /// Loss and delay between two places; `None` is where the clients are.
+    pub fn path(&self, from: Option<Node>, to: Option<Node>, step: &Step<'_, W>) -> Path {
+        let mut path = Path::default();
+        if from == to {
+            return path;
+        }
+        for fault in &self.impairments {
             let applies = |node: Option<Node>, peer: Option<Node>| {
                 node.is_some_and(|node| step.has(fault.nodes, node))
                     && peer.map_or(fault.includes_clients, |peer| fault.peers.contains(peer))
             };
-            if fault.outgoing && applies(from, to) {
-                quality = quality.then(fault.quality);
-            }
-            if fault.incoming && applies(to, from) {
-                quality = quality.then(fault.quality);
+            let (at_from, at_to) = (applies(from, to), applies(to, from));
+            if at_from || at_to {
+                path.forward = fault.added_to(path.forward, at_from, at_to);
+                path.back = fault.added_to(path.back, at_to, at_from);
             }
         }
-        quality
+        path
     }
 
     /// The `peers` whose round trip from `node` exceeds the client timeout.

@@ -31,6 +31,7 @@ pub struct Quality {
 
 impl Quality {
     /// Two stretches in series.
+    #[inline]
     pub fn then(self, next: Quality) -> Quality {
         Quality {
             loss: either(self.loss, next.loss),
@@ -40,6 +41,7 @@ impl Quality {
 }
 
 /// The probability of at least one of two independent events.
+#[inline]
 fn either(a: f64, b: f64) -> f64 {
     1.0 - (1.0 - a) * (1.0 - b)
 }
@@ -52,11 +54,13 @@ pub struct Path {
 }
 
 impl Path {
+    #[inline]
     pub fn is_healthy(&self) -> bool {
         *self == Path::default()
     }
 
     /// Loss and delay of a packet and its answer.
+    #[inline]
     pub fn round_trip(&self) -> Quality {
         self.forward.then(self.back)
     }
@@ -190,6 +194,7 @@ impl Detector {
     pub const BUSY_INTERVAL: Nanos = Nanos(100_000_000);
 
     /// Whether the two directions of a path fall silent separately.
+    #[inline]
     pub fn is_directed(&self) -> bool {
         matches!(
             self.transport,
@@ -207,6 +212,7 @@ impl Detector {
     }
 
     /// The gap in seconds that a delay opens when it sets in, if that exceeds the timeout.
+    #[inline]
     pub fn gap_of_delay(&self, path: &Path) -> Option<f64> {
         let delay = if self.is_directed() {
             path.forward.delay_s

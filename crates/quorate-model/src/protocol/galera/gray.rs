@@ -100,7 +100,7 @@ impl<const W: usize> Galera<W> {
             let direct = self.view_peers(node, step) & step.get(self.reach.at(node));
             !gray.too_far(node, direct, step).is_empty()
         };
-        let impaired = union(&gray.network_reads(), step) & step.get(self.vars.alive);
+        let impaired = gray.impaired(step) & step.get(self.vars.alive);
         let awaited = self.throttling(serving, step) | impaired.filter(is_distant);
         awaited.iter().fold(gray.disks_failing(step), |all, node| {
             all | self.vars.view.with(node, serving, step.state())

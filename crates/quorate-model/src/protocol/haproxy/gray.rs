@@ -7,7 +7,7 @@
 
 use super::servers::ServerStates;
 use super::{Haproxy, View};
-use crate::automaton::gray::{Gray, Path, Wired};
+use crate::automaton::gray::{Gray, Path, Wired, suspects};
 use crate::automaton::{Delay, Distribution, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::protocol::pair_timers::PairTimers;
@@ -73,12 +73,13 @@ impl<const W: usize> Haproxy<W> {
         usable: NodeSet<W>,
         step: &Step<'_, W>,
     ) -> ServerStates<W> {
-        let wired = step.get(net.wired.reach.at(self.views[view].node));
-        let reachable = (self.all_servers & wired & step.get(self.world.running))
-            .filter(|server| self.path(view, server, step).round_trip().loss < 1.0);
+        let balancer = self.views[view].node;
+        let wired = step.get(net.wired.reach.at(balancer));
+        let suspects = suspects(balancer, self.all_servers, net.gray.impaired(step));
+        let cut = suspects.filter(|server| self.path(view, server, step).round_trip().loss >= 1.0);
+        let reachable = (self.all_servers & wired & step.get(self.world.running)) - cut;
         let actual = self.behind.actual(self.all_servers, reachable, step);
-        let late = actual
-            .answers
+        let late = (actual.answers & suspects)
             .filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
         ServerStates {
             answers: actual.answers - late,
@@ -93,11 +94,17 @@ impl<const W: usize> Haproxy<W> {
     /// is memoryless, so it may start again.
     pub(super) fn await_lost_checks(&self, step: &mut Step<'_, W>) {
         let Some(net) = &self.impaired else { return };
+        let impaired = net.gray.impaired(step);
         for (view, balancer) in self.views.iter().enumerate() {
+            let suspects = suspects(balancer.node, self.all_servers, impaired);
             for server in self.all_servers {
                 let pair = self.pair(view, server);
                 let timer = net.losses.nth(pair);
-                let loss = self.check_loss(view, server, step);
+                let loss = if suspects.contains(server) {
+                    self.check_loss(view, server, step)
+                } else {
+                    0.0
+                };
                 if loss > NEGLIGIBLE
                     && self.works(view, step)
                     && step.has(balancer.answers, server)

@@ -3,7 +3,7 @@
 //! The ordinary signals (`reach`, `net.clients`) keep the paths on which most TCP requests succeed.
 //! Each failure detector has a channel of its own, whose paths fall silent at random.
 
-use crate::automaton::gray::{Gray, Monitor, Path, union};
+use crate::automaton::gray::{Gray, Monitor, Path, suspects, union};
 use crate::automaton::{
     Automaton, Command, Delay, Distribution, Mark, Nanos, Node, NodeSet, Registry, SetId, Sets,
     Step, Timer, TimerClass,
@@ -128,9 +128,8 @@ impl<const W: usize> Paths<W> {
 
     fn update(&self, step: &mut Step<'_, W>) {
         let (wired, world, timeout) = (&self.wired, &self.world, self.gray.client_timeout);
-        let impaired = union(&self.gray.network_reads(), step);
-        // The peers to which a node's path may be impaired.
-        let suspects = |node| impaired | self.all.when(impaired.contains(node));
+        let impaired = self.gray.impaired(step);
+        let suspects = |node| suspects(node, self.all, impaired);
         step.put(
             world.carrier,
             step.get(wired.carrier) - union(&self.unplugged, step),
@@ -156,13 +155,19 @@ impl<const W: usize> Paths<W> {
                 );
             }
             for beat in &watched.heartbeats {
-                watched.follow(beat, &self.path(beat.from, beat.to, step), self.unit, step);
+                let path = if impaired.contains(beat.from) || impaired.contains(beat.to) {
+                    self.path(beat.from, beat.to, step)
+                } else {
+                    Path::default()
+                };
+                watched.follow(beat, &path, self.unit, step);
             }
-            self.publish(watched, step);
+            self.publish(watched, self.all, step);
         }
     }
 
-    fn publish(&self, watched: &Watched<W>, step: &mut Step<'_, W>) {
+    /// Updates the channel of these nodes.
+    fn publish(&self, watched: &Watched<W>, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         let Monitor {
             channel, detector, ..
         } = &watched.monitor;
@@ -170,7 +175,7 @@ impl<const W: usize> Paths<W> {
             step.get(watched.blocked.at(to)) | step.get(watched.silent.at(to))
         };
         let deaf = self.all.filter(|node| !unheard(node, step).is_empty());
-        for node in self.all {
+        for node in nodes {
             let hears = self.all - unheard(node, step);
             let reach = hears - deaf.filter(|peer| unheard(peer, step).contains(node));
             step.put(
@@ -228,7 +233,7 @@ impl<const W: usize> Automaton<W> for Paths<W> {
             } else if let Some(silences) = watched.monitor.detector.silences(&path) {
                 watched.fall_silent(beat, silences.draw(step), step);
             }
-            self.publish(watched, step);
+            self.publish(watched, NodeSet::single(beat.from).with(beat.to), step);
         }
     }
 
