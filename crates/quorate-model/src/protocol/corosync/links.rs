@@ -22,6 +22,13 @@ pub struct Links {
     up_at_peer: Sets,
 }
 
+/// A link that one end has just called up or down.
+pub struct Toggled {
+    pub ends: [Node; 2],
+    /// Whether that changes where packets pass.
+    pub changes_passing: bool,
+}
+
 impl Links {
     /// Registers the links between these members.
     pub fn new<const W: usize>(name: &str, members: &[Node], registry: &mut Registry<W>) -> Links {
@@ -98,14 +105,14 @@ impl Links {
         }
     }
 
-    /// Toggles the link that owns `timer`, if any. Returns whether that changes where packets pass.
+    /// Toggles the link that owns `timer`, if any.
     pub fn fire<const W: usize>(
         &self,
         timer: Timer,
         answering: NodeSet<W>,
         reach: Sets,
         step: &mut Step<'_, W>,
-    ) -> Option<bool> {
+    ) -> Option<Toggled> {
         let pair = self.change.position(timer)?;
         let (node, peer) = (
             self.members[pair / self.members.len()],
@@ -114,12 +121,13 @@ impl Links {
         let is_up = !step.has(self.up.at(node), peer);
         self.set(node, NodeSet::single(peer), is_up, step);
         let has_path = step.has(reach.at(node), peer) || step.has(reach.at(peer), node);
-        Some(
-            has_path
+        Some(Toggled {
+            ends: [node, peer],
+            changes_passing: has_path
                 && answering.contains(node)
                 && answering.contains(peer)
                 && step.has(self.up.at(peer), node),
-        )
+        })
     }
 
     /// The peers with which packets pass both ways.

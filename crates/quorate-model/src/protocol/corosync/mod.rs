@@ -482,12 +482,14 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
             self.on_start(node, step);
         } else if let Some(node) = self.votes.window_of(timer) {
             self.votes.window_is_over(node, step);
-        } else if let Some(matters) =
+        } else if let Some(link) =
             self.links
                 .fire(timer, step.get(self.totem.answering), self.seen.reach, step)
         {
-            // These events grow with the square of the members.
-            if !matters {
+            // These events grow with the square of the members. A device is always followed up.
+            if !link.changes_passing
+                || self.device.is_none() && self.totem.stay_apart(link.ends, &context, step)
+            {
                 return;
             }
         } else if self

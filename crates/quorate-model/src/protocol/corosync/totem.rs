@@ -192,6 +192,29 @@ impl Totem {
         }
     }
 
+    /// Whether two members belong to different rings that cannot merge, whatever the state of the link
+    /// between them. A change of that link then changes no group. This holds for all links but the last
+    /// of a member that joins.
+    pub fn stay_apart<const W: usize>(
+        &self,
+        [one, other]: [Node; 2],
+        context: &Context<'_, W>,
+        step: &Step<'_, W>,
+    ) -> bool {
+        let answering = step.get(self.answering);
+        let lacks_other_links = |node, peer| {
+            let passing = context.links.passing(node, answering, context.reach, step);
+            !step
+                .get(self.unit.at(peer))
+                .is_subset(passing.with(peer).with(node))
+        };
+        let ring = |node| context.votes.ring(node, step).with(node);
+        // With a broken path, each regrouping may choose its survivors anew.
+        step.get(self.left_out).is_empty()
+            && !ring(one).intersects(ring(other))
+            && (lacks_other_links(one, other) || lacks_other_links(other, one))
+    }
+
     /// The members of `rest` that stay together in the ring of `seed`. Those that a broken path
     /// excludes, possibly `seed` itself, are added to `left_out`.
     fn surviving_unit<const W: usize>(

@@ -48,6 +48,11 @@ pub struct Votes<const W: usize> {
     pub vars: Variables,
     /// The expected votes that each member (row) knows of each other.
     expected: Counters,
+    // A new ring counts the votes for each pair of members. These two spare a third loop over them.
+    /// The votes of one member, if all have as many.
+    votes_each: Option<u64>,
+    /// An upper bound on the expected votes, which a healthy cluster attains.
+    max_expected: u64,
 }
 
 variables! {
@@ -91,7 +96,14 @@ impl<const W: usize> Votes<W> {
     /// Registers the state of these members.
     pub fn new(name: &str, rules: Rules, members: &[Node], registry: &mut Registry<W>) -> Self {
         let positions = positions_of(members, registry.nodes());
+        let votes = || members.iter().map(|member| rules.votes[member.index()]);
+        let all_votes = votes().sum::<u64>() + rules.device_votes;
+        let all_voters = members.len() as u64 + u64::from(rules.device_votes > 0);
         Votes {
+            votes_each: votes()
+                .min()
+                .filter(|fewest| votes().max() == Some(*fewest)),
+            max_expected: rules.expected.max(all_votes).max(all_voters),
             rules,
             positions,
             members: members.len(),
@@ -318,10 +330,26 @@ impl<const W: usize> Votes<W> {
     }
 
     fn votes(&self, nodes: NodeSet<W>) -> u64 {
-        nodes
-            .iter()
-            .map(|node| self.rules.votes[node.index()])
-            .sum()
+        match self.votes_each {
+            Some(each) => each * nodes.len() as u64,
+            None => nodes
+                .iter()
+                .map(|node| self.rules.votes[node.index()])
+                .sum(),
+        }
+    }
+
+    /// The most votes that any member `here` expects, as far as `node` knows.
+    fn highest_expected(&self, node: Node, here: NodeSet<W>, step: &Step<'_, W>) -> u64 {
+        let mut highest = 0;
+        for member in here {
+            highest = highest.max(step.count(self.expected(node, member)));
+            debug_assert!(highest <= self.max_expected);
+            if highest == self.max_expected {
+                break;
+            }
+        }
+        highest
     }
 
     /// `calculate_quorum`: the quorum and the votes that are here.
@@ -336,13 +364,7 @@ impl<const W: usize> Votes<W> {
         let casts = step.has(self.vars.cast, node);
         let device = if casts { self.rules.device_votes } else { 0 };
         let total = self.votes(here) + device;
-        let highest = || {
-            let expectations = here
-                .iter()
-                .map(|member| step.count(self.expected(node, member)));
-            expectations.max().unwrap_or(0)
-        };
-        let expected = expected.unwrap_or_else(highest);
+        let expected = expected.unwrap_or_else(|| self.highest_expected(node, here, step));
         let mut quorum = (expected.max(total) + 2) / 2;
         if decrease == Decrease::Never {
             quorum = quorum.max(step.count(self.vars.quorum.at(node)));
