@@ -29,7 +29,8 @@ use crate::automaton::{
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
 use crate::world::step::StepExt;
 
-/// State counters for the outcomes of rounds.
+/// State counters for the outcomes of rounds. No decision may depend on them, because memoised calls
+/// only add to them.
 #[derive(Clone, Copy, Debug)]
 pub struct RoundCounters {
     /// Rounds that began.

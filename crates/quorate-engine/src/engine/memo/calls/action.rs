@@ -4,9 +4,10 @@
 //! all calls of a large design. See `docs/explanation/methods.md`.
 
 use super::Scheduler;
+use super::commands::{Commands, SharedCommand};
 use super::fingerprint::{Fingerprint, Word, digest};
 use super::views::{MAX_VIEWS, Views};
-use crate::automaton::{Command, Disturbance, State, StreamId};
+use crate::automaton::{Command, Disturbance, NodeSet, State, StreamId};
 use crate::engine::memo::FingerprintTable;
 use crate::engine::memo::effect::Effect;
 use crate::model::Model;
@@ -41,27 +42,6 @@ impl TimerOperation {
         }
         self.effect.apply(clock);
         true
-    }
-}
-
-/// A command with its fingerprint and subscribers.
-pub struct SharedCommand<const W: usize> {
-    pub command: Command<W>,
-    pub fingerprint: Fingerprint,
-    pub subscribers: Vec<usize>,
-}
-
-impl<const W: usize> SharedCommand<W> {
-    pub fn new(command: Command<W>, model: &Model<W>) -> Arc<Self> {
-        let mut subscribers = Vec::new();
-        for (index, automaton) in model.automata().enumerate() {
-            subscribers.extend(automaton.hears(&command).then_some(index));
-        }
-        Arc::new(SharedCommand {
-            fingerprint: digest(&command),
-            command,
-            subscribers,
-        })
     }
 }
 
@@ -122,7 +102,12 @@ pub struct Spill<const W: usize> {
 }
 
 impl<const W: usize> Action<W> {
-    fn of(call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> Self {
+    fn of(
+        call: &CallEffects<'_, W>,
+        views: &Views<W>,
+        commands: &mut Commands<W>,
+        model: &Model<W>,
+    ) -> Self {
         let (mut view_change, mut spill) = (call.switched, Spill::default());
         for &(word, bits) in call.flips {
             views.report(word, bits, &mut |viewer, change| {
@@ -134,9 +119,7 @@ impl<const W: usize> Action<W> {
             });
         }
         for command in call.orders {
-            spill
-                .orders
-                .push(SharedCommand::new(command.clone(), model));
+            spill.orders.push(commands.intern(command, model));
         }
         Action::new(
             view_change,
@@ -181,11 +164,12 @@ impl<const W: usize> Action<W> {
         let mut sets = action.sets.as_flattened_mut().iter_mut();
         let mut counter = Some(&mut action.counter);
         for &(word, bits) in flips {
-            let (Word::Set(index) | Word::Counter(index)) = word;
+            let (Word::Set(index) | Word::Counter(index) | Word::Statistic(index)) = word;
             let short = u16::try_from(index).ok().zip(u16::try_from(bits).ok());
             let free = short.and_then(|_| match word {
                 Word::Set(_) => sets.next(),
                 Word::Counter(_) => counter.take(),
+                Word::Statistic(_) => None,
             });
             match free.zip(short) {
                 Some((free, short)) => *free = short,
@@ -205,7 +189,7 @@ impl<const W: usize> Action<W> {
         }
         let mut flip = |group: &[Flip; GROUP_SIZE]| {
             for &(index, bits) in group {
-                sets[usize::from(index)].flip(0, u64::from(bits));
+                flip_word(sets, usize::from(index), u64::from(bits));
             }
         };
         flip(&self.sets[0]);
@@ -252,8 +236,9 @@ impl<const W: usize> Spill<W> {
         let (sets, counters) = state.variables_mut();
         for &(word, bits) in &self.flips {
             match word {
-                Word::Set(index) => sets[index as usize].flip(0, bits),
+                Word::Set(index) => flip_word(sets, index as usize, bits),
                 Word::Counter(index) => counters[index as usize] ^= bits,
+                Word::Statistic(index) => counters[index as usize] += bits,
             }
         }
     }
@@ -272,6 +257,12 @@ impl<const W: usize> Spill<W> {
     fn weights(&self) -> &[f64] {
         self.choice.as_ref().map_or(&[], |(_, weights)| weights)
     }
+}
+
+/// Flips bits in the word of a [`Word::Set`].
+#[inline(always)]
+fn flip_word<const W: usize>(sets: &mut [NodeSet<W>], index: usize, bits: u64) {
+    sets[index / W].flip(index % W, bits);
 }
 
 /// Interned actions.
@@ -303,11 +294,17 @@ impl<const W: usize> Actions<W> {
     }
 
     /// Interns the action that ends a call. Most new calls end with a known action.
-    pub fn ending(&mut self, call: &CallEffects<'_, W>, views: &Views, model: &Model<W>) -> u32 {
+    pub fn ending(
+        &mut self,
+        call: &CallEffects<'_, W>,
+        views: &Views<W>,
+        commands: &mut Commands<W>,
+        model: &Model<W>,
+    ) -> u32 {
         let key = digest(call);
         self.numbers
             .get(key)
-            .unwrap_or_else(|| self.add(key, Action::of(call, views, model)))
+            .unwrap_or_else(|| self.add(key, Action::of(call, views, commands, model)))
     }
 
     /// Interns an action that ends with a random choice.

@@ -14,10 +14,23 @@ use crate::engine::streams::split_mix;
 /// A word of the state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Word {
+    /// An index into the words of all sets, of which each has `W`.
     Set(u32),
     Counter(u32),
+    /// A counter that automata only add to, and never read. It is in no view, or no call would
+    /// repeat. Its change is an increment, where that of the others is an XOR mask.
+    Statistic(u32),
 }
 
+impl Word {
+    /// One word of a set.
+    #[inline]
+    pub fn of_set<const W: usize>(set: usize, word: usize) -> Word {
+        Word::Set((set * W + word) as u32)
+    }
+}
+
+#[derive(Clone, Copy)]
 enum Kind {
     Set,
     Counter,
@@ -34,13 +47,17 @@ fn key(kind: Kind, number: u64) -> Fingerprint {
 }
 
 pub fn of_bits(word: Word, mut bits: u64) -> Fingerprint {
+    let (kind, index) = match word {
+        Word::Set(index) => (Kind::Set, index),
+        Word::Counter(index) => (Kind::Counter, index),
+        Word::Statistic(_) => return 0,
+    };
     let mut sum = 0;
     while bits != 0 {
-        let bit = u64::from(bits.trailing_zeros());
-        sum ^= match word {
-            Word::Set(index) => key(Kind::Set, u64::from(index) << 6 | bit),
-            Word::Counter(index) => key(Kind::Counter, u64::from(index) << 6 | bit),
-        };
+        sum ^= key(
+            kind,
+            u64::from(index) << 6 | u64::from(bits.trailing_zeros()),
+        );
         bits &= bits - 1;
     }
     sum

@@ -3,7 +3,11 @@
 
 /// Cost of a miss, in units of the time that a hit saves.
 const MISS_COST: u64 = 2;
-/// Debt allowed while the cache warms up, in the same units: 8,000 misses in a row.
+/// A miss also copies and compares all that its automaton may write. For this many bytes, that takes
+/// about the time that a hit saves.
+const BYTES_PER_HIT: usize = 8 << 10;
+/// Debt allowed while the cache warms up, in the same units: 8,000 misses of a small automaton in a
+/// row.
 const WARM_UP_DEBT: u64 = 16_000;
 
 #[derive(Clone, Copy, Default)]
@@ -14,13 +18,23 @@ pub struct HitRatePolicy {
     calls_at_last_miss: u64,
     /// Cost of misses that hits have not yet repaid.
     debt: u64,
+    /// What a miss costs beyond [`MISS_COST`].
+    snapshot_cost: u64,
 }
 
 impl HitRatePolicy {
+    /// The policy for an automaton that may write so many bytes.
+    pub fn new(snapshot_bytes: usize) -> Self {
+        HitRatePolicy {
+            snapshot_cost: (snapshot_bytes / BYTES_PER_HIT) as u64,
+            ..HitRatePolicy::default()
+        }
+    }
+
     /// Records that the last call was a miss.
     pub fn record_miss(&mut self) {
         let hits = self.calls - std::mem::replace(&mut self.calls_at_last_miss, self.calls) - 1;
-        self.debt = self.debt.saturating_sub(hits) + MISS_COST;
+        self.debt = self.debt.saturating_sub(hits) + MISS_COST + self.snapshot_cost;
     }
 
     #[inline]
@@ -40,16 +54,23 @@ pub fn is_cache_useful(all: &[HitRatePolicy]) -> bool {
 mod tests {
     use super::*;
 
+    fn is_kept(mut hit_rate: HitRatePolicy, one_new_in: u64) -> bool {
+        for _ in 0..100_000 {
+            hit_rate.calls += one_new_in;
+            hit_rate.record_miss();
+        }
+        !hit_rate.is_bypassed()
+    }
+
     #[test]
     fn a_low_hit_rate_bypasses_the_cache() {
-        let is_kept = |one_new_in: u64| {
-            let mut hit_rate = HitRatePolicy::default();
-            for _ in 0..100_000 {
-                hit_rate.calls += one_new_in;
-                hit_rate.record_miss();
-            }
-            !hit_rate.is_bypassed()
-        };
-        assert!(is_kept(4) && !is_kept(1));
+        let small = HitRatePolicy::default();
+        assert!(is_kept(small, 4) && !is_kept(small, 1));
+    }
+
+    #[test]
+    fn a_large_automaton_needs_a_higher_hit_rate() {
+        let large = HitRatePolicy::new(10 * BYTES_PER_HIT);
+        assert!(is_kept(large, 20) && !is_kept(large, 4));
     }
 }

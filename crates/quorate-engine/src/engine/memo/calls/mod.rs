@@ -2,36 +2,41 @@
 //! cause (hash compaction).
 //!
 //! [`CallCache::step`] is [`Model::step`] with a cache lookup before each call. An automaton with a
-//! low hit rate (all-to-all opinions, growing counters) is called directly, while the others stay
+//! low hit rate (all-to-all opinions) is called directly, while the others stay
 //! memoised. Correctness requires that `reads()` and `writes()` are complete.
 //!
 //! Reference: Wolper and Leroy, "Reliable hashing without collision detection" (1993).
 
 mod action;
+mod commands;
 mod fingerprint;
 mod hit_rate;
 mod recorder;
+#[cfg(test)]
+mod tests;
 mod views;
 
 use super::FingerprintTable;
 use crate::automaton::{Delay, Disturbance, Driver, NodeSet, SetId, State, StreamId, Timer};
 use crate::engine::replication_lag::LagTracker;
 use crate::model::{Call, Cause, MAX_REACTIONS, Model};
-use action::{Actions, CallEffects, EMPTY_ACTION, SharedCommand};
+use action::{Actions, CallEffects, EMPTY_ACTION};
+use commands::{Commands, SharedCommand};
 use fingerprint::{Fingerprint, Word};
 use hit_rate::HitRatePolicy;
 use recorder::{CallLog, CallRecorder};
 use std::sync::Arc;
-use views::{MAX_VIEWS, Views};
+use views::{MAX_VIEWS, Scope, Views};
 
 /// Approximate size in bytes at which the cache is cleared. Each thread has its own.
 const MAX_BYTES: usize = 32 << 20;
 
 pub struct CallCache<const W: usize> {
-    views: Views,
+    views: Views<W>,
     /// Action index by the fingerprint of view, cause and choices so far.
     table: FingerprintTable,
     actions: Actions<W>,
+    commands: Commands<W>,
     /// For each timer, its key as a cause and its automaton.
     fired: Vec<(Fingerprint, usize)>,
     automata: usize,
@@ -90,20 +95,26 @@ struct StepContext<'a, const W: usize, C> {
 }
 
 impl<const W: usize> CallCache<W> {
-    /// Creates an empty cache, to be initialised with [`CallCache::synchronise`]. Returns `None` above
-    /// 64 nodes, where few calls repeat.
+    /// Creates an empty cache, to be initialised with [`CallCache::synchronise`]. Returns `None` if
+    /// the model has too many automata.
     pub fn new(model: &Model<W>) -> Option<Box<CallCache<W>>> {
         let automata = model.automata().count();
         let timers = model.registry().timers();
-        (W == 1 && automata < MAX_VIEWS).then(|| {
+        (automata < MAX_VIEWS).then(|| {
+            let views = Views::new(model);
+            let mut hit_rate = [HitRatePolicy::default(); MAX_VIEWS];
+            for (automaton, policy) in hit_rate[..automata].iter_mut().enumerate() {
+                *policy = HitRatePolicy::new(views.snapshot_bytes(automaton));
+            }
             Box::new(CallCache {
-                views: Views::new(model),
+                views,
                 table: FingerprintTable::default(),
                 actions: Actions::new(),
+                commands: Commands::default(),
                 fired: timers
                     .map(|timer| (fingerprint::of_fired(timer), model.owner(timer)))
                     .collect(),
-                hit_rate: [HitRatePolicy::default(); MAX_VIEWS],
+                hit_rate,
                 automata,
                 is_worth_it: true,
                 last_no_op: [None; MAX_VIEWS],
@@ -124,7 +135,7 @@ impl<const W: usize> CallCache<W> {
 
     /// Takes note that these members of a set were toggled outside a step.
     pub fn toggle(&mut self, set: SetId, members: NodeSet<W>) {
-        self.views.flip(Word::Set(set.0), members.words()[0]);
+        self.views.flip_members(set.0 as usize, &members);
     }
 
     /// Saves the fingerprints for a clone in which the `switched` timers were armed or cancelled.
@@ -163,8 +174,7 @@ impl<const W: usize> CallCache<W> {
         timer: Timer,
     ) -> Disturbance {
         match cache {
-            // Wide models have no cache, so this branch is not compiled for them.
-            Some(calls) if const { W == 1 } => calls.step(
+            Some(calls) => calls.step(
                 &mut StepContext {
                     model,
                     state,
@@ -172,7 +182,7 @@ impl<const W: usize> CallCache<W> {
                 },
                 timer,
             ),
-            _ => model.step(state, Cause::Fire(timer), clock),
+            None => model.step(state, Cause::Fire(timer), clock),
         }
     }
 
@@ -212,7 +222,7 @@ impl<const W: usize> CallCache<W> {
             for &automaton in &order.subscribers {
                 let specific = delayed
                     .as_ref()
-                    .map(|each| SharedCommand::new(each[automaton].clone(), context.model));
+                    .map(|each| self.commands.intern(&each[automaton], context.model));
                 let order = specific.as_ref().unwrap_or(&order);
                 self.call(
                     context,
@@ -329,7 +339,7 @@ impl<const W: usize> CallCache<W> {
         key: Option<Fingerprint>,
     ) {
         let (model, answered) = (context.model, self.log.answers.len());
-        self.views.snapshot(automaton, context.state);
+        self.views.snapshot(automaton, Scope::Viewed, context.state);
         let flows = LagTracker::sources(model, automaton, context.state);
         let mut recorder = CallRecorder::new(&mut self.log, context.clock, &mut self.actions);
         let outcome = model.call(automaton, call, context.state, &mut recorder);
@@ -347,7 +357,7 @@ impl<const W: usize> CallCache<W> {
             switched ^= fingerprint::of_running(timer);
         }
         self.views
-            .compare(automaton, context.state, &mut self.flips);
+            .compare(automaton, Scope::Viewed, context.state, &mut self.flips);
         let effects = CallEffects {
             author: (!self.flips.is_empty()).then_some(automaton),
             flips: &self.flips,
@@ -357,7 +367,9 @@ impl<const W: usize> CallCache<W> {
             disturbance,
             orders: &outcome.orders,
         };
-        let last = self.actions.ending(&effects, &self.views, model);
+        let last = self
+            .actions
+            .ending(&effects, &self.views, &mut self.commands, model);
 
         // State and timers are up to date; fingerprints and subscribers are not yet.
         let action = self.actions.get(last);
@@ -393,31 +405,38 @@ impl<const W: usize> CallCache<W> {
             return;
         }
         self.last_no_op[automaton] = None;
-        self.views.snapshot(automaton, context.state);
-        let outcome = if let Call::Obey(_) = call {
-            let before = context.state.clone();
+        let is_command = matches!(call, Call::Obey(_));
+        let scope = if is_command {
+            Scope::All
+        } else {
+            Scope::Viewed
+        };
+        self.views.snapshot(automaton, scope, context.state);
+        let outcome = if is_command {
             let mut recorder = CallRecorder::new(&mut self.log, context.clock, &mut self.actions);
-            let outcome = context
+            context
                 .model
-                .call(automaton, call, context.state, &mut recorder);
-            let is_no_op = self.log.is_empty() && outcome.is_nothing() && before == *context.state;
-            self.last_no_op[automaton] = is_no_op.then_some(key);
-            self.log.clear();
-            outcome
+                .call(automaton, call, context.state, &mut recorder)
         } else {
             context
                 .model
                 .call(automaton, call, context.state, context.clock)
         };
         self.views
-            .compare(automaton, context.state, &mut self.flips);
+            .compare(automaton, scope, context.state, &mut self.flips);
+        if is_command {
+            let is_no_op = self.log.is_empty() && outcome.is_nothing() && self.flips.is_empty();
+            self.last_no_op[automaton] = is_no_op.then_some(key);
+            self.log.clear();
+        }
         for &(word, bits) in &self.flips {
             self.views.flip(word, bits);
         }
         self.pending |= outcome.pending;
         self.disturbance.join(outcome.disturbance);
         for command in outcome.orders {
-            self.orders.push(SharedCommand::new(command, context.model));
+            self.orders
+                .push(self.commands.intern(&command, context.model));
         }
     }
 

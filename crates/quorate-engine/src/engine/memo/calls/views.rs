@@ -4,14 +4,14 @@
 //! Reference: Zobrist, "A new hashing method with application for game playing" (1970).
 
 use super::fingerprint::{self, Fingerprint, Word};
-use crate::automaton::{Counter, Driver, SetId, State};
+use crate::automaton::{Counter, Driver, NodeSet, SetId, State};
 use crate::model::Model;
 use std::ops::Range;
 
 /// Maximum number of views: the width of a mask.
 pub const MAX_VIEWS: usize = 128;
 
-pub struct Views {
+pub struct Views<const W: usize> {
     pub fingerprints: [Fingerprint; MAX_VIEWS],
     /// For each set, the mask of views that contain it.
     of_sets: Vec<u128>,
@@ -19,22 +19,34 @@ pub struct Views {
     of_counters: Vec<u128>,
     /// For each automaton, the words that it may write and that some view contains.
     written: Vec<Written>,
+    /// The same, including the words that [`Views::close`] has removed from all views.
+    writable: Vec<Written>,
     /// Snapshot of the sets and counters that the current call may write.
-    before: [Vec<u64>; 2],
+    before: State<W>,
+}
+
+/// Which of the words that an automaton may write are compared.
+#[derive(Clone, Copy)]
+pub enum Scope {
+    /// Those that some view contains.
+    Viewed,
+    All,
 }
 
 #[derive(Clone, Default)]
 struct Written {
     sets: IndexRanges,
     counters: IndexRanges,
+    /// See [`Word::Statistic`].
+    statistics: IndexRanges,
 }
 
 /// Ascending indices, stored as ranges because an automaton's variables are contiguous.
 #[derive(Clone, Default)]
 struct IndexRanges(Vec<Range<usize>>);
 
-impl Views {
-    pub fn new<const W: usize>(model: &Model<W>) -> Views {
+impl<const W: usize> Views<W> {
+    pub fn new(model: &Model<W>) -> Self {
         let (registry, automata) = (model.registry(), model.automata().count());
         let mut written = vec![Written::default(); automata];
         let owner = |id| 1 << registry.counter_owner(Counter(id as u32)).0;
@@ -53,25 +65,27 @@ impl Views {
             // See `LagTracker::sources`.
             of_sets[model.clients().0 as usize] |= 1 << system.automaton;
         }
+        for Counter(index) in model.rounds().iter().flat_map(|(_, rounds)| rounds.all()) {
+            let index = index as usize;
+            of_counters[index] = 0;
+            let authors = std::mem::take(&mut counted_by[index]);
+            each_bit(authors, |author| written[author].statistics.push(index));
+        }
         for (index, authors) in counted_by.into_iter().enumerate() {
             each_bit(authors, |author| written[author].counters.push(index));
         }
         Views {
             fingerprints: [0; MAX_VIEWS],
-            before: [vec![0; of_sets.len()], vec![0; of_counters.len()]],
+            before: registry.blank_state(),
             of_sets,
             of_counters,
+            writable: written.clone(),
             written,
         }
     }
 
     /// Recomputes all fingerprints.
-    pub fn synchronise<const W: usize>(
-        &mut self,
-        model: &Model<W>,
-        state: &State<W>,
-        clock: &impl Driver,
-    ) {
+    pub fn synchronise(&mut self, model: &Model<W>, state: &State<W>, clock: &impl Driver) {
         for (viewer, sum) in self.fingerprints[..=self.written.len()]
             .iter_mut()
             .enumerate()
@@ -79,7 +93,7 @@ impl Views {
             *sum = fingerprint::of_viewer(viewer);
         }
         for (index, set) in state.sets().iter().enumerate() {
-            self.flip(Word::Set(index as u32), set.words()[0]);
+            self.flip_members(index, set);
         }
         for (index, value) in state.counters().iter().enumerate() {
             self.flip(Word::Counter(index as u32), *value);
@@ -91,15 +105,19 @@ impl Views {
         }
     }
 
+    /// Updates the fingerprints after these members of a set were toggled.
+    pub fn flip_members(&mut self, set: usize, members: &NodeSet<W>) {
+        each_word(set, members, |word, bits| self.flip(word, bits));
+    }
+
     /// Updates the fingerprints after `bits` of a word were flipped.
     pub fn flip(&mut self, word: Word, bits: u64) {
-        if bits == 0 {
+        let viewers = self.viewers(word);
+        if bits == 0 || viewers == 0 {
             return;
         }
         let change = fingerprint::of_bits(word, bits);
-        each_bit(self.viewers(word), |viewer| {
-            self.fingerprints[viewer] ^= change
-        });
+        each_bit(viewers, |viewer| self.fingerprints[viewer] ^= change);
     }
 
     /// Reports the fingerprint change that such a flip makes to each view, without applying it.
@@ -111,39 +129,60 @@ impl Views {
     #[inline]
     fn viewers(&self, word: Word) -> u128 {
         match word {
-            Word::Set(index) => self.of_sets[index as usize],
+            Word::Set(index) => self.of_sets[index as usize / W],
             Word::Counter(index) => self.of_counters[index as usize],
+            Word::Statistic(_) => 0,
         }
     }
 
-    /// Takes a snapshot before an automaton is called.
-    pub fn snapshot<const W: usize>(&mut self, automaton: usize, state: &State<W>) {
-        let (written, [sets, counters]) = (&self.written[automaton], &mut self.before);
-        written.sets.copy(state.sets(), sets, |set| set.words()[0]);
-        written
-            .counters
-            .copy(state.counters(), counters, |count| count);
+    /// Size in bytes of an automaton's snapshot.
+    pub fn snapshot_bytes(&self, automaton: usize) -> usize {
+        let Written { sets, counters, .. } = &self.written[automaton];
+        sets.len() * size_of::<NodeSet<W>>() + counters.len() * size_of::<u64>()
     }
 
-    /// Collects the bits that the automaton has flipped since the snapshot.
-    pub fn compare<const W: usize>(
+    /// Takes a snapshot before an automaton is called.
+    pub fn snapshot(&mut self, automaton: usize, scope: Scope, state: &State<W>) {
+        let written = match scope {
+            Scope::Viewed => &self.written[automaton],
+            Scope::All => &self.writable[automaton],
+        };
+        let (sets, counters) = self.before.variables_mut();
+        written.sets.copy(state.sets(), sets);
+        written.counters.copy(state.counters(), counters);
+        written.statistics.copy(state.counters(), counters);
+    }
+
+    /// Collects the changes that the automaton has made since the snapshot.
+    pub fn compare(
         &self,
         automaton: usize,
+        scope: Scope,
         state: &State<W>,
         flips: &mut Vec<(Word, u64)>,
     ) {
         flips.clear();
-        let (written, [sets, counters]) = (&self.written[automaton], &self.before);
+        let written = match scope {
+            Scope::Viewed => &self.written[automaton],
+            Scope::All => &self.writable[automaton],
+        };
+        let sets = [self.before.sets(), state.sets()];
+        written.sets.each_changed(sets, |index, before, now| {
+            each_word(index, &(*before ^ *now), |word, bits| {
+                flips.push((word, bits))
+            })
+        });
+        let counters = [self.before.counters(), state.counters()];
         written
-            .sets
-            .compare(state.sets(), sets, |set| set.words()[0], Word::Set, flips);
-        written.counters.compare(
-            state.counters(),
-            counters,
-            |count| count,
-            Word::Counter,
-            flips,
-        );
+            .counters
+            .each_changed(counters, |index, before, now| {
+                flips.push((Word::Counter(index as u32), before ^ now))
+            });
+        written
+            .statistics
+            .each_changed(counters, |index, before, now| {
+                flips.push((Word::Statistic(index as u32), now - before))
+            });
     }
 
     /// Stops tracking an automaton's view, except for words that others write too.
@@ -186,34 +225,48 @@ impl IndexRanges {
         }
     }
 
+    fn len(&self) -> usize {
+        self.0.iter().map(Range::len).sum()
+    }
+
     #[inline(always)]
-    fn copy<T: Copy>(&self, from: &[T], to: &mut [u64], bits: impl Fn(T) -> u64) {
+    fn copy<T: Copy>(&self, from: &[T], to: &mut [T]) {
         for range in &self.0 {
-            let (from, to) = (&from[range.clone()], &mut to[range.clone()]);
-            for index in 0..from.len() {
-                to[index] = bits(from[index]);
+            if range.len() == 1 {
+                // Spares a call of `memcpy`.
+                to[range.start] = from[range.start];
+            } else {
+                to[range.clone()].copy_from_slice(&from[range.clone()]);
             }
         }
     }
 
-    /// Appends the differences to `flips`.
+    /// Visits each index at which the values differ, with the old and the new one.
     #[inline(always)]
-    fn compare<T: Copy>(
+    fn each_changed<T: PartialEq>(
         &self,
-        now: &[T],
-        before: &[u64],
-        bits: impl Fn(T) -> u64,
-        word: impl Fn(u32) -> Word,
-        flips: &mut Vec<(Word, u64)>,
+        [before, now]: [&[T]; 2],
+        mut visit: impl FnMut(usize, &T, &T),
     ) {
         for range in &self.0 {
-            let (now, before) = (&now[range.clone()], &before[range.clone()]);
+            let (before, now) = (&before[range.clone()], &now[range.clone()]);
+            // By index, because `zip` is not inlined across codegen units.
             for index in 0..now.len() {
-                let flipped = before[index] ^ bits(now[index]);
-                if flipped != 0 {
-                    flips.push((word((range.start + index) as u32), flipped));
+                if before[index] != now[index] {
+                    visit(range.start + index, &before[index], &now[index]);
                 }
             }
+        }
+    }
+}
+
+/// Visits the words of a set that hold any of these members.
+#[inline(always)]
+fn each_word<const W: usize>(set: usize, members: &NodeSet<W>, mut visit: impl FnMut(Word, u64)) {
+    for word in 0..W {
+        let bits = members.as_words()[word];
+        if bits != 0 {
+            visit(Word::of_set::<W>(set, word), bits);
         }
     }
 }
