@@ -225,10 +225,15 @@ impl Chart {
         }
     }
 
+    /// Whether the time from `from` to `to` touches every row.
+    #[inline]
+    pub(super) fn is_covered(&self, from: Nanos, to: Nanos) -> bool {
+        to.0 / HOUR.0 - from.0 / HOUR.0 + 1 >= self.hours
+    }
+
     /// Raises `peaks` to the largest value that each column has between `from` and `to`.
     pub fn raise(&self, from: Nanos, to: Nanos, peaks: &mut [f64]) {
         let (first, last) = (from.0 / HOUR.0, to.0 / HOUR.0);
-
         for hour in first..(last + 1).min(first + self.hours) {
             for (peak, value) in peaks.iter_mut().zip(self.row(hour)) {
                 *peak = peak.max(*value);

@@ -355,8 +355,9 @@ impl<const W: usize> LoadRecorder<W> {
             return;
         }
         let chart = &self.charts[self.at];
-        if !std::mem::replace(&mut self.is_seen[self.at], load.settings.day.len() == 1) {
+        if !self.is_seen[self.at] {
             chart.raise(begin, now, &mut self.peaks);
+            self.is_seen[self.at] = chart.is_covered(begin, now);
         }
         let seconds = (now - begin).seconds();
         for (backlog, demand) in self.backlogs.iter_mut().zip(&chart.demands) {
