@@ -487,9 +487,11 @@ impl<const W: usize> Automaton<W> for Corosync<W> {
                 .fire(timer, step.get(self.totem.answering), self.seen.reach, step)
         {
             // These events grow with the square of the members. A device is always followed up.
-            if !link.changes_passing
-                || self.device.is_none() && self.totem.stay_apart(link.ends, &context, step)
-            {
+            if !link.changes_passing {
+                return;
+            }
+            if self.device.is_none() && self.totem.stay_apart(link.ends, &context, step) {
+                debug_assert!(self.totem.keeps_groups(&context, step));
                 return;
             }
         } else if self

@@ -215,6 +215,22 @@ impl Totem {
             && (lacks_other_links(one, other) || lacks_other_links(other, one))
     }
 
+    /// Regroups, and returns whether that has changed nothing. For assertions.
+    pub fn keeps_groups<const W: usize>(
+        &self,
+        context: &Context<'_, W>,
+        step: &mut Step<'_, W>,
+    ) -> bool {
+        let answering = step.get(self.answering);
+        let groups = |step: &Step<'_, W>| -> Vec<_> {
+            let sets = self.unit.of(answering).chain(self.group.of(answering));
+            sets.chain([self.left_out]).map(|id| step.get(id)).collect()
+        };
+        let before = groups(step);
+        self.regroup(context, step);
+        before == groups(step)
+    }
+
     /// The members of `rest` that stay together in the ring of `seed`. Those that a broken path
     /// excludes, possibly `seed` itself, are added to `left_out`.
     fn surviving_unit<const W: usize>(

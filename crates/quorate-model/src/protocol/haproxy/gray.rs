@@ -11,6 +11,7 @@ use crate::automaton::gray::{Gray, Path, Wired, suspects};
 use crate::automaton::{Delay, Distribution, Node, NodeSet, Registry, SetId, Step, Timer};
 use crate::protocol::ProtocolContext;
 use crate::protocol::pair_timers::PairTimers;
+use crate::world::gray::per_path::PerPath;
 
 /// A check whose outcome is this close to certain is not drawn.
 /// A smaller value would keep timers running for outcomes rarer than one in a million checks.
@@ -57,11 +58,27 @@ impl<const W: usize> Haproxy<W> {
 
     /// The probability that the network makes a check time out.
     pub(super) fn check_loss(&self, view: usize, server: Node, step: &Step<'_, W>) -> f64 {
-        let path = self.path(view, server, step);
+        self.check_loss_on(&self.path(view, server, step))
+    }
+
+    /// [`Self::check_loss`] in a loop over servers.
+    fn next_check_loss(
+        &self,
+        losses: &PerPath<f64>,
+        view: usize,
+        server: Node,
+        step: &Step<'_, W>,
+    ) -> f64 {
+        losses.get_or(&self.path(view, server, step), |path| {
+            self.check_loss_on(path)
+        })
+    }
+
+    fn check_loss_on(&self, path: &Path) -> f64 {
         if path.is_healthy() {
             0.0
         } else {
-            1.0 - self.checks.in_time(&path, self.behind.connects_only)
+            1.0 - self.checks.in_time(path, self.behind.connects_only)
         }
     }
 
@@ -79,8 +96,9 @@ impl<const W: usize> Haproxy<W> {
         let cut = suspects.filter(|server| self.path(view, server, step).round_trip().loss >= 1.0);
         let reachable = (self.all_servers & wired & step.get(self.world.running)) - cut;
         let actual = self.behind.actual(self.all_servers, reachable, step);
+        let losses = PerPath::default();
         let late = (actual.answers & suspects)
-            .filter(|server| self.check_loss(view, server, step) > 1.0 - NEGLIGIBLE);
+            .filter(|server| self.next_check_loss(&losses, view, server, step) > 1.0 - NEGLIGIBLE);
         ServerStates {
             answers: actual.answers - late,
             mute: actual.mute | late,
@@ -94,14 +112,14 @@ impl<const W: usize> Haproxy<W> {
     /// is memoryless, so it may start again.
     pub(super) fn await_lost_checks(&self, step: &mut Step<'_, W>) {
         let Some(net) = &self.impaired else { return };
-        let impaired = net.gray.impaired(step);
+        let (impaired, losses) = (net.gray.impaired(step), PerPath::default());
         for (view, balancer) in self.views.iter().enumerate() {
             let suspects = suspects(balancer.node, self.all_servers, impaired);
             for server in self.all_servers {
                 let pair = self.pair(view, server);
                 let timer = net.losses.nth(pair);
                 let loss = if suspects.contains(server) {
-                    self.check_loss(view, server, step)
+                    self.next_check_loss(&losses, view, server, step)
                 } else {
                     0.0
                 };

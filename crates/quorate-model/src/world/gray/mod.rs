@@ -3,4 +3,5 @@
 
 pub mod faults;
 pub mod paths;
+pub(crate) mod per_path;
 pub(crate) mod symptoms;

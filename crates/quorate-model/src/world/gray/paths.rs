@@ -3,6 +3,7 @@
 //! The ordinary signals (`reach`, `net.clients`) keep the paths on which most TCP requests succeed.
 //! Each failure detector has a channel of its own, whose paths fall silent at random.
 
+use super::per_path::PerPath;
 use crate::automaton::gray::{Gray, Monitor, Path, suspects, union};
 use crate::automaton::{
     Automaton, Command, Delay, Distribution, Mark, Nanos, Node, NodeSet, Registry, SetId, Sets,
@@ -75,8 +76,15 @@ impl<const W: usize> Watched<W> {
         step.mark(Mark::Fault);
     }
 
-    /// Adapts a heartbeat to the quality of its path.
-    fn follow(&self, beat: &Heartbeat, path: &Path, unit: Delay, step: &mut Step<'_, W>) {
+    /// Adapts a heartbeat to the quality of its path. `rates` are those of this detector's silences.
+    fn follow(
+        &self,
+        beat: &Heartbeat,
+        path: &Path,
+        rates: &PerPath<Option<f64>>,
+        unit: Delay,
+        step: &mut Step<'_, W>,
+    ) {
         let (detector, Heartbeat { from, to, timer }) = (&self.monitor.detector, *beat);
         let is_impaired = !path.is_healthy() && !step.has(self.blocked.at(to), from);
         let gap = detector.gap_of_delay(path).filter(|_| is_impaired);
@@ -85,8 +93,8 @@ impl<const W: usize> Watched<W> {
         if let Some(gap) = gap.filter(|_| !was_late) {
             self.fall_silent(beat, gap, step);
         }
-        let silences = is_impaired.then(|| detector.silences(path)).flatten();
-        let rate = silences.map(|silences| silences.rate);
+        let rate_of = |path: &Path| detector.silences(path).map(|silences| silences.rate);
+        let rate = is_impaired.then(|| rates.get_or(path, rate_of)).flatten();
         if step.has(self.silent.at(to), from) && (rate.is_some() || gap.is_some()) {
             return;
         }
@@ -137,9 +145,11 @@ impl<const W: usize> Paths<W> {
         let lost =
             impaired.filter(|node| !self.gray.path(None, Some(node), step).is_usable(timeout));
         step.put(world.clients, step.get(wired.clients) - lost);
+        let usable = PerPath::default();
+        let is_usable = |path: Path| usable.get_or(&path, |path| path.is_usable(timeout));
         for node in self.all {
             let path = |peer: Node| self.path(node.min(peer), node.max(peer), step);
-            let lost = suspects(node).filter(|peer| !path(peer).is_usable(timeout));
+            let lost = suspects(node).filter(|peer| !is_usable(path(peer)));
             let reach = step.get(wired.reach.at(node)) - lost;
             step.put(world.reach.at(node), reach);
             step.assign(world.severed, node, reach != self.all);
@@ -154,13 +164,14 @@ impl<const W: usize> Paths<W> {
                     lost | (self.all - step.get(wired.reach.at(to))),
                 );
             }
+            let rates = PerPath::default();
             for beat in &watched.heartbeats {
                 let path = if impaired.contains(beat.from) || impaired.contains(beat.to) {
                     self.path(beat.from, beat.to, step)
                 } else {
                     Path::default()
                 };
-                watched.follow(beat, &path, self.unit, step);
+                watched.follow(beat, &path, &rates, self.unit, step);
             }
             self.publish(watched, self.all, step);
         }
@@ -229,7 +240,7 @@ impl<const W: usize> Automaton<W> for Paths<W> {
             if step.has(watched.silent.at(beat.to), beat.from) {
                 step.remove(watched.silent.at(beat.to), beat.from);
                 step.mark(Mark::Return);
-                watched.follow(beat, &path, self.unit, step);
+                watched.follow(beat, &path, &PerPath::default(), self.unit, step);
             } else if let Some(silences) = watched.monitor.detector.silences(&path) {
                 watched.fall_silent(beat, silences.draw(step), step);
             }
