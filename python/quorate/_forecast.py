@@ -156,6 +156,10 @@ class ForecastBasis:
     """The relative error of its ends."""
     inputs: tuple[InputShare, ...]
     """The inputs that make it wide, the largest share first."""
+    level: str = "model"
+    """Where the inputs were drawn: per `incident`, per `model`, or at `both` levels."""
+    level_reason: str | None = None
+    """Why some or all inputs were drawn per model."""
 
 
 @dataclass(frozen=True)

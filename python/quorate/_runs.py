@@ -210,7 +210,15 @@ class Service(Causes, Forecasted):
         raw = self.raw.get("forecast_basis")
         if raw is None:
             return None
-        return ForecastBasis(raw["engine"], raw["sampling_error"], input_shares(raw))
+        # Earlier releases drew all inputs per model, and did not record it.
+        drawn = raw.get("drawn", {"level": "model"})
+        return ForecastBasis(
+            raw["engine"],
+            raw["sampling_error"],
+            input_shares(raw),
+            drawn["level"],
+            drawn.get("reason"),
+        )
 
     def _cells(self) -> list[str]:
         failover = self.failover_time

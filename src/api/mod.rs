@@ -126,7 +126,9 @@ pub use {
     sweep::{SweepOptions, sweep, sweep_into},
 };
 
-pub use quorate_runner::runner::forecast::{BreakEven, Forecast, ForecastBasis, InputShare};
+pub use quorate_runner::runner::forecast::{
+    BreakEven, DrawLevel, Forecast, ForecastBasis, InputLevel, InputShare, LevelReason,
+};
 
 // Analysis: explain, outage, replay, explore, verify, slo, load.
 mod explain;

@@ -5,6 +5,7 @@ mod determinism;
 mod expected;
 mod forecast;
 mod incidents;
+mod levels;
 mod overload;
 mod storms;
 

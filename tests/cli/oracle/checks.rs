@@ -33,12 +33,12 @@ impl Case {
     }
 }
 
-fn json(arguments: &[&str]) -> Value {
+pub fn json(arguments: &[&str]) -> Value {
     serde_json::from_str(&succeeds(&[arguments, &["--format", "json"]].concat())).expect("JSON")
 }
 
 /// A missing figure fails every comparison, and the other designs still get their turn.
-fn number(value: &Value) -> f64 {
+pub fn number(value: &Value) -> f64 {
     value.as_f64().unwrap_or(f64::NAN)
 }
 

@@ -8,6 +8,7 @@ mod design;
 mod formulas;
 mod generator;
 mod hard_cases;
+mod levels;
 mod score;
 mod truth;
 

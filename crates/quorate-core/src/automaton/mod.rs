@@ -46,7 +46,7 @@ pub use nanos::Nanos;
 pub use node_set::{MAX_NODES, Node, NodeSet};
 pub use reason::{Reason, Saying};
 #[doc(hidden)]
-pub use registry::{self as blueprint, Blueprint};
+pub use registry::{self as blueprint, Blueprint, Probability};
 #[doc(hidden)]
 pub use replication::Volatile;
 pub use replication::{Flow, Replication};

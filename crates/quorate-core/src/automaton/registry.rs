@@ -64,6 +64,10 @@ pub struct StreamId(u32);
 
 impl StreamId {
     const EXTRA: u32 = 1 << 31;
+    /// The bits of an extra stream from this one up to `EXTRA` can name a [`Probability`]. They leave
+    /// room for a million streams, and for more probabilities than a scenario can have.
+    const PROBABILITY_SHIFT: u32 = 20;
+    const INDEX: u32 = (1 << Self::PROBABILITY_SHIFT) - 1;
 
     /// The stream that comes with a timer.
     #[inline]
@@ -81,7 +85,40 @@ impl StreamId {
         if self.0 & Self::EXTRA == 0 {
             Ok(self.0 as usize)
         } else {
-            Err((self.0 & !Self::EXTRA) as usize)
+            Err((self.0 & Self::INDEX) as usize)
+        }
+    }
+
+    /// The same extra stream, for a choice that depends on a registered probability.
+    pub(super) fn deciding(self, probability: Probability) -> StreamId {
+        debug_assert!(self.place().is_err());
+        StreamId(self.0 | (probability.index + 1) << Self::PROBABILITY_SHIFT)
+    }
+
+    /// The index in [`Registry::probabilities`] to which the first weight of a choice is proportional.
+    #[doc(hidden)]
+    #[inline]
+    pub fn probability(self) -> Option<usize> {
+        let number = self.0.checked_sub(Self::EXTRA)? >> Self::PROBABILITY_SHIFT;
+        (number as usize).checked_sub(1)
+    }
+}
+
+/// A registered probability. An engine can tell its choices from others, and replace its value.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Probability {
+    pub value: f64,
+    index: u32,
+}
+
+impl Probability {
+    /// The same probability, for an event that is `factor` times as likely.
+    #[must_use]
+    pub fn times(self, factor: f64) -> Probability {
+        Probability {
+            value: self.value * factor,
+            ..self
         }
     }
 }
@@ -150,6 +187,7 @@ pub struct Registry<const W: usize> {
     timer_streams: Vec<StreamInfo>,
     extra_streams: Vec<StreamInfo>,
     distributions: Vec<Distribution>,
+    probabilities: Vec<f64>,
     /// The distributions that are residual lifetimes.
     residuals: Vec<DistributionId>,
     ages: Option<Ages>,
@@ -559,6 +597,25 @@ impl<const W: usize> Registry<W> {
     pub fn distribution(&mut self, distribution: Distribution) -> DistributionId {
         self.distributions.push(distribution);
         DistributionId(self.distributions.len() as u32 - 1)
+    }
+
+    /// Registers a probability. Equal ones share an index.
+    #[doc(hidden)]
+    pub fn probability(&mut self, value: f64) -> Probability {
+        let known = self.probabilities.iter().position(|other| *other == value);
+        let index = known.unwrap_or_else(|| {
+            self.probabilities.push(value);
+            self.probabilities.len() - 1
+        });
+        Probability {
+            value,
+            index: index as u32,
+        }
+    }
+
+    #[doc(hidden)]
+    pub fn probabilities(&self) -> &[f64] {
+        &self.probabilities
     }
 
     /// The signal of this name.

@@ -2,8 +2,8 @@
 
 use super::evaluate::{Set, Test};
 use super::{
-    Command, Counter, Delay, DistributionId, Level, Nanos, Node, NodeSet, SetId, State, StreamId,
-    Timer,
+    Command, Counter, Delay, DistributionId, Level, Nanos, Node, NodeSet, Probability, SetId,
+    State, StreamId, Timer,
 };
 
 /// The subscribers of a set: one bit for each automaton, and two for each measure (service or
@@ -581,6 +581,17 @@ impl<'a, const W: usize> Step<'a, W> {
             return false;
         }
         probability >= 1.0 || self.choose(&[probability, 1.0 - probability]) == 0
+    }
+
+    /// Like [`Self::chance`], for a registered probability.
+    #[doc(hidden)]
+    pub fn happens(&mut self, probability: Probability) -> bool {
+        let value = probability.value;
+        if value <= 0.0 {
+            return false;
+        }
+        let stream = self.choice_stream.deciding(probability);
+        value >= 1.0 || self.driver.choose(stream, &[value, 1.0 - value]) == 0
     }
 }
 

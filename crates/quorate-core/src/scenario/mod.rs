@@ -46,6 +46,7 @@ pub mod parameters;
 #[doc(hidden)]
 pub mod path;
 pub mod peaks;
+pub mod quantities;
 pub mod range;
 pub mod rate_sources;
 pub mod read;

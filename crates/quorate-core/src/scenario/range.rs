@@ -210,6 +210,12 @@ impl Range {
         (self.high - self.low) / (2.0 * UPPER_SCORE)
     }
 
+    /// The logit of its central value, if it is a probability.
+    #[doc(hidden)]
+    pub fn central_logit(&self) -> Option<f64> {
+        (self.unit == Unit::Probability).then_some(0.5 * (self.low + self.high))
+    }
+
     /// Whether another range states the same belief.
     pub fn has_ends_of(&self, other: &Range) -> bool {
         (self.low, self.high, &self.unit) == (other.low, other.high, &other.unit)

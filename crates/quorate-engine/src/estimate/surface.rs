@@ -2,7 +2,8 @@
 //! It smooths percentiles and ranks inputs. Its tails are extrapolated, so it never gives a mean.
 //!
 //! Each part is a quasi-likelihood regression with a log link, whose terms are chosen by forward
-//! selection. Its sampling error comes from a multiplier bootstrap of the scores. See
+//! selection. Its sampling error comes from a multiplier bootstrap of the scores. Inputs that
+//! vary within a point enter as [`PowerLaws`], by themselves or as the *shape* of a part. See
 //! docs/explanation/methods.md#forecasts.
 //!
 //! References: McCullagh and Nelder, Generalized Linear Models, 2nd edition, 1989; Kline and
@@ -10,9 +11,11 @@
 
 mod calibration;
 mod difference;
+mod power_laws;
 mod regression;
 
 use calibration::Calibration;
+pub use power_laws::{Contribution, Group, PowerLaws, Prior};
 use regression::{Design, Fit, ScoreTest, Term};
 
 /// Number of bootstrap replicates. It is even, because they come in opposite pairs.
@@ -103,6 +106,20 @@ enum Shape {
 #[derive(Clone, Debug, Default)]
 pub struct Surface {
     parts: Vec<Part>,
+    laws: PowerLaws,
+}
+
+/// How the sum of the observations' parts with these indices depends on the inputs that vary within a
+/// point. Without such inputs it is zero.
+pub type Shapes<'a> = dyn Fn(&[usize]) -> PowerLaws + 'a;
+
+impl From<PowerLaws> for Surface {
+    fn from(laws: PowerLaws) -> Surface {
+        Surface {
+            parts: Vec::new(),
+            laws,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -115,20 +132,26 @@ struct Part {
     calibration: Option<Calibration>,
     /// In each replicate, the factor by which its level is off; empty if the fit has set the level.
     levels: Vec<f64>,
+    /// A factor with a mean of 1.
+    shape: Option<PowerLaws>,
 }
 
 impl Surface {
     /// Fits the observations. `sigmas` are the inputs' standard deviations on the log scale, which
     /// bound how steep a plausible response is. An input with a sigma of zero has no effect.
-    pub fn fit(observations: &Observations, sigmas: &[f64]) -> Surface {
+    pub fn fit(observations: &Observations, sigmas: &[f64], shapes: &Shapes<'_>) -> Surface {
         let totals = observations.totals();
         let mut rest = vec![0.0; observations.points.len()];
-        let mut parts = Vec::new();
-        for values in &observations.parts {
+        let (mut parts, mut pooled) = (Vec::new(), Vec::new());
+        let fit = |values: &[f64], indices: &[usize]| {
+            Some(Part::fit(values, observations, sigmas)?.shaped(shapes(indices)))
+        };
+        for (index, values) in observations.parts.iter().enumerate() {
             let positive = values.iter().filter(|value| **value > 0.0).count();
             if positive >= MIN_POINTS && mean_share(values, &totals) >= MIN_SHARE {
-                parts.extend(Part::fit(values, observations, sigmas));
+                parts.extend(fit(values, &[index]));
             } else {
+                pooled.push(index);
                 rest.iter_mut().zip(values).for_each(|(sum, v)| *sum += v);
             }
         }
@@ -137,22 +160,34 @@ impl Surface {
             share if share < SMALL_REST => {
                 parts.iter_mut().for_each(|part| part.scale /= 1.0 - share)
             }
-            _ => parts.extend(Part::fit(&rest, observations, sigmas)),
+            _ => parts.extend(fit(&rest, &pooled)),
         }
-        Surface { parts }
+        Surface {
+            parts,
+            ..Surface::default()
+        }
     }
 
     /// The expected response at these scores.
     pub fn value(&self, scores: &[f64]) -> f64 {
+        let shaped =
+            |part: &Part| part.value(&part.coefficients, scores) * part.shape(None, scores);
+        self.sum(shaped) + self.laws.value(None, scores)
+    }
+
+    /// The expected response of a point: its mean over the inputs that vary within it.
+    pub fn of_point(&self, scores: &[f64]) -> f64 {
         self.sum(|part| part.value(&part.coefficients, scores))
     }
 
     /// The expected response in one bootstrap replicate.
     pub fn replicate(&self, replicate: usize, scores: &[f64]) -> f64 {
-        self.sum(|part| {
+        let parts = self.sum(|part| {
             part.levels.get(replicate).unwrap_or(&1.0)
                 * part.value(&part.replicates[replicate], scores)
-        })
+                * part.shape(Some(replicate), scores)
+        });
+        parts + self.laws.value(Some(replicate), scores)
     }
 
     fn sum(&self, value: impl Fn(&Part) -> f64) -> f64 {
@@ -193,9 +228,22 @@ impl Part {
             calibration: Calibration::of(means, &design.values),
             replicates: fit.perturbed(signs, design),
             levels: Vec::new(),
+            shape: None,
             terms: fit.terms,
             coefficients: fit.coefficients,
         }
+    }
+
+    fn shaped(self, laws: PowerLaws) -> Part {
+        Part {
+            shape: laws.normalised(),
+            ..self
+        }
+    }
+
+    fn shape(&self, replicate: Option<usize>, scores: &[f64]) -> f64 {
+        let shape = self.shape.as_ref();
+        shape.map_or(1.0, |shape| shape.value(replicate, scores))
     }
 
     fn value(&self, coefficients: &[f64], scores: &[f64]) -> f64 {
@@ -325,7 +373,9 @@ mod tests {
             points,
             is_exact,
         };
-        Surface::fit(&observations, &vec![0.5; inputs as usize])
+        Surface::fit(&observations, &vec![0.5; inputs as usize], &|_| {
+            PowerLaws::default()
+        })
     }
 
     #[test]
@@ -377,7 +427,7 @@ mod tests {
                 parts: vec![values],
                 is_exact: false,
             };
-            let surface = Surface::fit(&observations, &[0.8; 25]);
+            let surface = Surface::fit(&observations, &[0.8; 25], &|_| PowerLaws::default());
             let absurd = cases.iter().filter(|z| surface.value(z) > 100.0 * total);
             assert!(absurd.count() < cases.len() / 20, "round {round}");
         }

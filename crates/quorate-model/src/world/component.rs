@@ -7,10 +7,10 @@
 //! supply it are down.
 
 use crate::automaton::{
-    Alike, Automaton, Command, Delay, Life, Mark, NodeSet, Registry, SetId, Step, StreamId, Timer,
-    TimerClass,
+    Alike, Automaton, Command, Delay, Life, Mark, Nanos, NodeSet, Probability, Registry, SetId,
+    Step, StreamId, Timer, TimerClass,
 };
-use crate::scenario::{Battery, Component, ComponentKind};
+use crate::scenario::{Component, ComponentKind};
 
 /// The automaton of all shared components.
 pub struct Components<const W: usize> {
@@ -32,9 +32,17 @@ struct Part<const W: usize> {
     failure: Life,
     repair: Delay,
     repair_stream: StreamId,
-    battery: Option<(Battery, Timer)>,
+    battery: Option<Battery>,
     /// The index of the first component in its redundancy group; its own if it has no group.
     leader: usize,
+}
+
+#[derive(Clone, Copy)]
+struct Battery {
+    autonomy: Nanos,
+    fails_on_demand: Probability,
+    /// Runs while the battery supplies the nodes.
+    timer: Timer,
 }
 
 impl<const W: usize> Components<W> {
@@ -67,11 +75,10 @@ impl<const W: usize> Components<W> {
                     failure: registry.life(&component.failure, component.ages),
                     repair: registry.delay(&component.repair),
                     repair_stream: registry.stream(name, "repair"),
-                    battery: component.battery.map(|battery| {
-                        (
-                            battery,
-                            registry.timer(name, "battery", TimerClass::Reaction),
-                        )
+                    battery: component.battery.map(|battery| Battery {
+                        autonomy: battery.autonomy,
+                        fails_on_demand: registry.probability(battery.fail_on_demand),
+                        timer: registry.timer(name, "battery", TimerClass::Reaction),
                     }),
                 }
             })
@@ -114,8 +121,8 @@ impl<const W: usize> Components<W> {
         if step.get(part.works).is_empty() {
             step.put(part.works, part.nodes);
             step.put(part.gives, part.nodes);
-            if let Some((_, timer)) = part.battery {
-                step.cancel(timer);
+            if let Some(battery) = part.battery {
+                step.cancel(battery.timer);
             }
             step.arm(part.next_event, part.failure.next);
             step.mark(Mark::Return);
@@ -124,8 +131,8 @@ impl<const W: usize> Components<W> {
         step.put(part.works, NodeSet::EMPTY);
         step.arm_from(part.next_event, &part.repair, part.repair_stream);
         match part.battery {
-            Some((battery, timer)) if !step.chance(battery.fail_on_demand) => {
-                step.arm(timer, Delay::Fixed(battery.autonomy));
+            Some(battery) if !step.happens(battery.fails_on_demand) => {
+                step.arm(battery.timer, Delay::Fixed(battery.autonomy));
             }
             _ => self.cut_supply(part, step),
         }
@@ -165,7 +172,7 @@ impl<const W: usize> Automaton<W> for Components<W> {
         for part in &self.parts {
             if part.next_event == timer {
                 self.toggle(part, step);
-            } else if part.battery.is_some_and(|(_, battery)| battery == timer) {
+            } else if part.battery.is_some_and(|battery| battery.timer == timer) {
                 self.cut_supply(part, step);
             }
         }

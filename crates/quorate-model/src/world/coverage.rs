@@ -15,7 +15,8 @@
 
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Command, Delay, Mark, Nanos, NodeSet, Registry, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, Mark, Nanos, NodeSet, Probability, Registry, SetId, Step, Timer,
+    TimerClass,
 };
 use crate::scenario::coverage::{CoverageSpec, Ends};
 use crate::world::sets::union_of;
@@ -51,7 +52,7 @@ pub struct Coverage<const W: usize> {
     healthy: Set<W>,
     /// Nodes that maintenance is working on.
     planned: Vec<SetId>,
-    works: f64,
+    fails: Probability,
     ends: Ends,
     switching: Delay,
     intervenes: Delay,
@@ -81,7 +82,7 @@ impl<const W: usize> Coverage<W> {
             of,
             healthy,
             planned,
-            works: spec.works,
+            fails: registry.probability(1.0 - spec.works),
             ends: spec.ends,
             switching: registry.delay(&spec.switching),
             intervenes: registry.delay(&spec.intervenes),
@@ -100,9 +101,9 @@ impl<const W: usize> Coverage<W> {
     fn take_over(&self, lost: NodeSet<W>, step: &mut Step<'_, W>) {
         let mut fails = !step.get(self.must_fail).is_empty();
         step.put_private(self.must_fail, NodeSet::EMPTY);
-        if self.works < 1.0 && step.chance_has_a_say(self.luck) {
+        if self.fails.value > 0.0 && step.chance_has_a_say(self.luck) {
             for _ in lost {
-                fails |= step.chance(1.0 - self.works);
+                fails |= step.happens(self.fails);
             }
         }
         if fails {

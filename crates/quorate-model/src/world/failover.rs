@@ -12,7 +12,7 @@
 
 use crate::automaton::evaluate::Set;
 use crate::automaton::{
-    Automaton, Command, Delay, Mark, NodeSet, Registry, SetId, Step, Timer, TimerClass,
+    Automaton, Command, Delay, Mark, NodeSet, Probability, Registry, SetId, Step, Timer, TimerClass,
 };
 use crate::scenario::environment::Failover;
 use crate::sort::Sort;
@@ -41,7 +41,7 @@ pub(crate) struct Failovers<const W: usize> {
     was_healthy: SetId,
     /// Nodes under maintenance.
     planned: Vec<SetId>,
-    fails: f64,
+    fails: Probability,
     intervenes: Delay,
     intervention: Timer,
     /// Never expires: it tells whether random events are enabled.
@@ -63,7 +63,7 @@ impl<const W: usize> Failovers<W> {
             healthy,
             was_healthy: registry.private_set(&format!("{NAME}.was_healthy")),
             planned,
-            fails: 1.0 - spec.works,
+            fails: registry.probability(1.0 - spec.works),
             intervenes: registry.delay(&spec.intervenes),
             intervention: registry.timer(NAME, "intervention", TimerClass::Chance),
             luck: registry.timer(NAME, "luck", TimerClass::Chance),
@@ -93,16 +93,20 @@ impl<const W: usize> Failovers<W> {
 
     /// One draw decides for all pools, so that services which depend on the same nodes fail together.
     fn decide(&self, lost: NodeSet<W>, healthy: NodeSet<W>, step: &mut Step<'_, W>) {
-        let risk = |pool: &Pool<W>| {
+        let lost_share = |pool: &Pool<W>| {
             let seen = step.get(pool.seen);
-            if seen.intersects(lost) && healthy.intersects(pool.domain) {
-                self.fails * (seen & lost).len() as f64 / seen.len() as f64
+            if self.fails.value > 0.0 && seen.intersects(lost) && healthy.intersects(pool.domain) {
+                (seen & lost).len() as f64 / seen.len() as f64
             } else {
                 0.0
             }
         };
-        let risks: Vec<f64> = self.pools.iter().map(risk).collect();
-        let mut levels: Vec<f64> = risks.iter().copied().filter(|risk| *risk > 0.0).collect();
+        let shares: Vec<f64> = self.pools.iter().map(lost_share).collect();
+        let mut levels: Vec<f64> = shares
+            .iter()
+            .copied()
+            .filter(|share| *share > 0.0)
+            .collect();
         levels.order_by(|a, b| b.total_cmp(a));
         levels.dedup();
         let must_fail = !step.get(self.must_fail).is_empty();
@@ -111,17 +115,22 @@ impl<const W: usize> Failovers<W> {
         }
         step.put_private(self.must_fail, NodeSet::EMPTY);
         // Each draw is conditional on the one before, so a pool fails with exactly its own risk.
-        let mut above = 1.0;
+        let mut above = None;
         for level in levels {
-            if !must_fail && !step.chance(level / above) {
+            let fails = match above {
+                _ if must_fail => true,
+                None => step.happens(self.fails.times(level)),
+                Some(above) => step.chance(level / above),
+            };
+            if !fails {
                 return;
             }
-            above = level;
+            above = Some(level);
             for (pool, _) in self
                 .pools
                 .iter()
-                .zip(&risks)
-                .filter(|(_, risk)| **risk == level)
+                .zip(&shares)
+                .filter(|(_, share)| **share == level)
             {
                 step.insert_all_private(pool.failed, step.get(pool.seen) & lost);
             }

@@ -7,8 +7,8 @@
 //! then the repair was for nothing.
 
 use crate::automaton::{
-    Automaton, Command, Delay, Node, NodeCommand, NodeSet, Registry, SetId, Step, Timer,
-    TimerClass, Timers,
+    Automaton, Command, Delay, Node, NodeCommand, NodeSet, Probability, Registry, SetId, Step,
+    Timer, TimerClass, Timers,
 };
 use crate::scenario::human_error::{HumanErrorSpec, Victim};
 use crate::world::step::StepExt;
@@ -17,7 +17,7 @@ use crate::world::step::StepExt;
 pub struct HumanError<const W: usize> {
     name: String,
     nodes: NodeSet<W>,
-    probability: f64,
+    probability: Probability,
     hits: Victim,
     after: Delay,
     /// How long the victim is off; without it, it has to be repaired.
@@ -47,7 +47,7 @@ impl<const W: usize> HumanError<W> {
         let (slip, back) = (timers("slip"), timers("back"));
         HumanError {
             nodes: NodeSet::of_indices(&spec.nodes),
-            probability: spec.probability,
+            probability: registry.probability(spec.probability),
             hits: spec.hits,
             after: registry.delay(&spec.after),
             lasts: spec.lasts.as_ref().map(|lasts| registry.delay(lasts)),
@@ -68,7 +68,7 @@ impl<const W: usize> HumanError<W> {
         if !step.is_armed(self.slip.at(node)) {
             return;
         }
-        let errs = step.chance(self.probability);
+        let errs = step.happens(self.probability);
         if !errs || self.hits == Victim::Same {
             step.cancel(self.slip.at(node));
         }

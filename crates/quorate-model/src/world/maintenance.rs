@@ -23,8 +23,8 @@ use super::vms::Guests;
 use crate::automaton::evaluate::{Set, Test};
 use crate::automaton::narration::Narrator;
 use crate::automaton::{
-    Automaton, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet, ProcessCommand,
-    Registry, SetId, State, Step, StreamId, Timer, TimerClass,
+    Automaton, Command, Counter, Delay, Nanos, Node, NodeCommand, NodeSet, Probability,
+    ProcessCommand, Registry, SetId, State, Step, StreamId, Timer, TimerClass,
 };
 use crate::scenario::maintenance::{MaintenanceSpec, Shows, Work};
 use crate::world::step::StepExt;
@@ -74,7 +74,7 @@ const SCRIPTED: u64 = 2;
 
 /// A new version that may not work.
 struct BadRelease {
-    probability: f64,
+    probability: Probability,
     shows: Shows,
     processes: Vec<String>,
     rollback: Delay,
@@ -110,7 +110,7 @@ pub struct Maintenance<const W: usize> {
     /// The nodes where an affected process is gone, and does not return by itself.
     dead: Option<SetId>,
     guests: Option<Guests<W>>,
-    wrong_node: f64,
+    wrong_node: Probability,
     every: Delay,
     first: Delay,
     first_stream: StreamId,
@@ -174,7 +174,7 @@ impl<const W: usize> Maintenance<W> {
             timer("limit", TimerClass::Reaction),
         );
         let bad = spec.bad.as_ref().map(|bad| BadRelease {
-            probability: bad.probability,
+            probability: registry.probability(bad.probability),
             shows: bad.shows,
             processes: bad.processes.clone(),
             rollback: registry.delay(&bad.rollback),
@@ -194,7 +194,7 @@ impl<const W: usize> Maintenance<W> {
             dead: None,
             guests: None,
             bad,
-            wrong_node: spec.wrong_node,
+            wrong_node: registry.probability(spec.wrong_node),
             every: registry.delay(&spec.every),
             first: registry.delay(&spec.first),
             first_stream: registry.stream(&name, "first"),
@@ -288,8 +288,8 @@ impl<const W: usize> Maintenance<W> {
             step.arm(self.again, self.postponed_for);
             return;
         }
-        let chance = self.bad.as_ref().map_or(0.0, |bad| bad.probability);
-        let bad = step.chance(chance);
+        let release = self.bad.as_ref();
+        let bad = release.is_some_and(|bad| step.happens(bad.probability));
         self.begin_round(if bad { BAD } else { 0 }, step);
     }
 
@@ -395,7 +395,7 @@ impl<const W: usize> Maintenance<W> {
             .filter(|node| up.contains(*node) && !intended.contains(*node))
             .collect();
         let scripted = step.count(self.flags) & SCRIPTED != 0;
-        if others.is_empty() || scripted || !step.chance(self.wrong_node) {
+        if others.is_empty() || scripted || !step.happens(self.wrong_node) {
             return NodeSet::EMPTY;
         }
         NodeSet::single(others[step.choose(&vec![1.0; others.len()])])
@@ -419,7 +419,10 @@ impl<const W: usize> Maintenance<W> {
         );
         step.put_private(self.stopped, nodes);
         // A task that stands for bad releases alone has no planned stop before them.
-        let is_only_bad = self.bad.as_ref().is_some_and(|bad| bad.probability >= 1.0);
+        let is_only_bad = self
+            .bad
+            .as_ref()
+            .is_some_and(|bad| bad.probability.value >= 1.0);
         if is_only_bad && self.work == Work::Reboot && self.takes == Delay::Fixed(Nanos::ZERO) {
             self.install(nodes, step);
         }

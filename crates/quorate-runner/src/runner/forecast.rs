@@ -3,7 +3,9 @@
 //!
 //! See docs/explanation/methods.md#forecasts.
 
+mod harm;
 mod inputs;
+mod level;
 mod mean;
 mod observed;
 mod response;
@@ -12,7 +14,9 @@ use crate::automaton::special::normal_quantile;
 use crate::estimate::{Estimate, independent_difference};
 use crate::runner::saved::{self, Word};
 use crate::scenario::range::UPPER_SCORE;
+pub(super) use harm::{HarmSample, Replication};
 pub use inputs::{BreakEven, InputShare};
+pub use level::{DrawLevel, InputLevel, LevelReason};
 pub(super) use mean::{Mean, SCRAMBLINGS};
 pub(super) use response::{Cases, Response};
 use serde::{Deserialize, Serialize};
@@ -97,6 +101,9 @@ pub struct ForecastBasis {
     pub sampling_error: f64,
     /// The inputs that contribute to the range, the largest share first.
     pub inputs: Vec<InputShare>,
+    /// Whether the inputs were drawn per incident or per model.
+    #[serde(default)]
+    pub drawn: InputLevel,
 }
 
 impl Forecast {
@@ -128,6 +135,11 @@ impl Forecast {
     /// The sample behind the mean; none for a forecast that was read from a file.
     pub(super) fn average(&self) -> Option<&Mean> {
         self.average.as_deref()
+    }
+
+    /// The incidents behind it; none for a forecast that was read from a file.
+    pub(super) fn harm(&self) -> Option<&HarmSample> {
+        self.response.harm.as_ref()
     }
 
     /// Both forecasts, with cases whose differences are as precise as possible. Their order does not

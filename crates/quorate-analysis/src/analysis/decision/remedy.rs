@@ -4,6 +4,7 @@ use super::downtime::Downtimes;
 use super::rule::{is_worthwhile, loses_materially_more};
 use super::{Decision, DesignFigures, TargetStatus, downtime_cost, paired_runs};
 use crate::analysis::modification::{self, Modification};
+use crate::analysis::uncertain::{DesignForecast, ServiceForecaster};
 use crate::automaton::Nanos;
 use crate::estimate::Estimate;
 use crate::experiment::load::state::exceeds;
@@ -185,16 +186,43 @@ impl Search<'_> {
         let Some((mut remedy, changed)) = candidate else {
             return Ok(None);
         };
+        let saved = self.saving(before, (&changed, files), service, progress)?;
+        remedy.saved_s_per_year = Some(saved.scaled(Nanos::SECONDS_PER_YEAR));
+        Ok((beats_step(saved.low) && pays(&remedy, saved.estimate)).then_some(remedy))
+    }
+
+    /// The expected share of downtime or failed requests that a change saves.
+    fn saving(
+        &self,
+        before: &RunOutcome,
+        changed: Design<'_>,
+        service: &str,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Estimate, RunError> {
+        // A paired forecast is more precise than a second record, and much quicker.
+        if let Some(baseline) = DesignForecast::in_record(before, service) {
+            let forecaster = ServiceForecaster {
+                evaluator: self.evaluator.clone(),
+                files: changed.1,
+                service,
+            };
+            if let Some(after) = forecaster.paired(changed.0, &baseline, progress)? {
+                let outcomes = std::slice::from_ref(before);
+                let by_requests =
+                    Downtimes::of(outcomes, service, &paired_runs(outcomes)).is_by_requests;
+                return Ok(baseline
+                    .of(by_requests)
+                    .minus(after.of(by_requests), before.confidence));
+            }
+        }
         let both = [
             before.clone(),
-            self.evaluator.availability((&changed, files), progress)?,
+            self.evaluator.availability(changed, progress)?,
         ];
         if both[1].interrupted {
             return Err(RunError::Interrupted);
         }
-        let saved = Downtimes::of(&both, service, &paired_runs(&both)).excess(0, 1);
-        remedy.saved_s_per_year = Some(saved.scaled(Nanos::SECONDS_PER_YEAR));
-        Ok((beats_step(saved.low) && pays(&remedy, saved.estimate)).then_some(remedy))
+        Ok(Downtimes::of(&both, service, &paired_runs(&both)).excess(0, 1))
     }
 
     fn is_asynchronous(&self, design: usize) -> Result<bool, RunError> {

@@ -45,6 +45,8 @@ pub struct Parameters {
     releases: Releases,
     /// The times between failures that the scenario has given, where the default is never.
     failures: Vec<String>,
+    /// The times that [`Parameters::time_mut`] has taken out of `values`.
+    times: BTreeMap<String, Distribution>,
     /// Whether the scenario sets `on`.
     has_nodes: bool,
     origin: Origin,
@@ -112,6 +114,7 @@ impl Parameters {
         let mut parameters = Parameters {
             instance: instance.to_owned(),
             preset: preset.to_owned(),
+            times: BTreeMap::new(),
             values,
             templates,
             units,
@@ -307,7 +310,18 @@ impl Parameters {
 
     /// A distribution of times.
     pub fn distribution(&self, path: &str, files: &dyn Files) -> Result<Distribution> {
-        delay::distribution(self.item(path), files)
+        match self.times.get(path) {
+            Some(time) => Ok(time.clone()),
+            None => delay::distribution(self.item(path), files),
+        }
+    }
+
+    /// A time for editing, if the protocol has it. Afterwards only [`Self::distribution`] can read it.
+    pub(super) fn time_mut(&mut self, path: &str, files: &dyn Files) -> Option<&mut Distribution> {
+        self.values.get(path)?;
+        let time = self.distribution(path, files).ok()?;
+        self.values.get_mut(path)?.item.value = Value::Text(String::new());
+        Some(self.times.entry(path.to_owned()).or_insert(time))
     }
 
     /// A set expression; `None` where the text is empty.

@@ -7,7 +7,7 @@ use crate::scenario::Scenario;
 use crate::scenario::dependency::DEPENDENCY;
 use crate::scenario::gray::Effect;
 use crate::scenario::vms::VMS;
-use crate::world::gray::faults::GRAY_FAULTS;
+use crate::world::gray::faults::{CALM, GRAY_FAULTS};
 use crate::world::gray::paths::GRAY_PATHS;
 use crate::world::hang::HANGS;
 
@@ -15,6 +15,9 @@ use crate::world::hang::HANGS;
 const PRIMARY: [&str; 2] = ["primary", "master"];
 /// Signal suffixes that name a primary only if the service reads the signal itself.
 const PRIMARY_IF_READ: [&str; 2] = ["writable", "leader"];
+
+/// A pause is brief up to this mean length: longer than the usual timeouts, and far below a repair.
+const BRIEF_S: f64 = 60.0;
 
 /// A kind of external event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -137,6 +140,10 @@ pub struct Sources<const W: usize> {
     /// Sources of maintenance, each with the signal of the nodes that have a bad version.
     releases: Vec<(u32, SetId)>,
     coverages: Vec<String>,
+    /// The names of the brief pauses.
+    brief: Vec<String>,
+    /// The signals of the parts that work: nodes, components, processes and the network.
+    working: Vec<SetId>,
 }
 
 impl<const W: usize> Sources<W> {
@@ -151,6 +158,8 @@ impl<const W: usize> Sources<W> {
             service_roles: Vec::new(),
             releases: Vec::new(),
             coverages: Vec::from_iter(scenario.coverages.iter().map(|spec| spec.name.clone())),
+            brief: brief_pauses(scenario),
+            working: working_signals(model, scenario),
         };
         sources.source(Kind::Unknown, "", false);
         sources.source(Kind::Start, "", false);
@@ -339,6 +348,17 @@ impl<const W: usize> Sources<W> {
         self.timers[timer.0 as usize].kind
     }
 
+    /// Whether the faults of a source are over in seconds, and leave nothing to repair.
+    pub(crate) fn is_brief(&self, source: u32) -> bool {
+        let Source { kind, subject, .. } = &self.list[source as usize];
+        *kind == Kind::Gray && self.brief.contains(subject)
+    }
+
+    /// The number of parts that work in a state.
+    pub(crate) fn working_parts(&self, state: &State<W>) -> usize {
+        self.working.iter().map(|id| state.set(*id).len()).sum()
+    }
+
     /// Whether the automaton with this name draws the victims of a shock.
     pub(crate) fn draws_victims(&self, automaton: &str) -> bool {
         automaton == "shock"
@@ -450,6 +470,28 @@ impl<const W: usize> Sources<W> {
             ..origin.root
         }
     }
+}
+
+fn brief_pauses(scenario: &Scenario) -> Vec<String> {
+    let brief = scenario.gray.random().filter(|fault| {
+        matches!(fault.effect, Effect::Pause { .. }) && fault.lasts.mean() <= BRIEF_S
+    });
+    brief.map(|fault| fault.name.clone()).collect()
+}
+
+fn working_signals<const W: usize>(model: &Model<W>, scenario: &Scenario) -> Vec<SetId> {
+    let components = scenario.components.iter();
+    let processes = scenario.processes.iter();
+    let names = components
+        .map(|spec| format!("component.{}", spec.name))
+        .chain(processes.map(|spec| format!("proc.{}", spec.name)))
+        .chain(scenario.dependencies.iter().map(|spec| spec.signal()));
+    let registry = model.registry();
+    names
+        .filter_map(|name| registry.signal_named(&name))
+        .chain([model.node_up(), model.clients()])
+        .chain(registry.set_named(CALM))
+        .collect()
 }
 
 fn is_single(scenario: &Scenario, node: usize) -> bool {

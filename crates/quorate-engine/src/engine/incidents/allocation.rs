@@ -313,7 +313,8 @@ impl<'a> Pilot<'a> {
         };
         let unseen_share = match all[0].stratum.course {
             Course::Usual => UNSEEN_IF_USUAL,
-            _ => UNSEEN_IF_DEVIATED,
+            // By the rule of succession, few samples rule out little.
+            _ => UNSEEN_IF_DEVIATED.max(1.0 / (runs.samples() + 2.0)),
         };
         let long_moment = runs.second_moment(|totals| totals.unseen.squares);
         let unseen = unseen_share * long_moment;

@@ -24,6 +24,8 @@ pub(super) struct Background {
     pub random: Vec<RandomTimer>,
     /// For each timer, its index in `random`.
     slots: Vec<Option<u32>>,
+    /// For each timer, whether a reaction may follow it with which a brief fault could race.
+    starts_race: Vec<bool>,
 }
 
 #[derive(Clone, Copy)]
@@ -32,6 +34,8 @@ pub(super) struct RandomTimer {
     /// See [`Sources::list`].
     pub source: u32,
     pub kind: Kind,
+    /// See [`Sources::is_brief`].
+    pub is_brief: bool,
 }
 
 impl RandomTimer {
@@ -75,6 +79,7 @@ impl Background {
             timer,
             source: sources.source_of(timer),
             kind: sources.kind(timer),
+            is_brief: sources.is_brief(sources.source_of(timer)),
         };
         let mut random =
             Vec::from_iter(timers().filter(|timer| is_random(*timer)).map(with_source));
@@ -83,7 +88,12 @@ impl Background {
         for (slot, entry) in (0..).zip(&random) {
             slots[entry.timer.0 as usize] = Some(slot);
         }
+        let starts_race = timers().map(|timer| {
+            sources.kind(timer) == Kind::Maintenance
+                || is_random(timer) && !sources.is_brief(sources.source_of(timer))
+        });
         Background {
+            starts_race: starts_race.collect(),
             min_mean_s: min_mean_s.collect(),
             failure_streams: failure_streams.collect(),
             delays,
@@ -102,6 +112,11 @@ impl Background {
         min_s.is_finite()
             && self.delays.mean_s(delay) >= min_s
             && self.failure_streams[timer.0 as usize].is_none_or(|id| id == stream)
+    }
+
+    #[inline]
+    pub fn starts_race(&self, timer: Timer) -> bool {
+        self.starts_race[timer.0 as usize]
     }
 
     /// The index of a random timer in [`Background::random`].

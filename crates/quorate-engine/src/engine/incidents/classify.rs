@@ -42,7 +42,10 @@ impl<'m, const W: usize> Classifier<'m, W> {
         let (mut all, mut open) = (Vec::new(), None::<(Stratum, Nanos)>);
         while let Some((time, timer)) = trajectory.next_event(horizon) {
             let is_fault = trajectory.is_fault(timer);
-            let is_second = open.is_some() && trajectory.is_further_fault(timer);
+            let is_second = open.is_some() && trajectory.is_further_fault(timer, time);
+            if open.is_none() {
+                trajectory.start_race(time);
+            }
             let mut deviation = is_second.then_some(Course::SecondFault);
             let initiator = Initiator {
                 source: self.sources.source_of(timer),

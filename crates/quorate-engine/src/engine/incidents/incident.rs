@@ -2,9 +2,11 @@
 
 use super::background::RandomTimer;
 use super::driver::Mode;
+use super::inputs::health::Exposure;
+use super::inputs::tilt::Tilt;
+use super::losses::Losses;
 use super::starts::Initiator;
 use super::timers::Period;
-use super::totals::Losses;
 use super::trajectory::{Snapshot, Trajectory};
 use super::variates::{Decision, Point};
 use crate::automaton::{Nanos, Timer};
@@ -20,6 +22,9 @@ use std::sync::Arc;
 pub(super) const MAX_DEVIATIONS: usize = 7;
 /// Most other faults are over in minutes, so crashes of nodes are forced this many times as often.
 const NODE_PREFERENCE: f64 = 4.0;
+
+/// A repair is long if it is expected to meet this many further faults.
+const LIKELY_FAULTS: f64 = 1.0;
 
 /// Where an incident leaves its course.
 #[derive(Clone, Copy)]
@@ -41,9 +46,8 @@ pub(super) struct Window {
 /// How an incident ended.
 pub(super) struct Ending {
     pub duration: Nanos,
-    /// The likelihood ratio of its measures; zero for a course that met a further fault, since
-    /// its deviations stand for that.
-    pub likelihood: f64,
+    /// False for a course that met a further fault. It counts as zero, since its deviations stand for it.
+    pub is_complete: bool,
     /// Whether it lasted to the end of the horizon.
     pub is_cut_off: bool,
 }
@@ -55,6 +59,8 @@ pub(super) struct IncidentSimulator<'m, const W: usize> {
     /// The windows of the last incident, after its last deviation.
     pub windows: Vec<Window>,
     began: Nanos,
+    /// The rate of the faults that are forced, at the inputs of the incident.
+    pub faults_per_s: f64,
     observation: Observation,
     measures: WeightedTotals,
     readings: ReadingCache<W>,
@@ -77,6 +83,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             end,
             windows: Vec::new(),
             began: Nanos::ZERO,
+            faults_per_s: 0.0,
             readings: ReadingCache::default(),
             tracer: None,
             losses: Vec::new(),
@@ -96,7 +103,13 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
 
     /// Prepares an incident, whose initiating event is then the next one. The same arguments give
     /// the same usual course.
-    pub fn begin(&mut self, start: &Snapshot<'m, W>, initiator: Initiator, point: Point) {
+    pub fn begin(
+        &mut self,
+        start: &Snapshot<'m, W>,
+        initiator: Initiator,
+        tilt: &Tilt,
+        point: Point,
+    ) {
         let trajectory = &mut self.trajectory;
         trajectory.restore(start);
         trajectory.sampling.begin(Mode::Usual, point);
@@ -110,9 +123,21 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             let slot = slots.start + pick(&self.hazards, point.decide(Decision::Timer));
             timers.force(background, slot, period, point.decide(Decision::Time));
         }
-        self.began = trajectory
-            .next_event(self.end)
-            .map_or(self.end, |(time, _)| time);
+        let first = trajectory.next_event(self.end);
+        self.began = first.map_or(self.end, |(time, _)| time);
+        trajectory.start_race(self.began);
+        trajectory.is_in_long_repair = false;
+        let draws = &mut trajectory.sampling.draws;
+        draws.begin(point, tilt);
+        if let Some((time, timer)) = first.filter(|_| !draws.is_empty()) {
+            let (timers, background) = (&mut trajectory.current.timers, &trajectory.background);
+            // The start state stands for incidents at the mean rate.
+            if let Some(rate) = timers.rate_of(background, timer) {
+                draws.likelihood *= draws.relative_factor(rate);
+                draws.causes.push(rate);
+            }
+            timers.take_drawn_rates(background, draws, time);
+        }
         if let Some(requests) = &mut trajectory.requests {
             requests.start_incident(self.began);
         }
@@ -125,6 +150,45 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         self.losses.clear();
         self.losses
             .extend(trackers.map(|tracker| Losses::until(tracker, Nanos::ZERO)));
+    }
+
+    /// Finds the rate and the recovery time of an initiator, from the first event of one incident.
+    pub fn exposure(
+        &mut self,
+        start: &Snapshot<'m, W>,
+        initiator: Initiator,
+        per_s: f64,
+    ) -> Result<Exposure, SimulationError> {
+        self.begin(start, initiator, &Tilt::default(), Point::default());
+        let trajectory = &mut self.trajectory;
+        let rate = trajectory.sampling.draws.causes.first().copied();
+        let Some((time, timer)) = trajectory.next_event(self.end) else {
+            return Ok(Exposure::default());
+        };
+        // Maintenance follows the calendar, however long its rounds take.
+        if initiator.is_scheduled {
+            return Ok(Exposure {
+                rate,
+                ..Exposure::default()
+            });
+        }
+        let background = &trajectory.background;
+        let parts = background.random[background.slots_of(initiator.source)]
+            .iter()
+            .filter(|random| trajectory.is_fault(random.timer))
+            .count();
+        trajectory.step(time, timer)?;
+        let (delay, draws) = (trajectory.sampling.recovery, &trajectory.sampling.draws);
+        let recovery = delay.and_then(|delay| draws.of_delay(delay));
+        let central_s = delay.map_or(0.0, |delay| trajectory.background.delays.mean_s(delay));
+        let mean_s = central_s * recovery.map_or(1.0, |id| draws.scaling(id).start);
+        Ok(Exposure {
+            rate,
+            recovery,
+            parts,
+            per_s,
+            in_repair: per_s * mean_s.min(self.end.seconds()),
+        })
     }
 
     /// Simulates the incident with these deviations, each with the random numbers that follow it.
@@ -149,25 +213,18 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         while let Some((time, timer)) = self.trajectory.next_event(period.from + Nanos(1)) {
             self.step(time, timer)?;
         }
-        let correction = self.trajectory.sampling.likelihood * self.force_fault(point);
+        let correction = self.trajectory.sampling.likelihood() * self.force_fault(period, point);
         self.trajectory.sampling.begin(Mode::Deviated, point);
         Ok(correction)
     }
 
-    /// Forces a fault before the next event, and returns the rate per second that it stands for.
-    fn force_fault(&mut self, point: Point) -> f64 {
-        let Trajectory {
-            current,
-            background,
-            ..
-        } = &mut self.trajectory;
-        let period = current.timers.quiet_period(self.end);
+    /// Forces a fault in a period that begins now, and returns the rate per second that it stands for.
+    fn force_fault(&mut self, period: Period, point: Point) -> f64 {
+        let trajectory = &self.trajectory;
+        let (current, background) = (&trajectory.current, &trajectory.background);
         let hazard = |slot: usize| {
-            if background.random[slot].is_routine() {
-                0.0
-            } else {
-                current.timers.hazard(background, slot, period)
-            }
+            let forced = trajectory.forced_part(slot, period);
+            current.timers.hazard(background, slot, forced)
         };
         self.hazards.clear();
         self.hazards
@@ -203,9 +260,17 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
             *weight += natural * (total * slot_hazard / hazard - *weight);
         }
         let slot = pick(&self.weights, point.decide(Decision::Timer));
-        current
-            .timers
-            .force(background, slot, period, point.decide(Decision::Time));
+        let forced = trajectory.forced_part(slot, period);
+        let Trajectory {
+            current,
+            background,
+            sampling,
+            ..
+        } = &mut self.trajectory;
+        let timers = &mut current.timers;
+        timers.force(background, slot, forced, point.decide(Decision::Time));
+        let rate = timers.rate_of(background, background.random[slot].timer);
+        sampling.draws.causes.extend(rate);
         self.hazards[slot] * total / self.weights[slot] / period.seconds()
     }
 
@@ -218,18 +283,21 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
                 self.add_window(next.map_or(self.end, |(time, _)| time), deviations);
             }
             let Some((time, timer)) = next else {
-                return Ok(self.finish(self.end, self.trajectory.sampling.likelihood));
+                return Ok(self.finish(self.end, true));
             };
-            if forces_more && self.trajectory.is_further_fault(timer) {
-                return Ok(self.finish(time, 0.0));
+            if forces_more && self.trajectory.is_further_fault(timer, time) {
+                return Ok(self.finish(time, false));
             }
             self.step(time, timer)?;
         }
-        Ok(self.finish(self.trajectory.now(), self.trajectory.sampling.likelihood))
+        Ok(self.finish(self.trajectory.now(), true))
     }
 
     fn add_window(&mut self, to: Nanos, deviations: usize) {
-        let from = self.trajectory.now();
+        let (from, to) = (
+            self.trajectory.now(),
+            to.min(self.trajectory.any_forced_until()),
+        );
         if to > from {
             let open_faults = self.trajectory.open_faults().clamp(1, deviations + 1);
             self.windows.push(Window {
@@ -277,12 +345,36 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
                 tracer.follow(observation.down, time, 1.0);
             }
         }
+        if self.trajectory.background.starts_race(timer) {
+            self.trajectory.is_in_long_repair = self.is_in_long_repair();
+        }
         // After tracing, because the tracer treats a re-armed timer as an unsuccessful poll.
         self.trajectory.schedule_queues();
         Ok(())
     }
 
-    fn finish(&mut self, at: Nanos, likelihood: f64) -> Ending {
+    /// Whether even the first of the running repairs is likely to meet a further fault. Forcing those
+    /// one by one would only thin out the sample. Second faults are always forced, since they have a
+    /// stratum and a row in the risk table.
+    fn is_in_long_repair(&self) -> bool {
+        let Trajectory {
+            current,
+            background,
+            sampling,
+            ..
+        } = &self.trajectory;
+        let is_long = |end: Nanos| {
+            self.faults_per_s * end.since(self.trajectory.now()).seconds() > LIKELY_FAULTS
+        };
+        sampling.mode == Mode::Deviated
+            && current
+                .timers
+                .recovery_ends(background)
+                .min()
+                .is_some_and(is_long)
+    }
+
+    fn finish(&mut self, at: Nanos, is_complete: bool) -> Ending {
         if let Some(requests) = &mut self.trajectory.requests {
             requests.end_period(at);
         }
@@ -292,7 +384,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         let was_down = services.iter().any(|service| service.outages > 0.0);
         if let Some(tracer) = self.tracer.as_mut().filter(|_| was_down) {
             // Finding out what an open outage waits for is slow, and wasted without a weight.
-            if likelihood > 0.0 {
+            if is_complete {
                 tracer.cut_off(&current.state, at, 1.0);
                 for (service, times) in services.iter_mut().zip(tracer.take()) {
                     service.root_causes = times;
@@ -306,7 +398,7 @@ impl<'m, const W: usize> IncidentSimulator<'m, W> {
         }
         Ending {
             duration: at.since(self.began),
-            likelihood,
+            is_complete,
             is_cut_off: at == self.end,
         }
     }

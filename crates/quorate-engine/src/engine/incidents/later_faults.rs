@@ -5,6 +5,7 @@
 
 use super::allocation::rounded;
 use super::incident::{Deviation, Window};
+use super::inputs::tilt::LookAhead;
 use super::selection::{Opportunity, Path, total_weight};
 use super::totals::{StratumTotals, unseen_outage_s};
 use crate::automaton::Nanos;
@@ -63,6 +64,7 @@ impl FaultWindows {
         weight: f64,
         guide: f64,
         emphasis: f64,
+        look_ahead: LookAhead,
     ) {
         let lengths = || windows.iter().map(|window| window.period.seconds());
         let root = |seconds: f64| seconds.sqrt().sqrt();
@@ -70,7 +72,8 @@ impl FaultWindows {
         for (window, seconds) in windows.iter().zip(lengths()).filter(|_| weight > 0.0) {
             let emphasis =
                 emphasis * (1.0 - SHORT_SHARE + SHORT_SHARE * per_root * root(seconds) / seconds);
-            let guide = (emphasis * guide).max(f64::EPSILON);
+            let guide =
+                (emphasis * guide * look_ahead.emphasis(window.open_faults)).max(f64::EPSILON);
             self.groups
                 .entry(window.open_faults)
                 .or_default()

@@ -17,6 +17,12 @@
 //! weighted totals have the expectation of plain simulation, for any numbers of samples.
 //! Replications are independent.
 //!
+//! A *brief* fault, such as a pause of seconds, is forced only soon after another event, where it can
+//! race with a failover. At other times it is left to chance, and does not end the course. Otherwise it
+//! would move an outage of hours, which it does not change, into a stratum with few samples.
+//!
+//! Incidents can also draw the uncertain [`inputs`] of a design.
+//!
 //! See `docs/explanation/methods.md`.
 
 mod allocation;
@@ -24,7 +30,10 @@ mod background;
 mod classify;
 mod driver;
 mod incident;
+mod inputs;
 mod later_faults;
+mod losses;
+mod record;
 mod requests;
 mod sampler;
 mod selection;
@@ -37,7 +46,10 @@ mod victims;
 
 pub use allocation::Allocation;
 pub use classify::{Classified, Classifier};
+pub use inputs::{Base, IncidentInputs, Power, Scaling, ScalingId};
+pub use losses::Losses;
+pub use record::{Harm, Incident};
 pub use requests::BadRequests;
 pub use sampler::IncidentSampler;
 pub use starts::Initiator;
-pub use totals::{Course, IncidentTotals, Losses, Spread, Stratum, StratumTotals};
+pub use totals::{Course, IncidentTotals, Spread, Stratum, StratumTotals};

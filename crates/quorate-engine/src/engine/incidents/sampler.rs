@@ -2,10 +2,15 @@
 
 use super::allocation::Allocation;
 use super::incident::{Deviation, Ending, IncidentSimulator, MAX_DEVIATIONS};
+use super::inputs::health::{Exposure, Health};
+use super::inputs::tilt::Tilt;
+use super::inputs::{IncidentInputs, ScalingId};
 use super::later_faults::{FaultWindows, Stakes};
+use super::losses::Losses;
+use super::record::{DrawnInputs, Harm, Incident, Position};
 use super::selection::{Opportunity, Path, Selection, total_weight};
 use super::starts::{Initiator, Start, Starts};
-use super::totals::{Course, IncidentTotals, Losses, Stratum, StratumTotals, unseen_outage_s};
+use super::totals::{Course, IncidentTotals, Stratum, StratumTotals, unseen_outage_s};
 use super::trajectory::Trajectory;
 use crate::automaton::fnv::fnv1a;
 use crate::automaton::{Nanos, StreamId};
@@ -32,6 +37,9 @@ const MIN_LIKELY_WEIGHT: f64 = 0.1;
 /// Cap on the emphasis, which would overflow with hundreds of unlikely victims.
 const MAX_EMPHASIS: f64 = 1e30;
 
+/// A kind of fault is rare if it meets the slowest repair with less than this probability.
+const RARE_OVERLAP: f64 = 2e-3;
+
 /// A deviating course, and the opportunities at which usual courses could switch to it.
 type Deviations = (Course, Vec<Opportunity>);
 
@@ -42,9 +50,16 @@ pub struct IncidentSampler<'m, const W: usize> {
     sources: Arc<Sources<W>>,
     seed: u64,
     end: Nanos,
-    /// The rate of faults in the healthy states of the current replication.
-    faults_per_s: f64,
     may_stay_down: bool,
+    keeps_incidents: bool,
+    // The remaining fields belong to the current replication.
+    /// The rate of the faults that are forced throughout an incident, in the healthy states.
+    faults_per_s: f64,
+    /// The same faults, by their initiator.
+    forced: Vec<Exposure>,
+    tilts: BTreeMap<Initiator, Tilt>,
+    health: Health,
+    incidents: Vec<Incident>,
 }
 
 impl<'m, const W: usize> IncidentSampler<'m, W> {
@@ -65,7 +80,12 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             seed,
             end,
             faults_per_s: 0.0,
+            forced: Vec::new(),
             may_stay_down: false,
+            keeps_incidents: false,
+            tilts: BTreeMap::new(),
+            health: Health::default(),
+            incidents: Vec::new(),
         }
     }
 
@@ -88,6 +108,14 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
     #[must_use]
     pub fn staying_down(mut self, may_stay_down: bool) -> Self {
         self.may_stay_down = may_stay_down;
+        self
+    }
+
+    /// Lets each incident draw these inputs, and keeps those that do harm.
+    #[must_use]
+    pub fn drawing(mut self, inputs: &IncidentInputs) -> Self {
+        self.simulator.trajectory.set_inputs(inputs);
+        self.keeps_incidents = true;
         self
     }
 
@@ -132,12 +160,16 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
         allocation: &Allocation,
     ) -> Result<IncidentTotals, SimulationError> {
         let seed = self.seed_of(replication);
-        self.faults_per_s = self.fault_rate();
         let mut totals = IncidentTotals {
             plain_events: self.simulator.trajectory.events,
             healthy_requests_s: self.starts.requests_s.clone(),
+            degraded_share: self.starts.degraded.seconds() / self.end.seconds(),
             ..IncidentTotals::default()
         };
+        self.incidents.clear();
+        let exposures = self.exposures()?;
+        totals.rare_rates = self.rare_rates(&exposures);
+        self.prepare_inputs(exposures);
         let mut later = Vec::new();
         for (initiator, starts) in std::mem::take(&mut self.starts.by_initiator) {
             let (usual, deviations) = self.usual(initiator, &starts, allocation, seed)?;
@@ -173,23 +205,74 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             }
         }
         totals.events = self.simulator.trajectory.events;
+        totals.incidents = std::mem::take(&mut self.incidents);
         Ok(totals)
+    }
+
+    /// The rate and the recovery time of each initiator, where incidents draw inputs.
+    fn exposures(&mut self) -> Result<BTreeMap<Initiator, Exposure>, SimulationError> {
+        let mut exposures = BTreeMap::new();
+        for (initiator, starts) in &self.starts.by_initiator {
+            let incidents: f64 = starts.iter().map(|start| start.incidents).sum();
+            let per_s = incidents / self.starts.healthy.max(Nanos(1)).seconds();
+            let exposure = if self.simulator.trajectory.sampling.draws.is_empty() {
+                Exposure {
+                    per_s,
+                    ..Exposure::default()
+                }
+            } else {
+                let start = &self.starts.snapshots[starts[0].snapshot];
+                self.simulator.exposure(start, *initiator, per_s)?
+            };
+            exposures.insert(*initiator, exposure);
+        }
+        Ok(exposures)
+    }
+
+    /// See [`IncidentTotals::rare_rates`]. Events that are left to chance are not among an incident's causes.
+    fn rare_rates(&self, exposures: &BTreeMap<Initiator, Exposure>) -> Vec<ScalingId> {
+        let slowest_s = self.simulator.trajectory.model.slowest_repair().seconds();
+        let mut overlaps: BTreeMap<ScalingId, f64> = BTreeMap::new();
+        for (initiator, exposure) in exposures {
+            let Some(rate) = exposure.rate else { continue };
+            *overlaps.entry(rate).or_default() += if self.is_forced(*initiator) {
+                exposure.in_repair.max(exposure.per_s * slowest_s)
+            } else {
+                f64::INFINITY
+            };
+        }
+        overlaps.retain(|_, overlap| *overlap < RARE_OVERLAP);
+        overlaps.into_keys().collect()
+    }
+
+    fn prepare_inputs(&mut self, exposures: BTreeMap<Initiator, Exposure>) {
+        let draws = &self.simulator.trajectory.sampling.draws;
+        let tilt = |(initiator, exposure): (&Initiator, &Exposure)| {
+            let is_alike = |other: &&Exposure| {
+                (other.rate, other.recovery) == (exposure.rate, exposure.recovery)
+            };
+            let alike = exposures.values().filter(is_alike);
+            let parts = alike.map(|other| other.parts).sum();
+            (*initiator, Tilt::new(exposure, parts, draws))
+        };
+        let forced = exposures
+            .iter()
+            .filter(|(initiator, _)| self.is_forced(**initiator));
+        self.forced = forced.map(|(_, exposure)| *exposure).collect();
+        self.faults_per_s = self.forced.iter().map(|exposure| exposure.per_s).sum();
+        self.tilts = exposures.iter().map(tilt).collect();
+        self.health = Health::new(exposures.into_values().collect());
     }
 
     fn seed_of(&self, replication: u64) -> u64 {
         split_mix(split_mix(!self.seed) ^ replication)
     }
 
-    fn fault_rate(&self) -> f64 {
-        let faults = self.starts.by_initiator.iter().filter(|(initiator, _)| {
-            !initiator.is_scheduled
-                && self.sources.list()[initiator.source as usize].kind != Kind::Maintenance
-        });
-        let faults: f64 = faults
-            .flat_map(|(_, starts)| starts)
-            .map(|start| start.incidents)
-            .sum();
-        faults / self.starts.healthy.max(Nanos(1)).seconds()
+    /// Whether the faults of an initiator are forced throughout other incidents.
+    fn is_forced(&self, initiator: Initiator) -> bool {
+        !initiator.is_scheduled
+            && !self.sources.is_brief(initiator.source)
+            && self.sources.list()[initiator.source as usize].kind != Kind::Maintenance
     }
 
     /// Samples the usual course of an initiator's incidents, and returns where they could deviate.
@@ -282,11 +365,19 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
     ) -> Result<f64, SimulationError> {
         let simulator = &mut self.simulator;
         let before = simulator.trajectory.events;
-        simulator.begin(
+        let (start, initiator) = (
             &self.starts.snapshots[path.snapshot],
             sums.stratum.initiator,
-            path.usual,
         );
+        simulator.begin(start, initiator, &self.tilts[&initiator], path.usual);
+        let draws = &mut simulator.trajectory.sampling.draws;
+        let at_inputs = |exposure: &Exposure| {
+            exposure.per_s
+                * exposure
+                    .rate
+                    .map_or(1.0, |rate| draws.relative_factor(rate))
+        };
+        simulator.faults_per_s = self.forced.iter().map(at_inputs).sum();
         let (ending, correction) = simulator.run(&path.deviations)?;
         let (trajectory, weight) = (&simulator.trajectory, weight * correction);
         let timers = trajectory.background.timer_count() as u64;
@@ -297,21 +388,92 @@ impl<'m, const W: usize> IncidentSampler<'m, W> {
             .timers
             .end_of_recoveries(&trajectory.background)
             .min(self.end);
-        let faults = 1.0 + self.faults_per_s * end.since(trajectory.now()).seconds();
-        let guide = faults * trajectory.sampling.likelihood;
+        let faults = 1.0 + simulator.faults_per_s * end.since(trajectory.now()).seconds();
+        let guide = faults * trajectory.sampling.likelihood();
         let emphasis = (path.emphasis * trajectory.sampling.emphasis).min(MAX_EMPHASIS);
-        windows.add(path, &simulator.windows, weight, guide, emphasis);
-        windows.discarded += u32::from(ending.likelihood == 0.0);
+        let look_ahead = trajectory.sampling.draws.look_ahead;
+        windows.add(
+            path,
+            &simulator.windows,
+            weight,
+            guide,
+            emphasis,
+            look_ahead,
+        );
+        windows.discarded += u32::from(!ending.is_complete);
         // Enough forced faults stop any cluster for good, so only likely courses count.
         let is_likely = path.deviations.len() < 2
             || weight * f64::from(sums.samples) > MIN_LIKELY_WEIGHT * sums.incidents;
         if ending.is_cut_off && is_likely {
             sums.longest_open = sums.longest_open.max(ending.duration);
         }
-        if weight * ending.likelihood > 0.0 {
-            self.add(sums, &ending, weight * ending.likelihood);
+        if ending.is_complete {
+            self.count(path, &ending, weight, sums);
         }
         Ok(weight)
+    }
+
+    /// Adds a complete incident with this prior weight to its stratum, and keeps it if it did harm.
+    fn count(&mut self, path: &Path, ending: &Ending, weight: f64, sums: &mut StratumTotals) {
+        let sampling = &mut self.simulator.trajectory.sampling;
+        let durations = sampling.draws.durations();
+        let scores = sampling.draws.complete().iter().map(|score| *score as f32);
+        let scores = scores.collect();
+        let health = self.health.relative(&mut sampling.draws);
+        let weight = weight * sampling.likelihood() * health;
+        if weight <= 0.0 {
+            return;
+        }
+        self.add(sums, ending, weight);
+        let Some(harm) = self.keeps_incidents.then(|| self.harm()).flatten() else {
+            return;
+        };
+        let healthy_share = health * self.starts.healthy.seconds() / self.end.seconds();
+        let point = match path.deviations[..] {
+            [] => Some(path.usual),
+            [(Deviation::Branch(_), point)] => Some(point),
+            _ => None,
+        };
+        self.incidents.push(Incident {
+            stratum: fnv1a(sums.name.bytes()),
+            weight,
+            duration: ending.duration,
+            is_cut_off: ending.is_cut_off,
+            position: point.map(|point| Position {
+                index: point.index,
+                samples: sums.count.ceil() as u32,
+            }),
+            harm,
+            losses: self.simulator.losses[..].into(),
+            inputs: DrawnInputs {
+                scores,
+                causes: self.simulator.trajectory.sampling.draws.causes[..].into(),
+                durations: durations.into(),
+                unhealthy_share: 1.0 - healthy_share,
+            },
+        });
+    }
+
+    /// What the incident that has just ended did to each service. None if it did no harm at all.
+    fn harm(&self) -> Option<Box<[Harm]>> {
+        let services = self.simulator.services().iter().map(|service| Harm {
+            down_s: service.down_s,
+            failed_s: service.failed_s,
+            missed_s: 0.0,
+        });
+        let mut harm: Box<[Harm]> = services.collect();
+        let trajectory = &self.simulator.trajectory;
+        if let Some((requests, load)) = trajectory.requests.as_ref().zip(trajectory.model.load()) {
+            let bad_s = requests.seconds(trajectory.measured);
+            for (demand, [failed_s, missed_s]) in load.demands.iter().zip(bad_s) {
+                let harm = &mut harm[demand.service];
+                (harm.failed_s, harm.missed_s) = (failed_s, missed_s);
+            }
+        }
+        let mut losses = self.simulator.losses.iter();
+        let is_harmful = harm.iter().any(|harm| *harm != Harm::default())
+            || losses.any(|losses| *losses != Losses::default());
+        is_harmful.then_some(harm)
     }
 
     /// Adds the measures of the incident that has just ended.

@@ -42,6 +42,8 @@ pub(super) struct Starts<'m, const W: usize> {
     used: usize,
     pub by_initiator: BTreeMap<Initiator, Vec<Start>>,
     pub healthy: Nanos,
+    /// The part of that time in which something is broken and waits for no repair.
+    pub degraded: Nanos,
     /// See [`IncidentTotals::healthy_requests_s`](super::IncidentTotals::healthy_requests_s).
     pub requests_s: Vec<[f64; 2]>,
 }
@@ -55,7 +57,8 @@ impl<'m, const W: usize> Starts<'m, W> {
         end: Nanos,
         seed: u64,
     ) -> Result<(), SimulationError> {
-        (self.used, self.healthy) = (0, Nanos::ZERO);
+        (self.used, self.healthy, self.degraded) = (0, Nanos::ZERO, Nanos::ZERO);
+        let all_parts = sources.working_parts(&trajectory.current.state);
         self.by_initiator.clear();
         let mut generator = Xoshiro256PlusPlus::seed_from_u64(split_mix(seed));
         let spacing = (end.0 / GRID_POINTS).max(1);
@@ -70,6 +73,9 @@ impl<'m, const W: usize> Starts<'m, W> {
                 let points = points_before(period.to) - points_before(period.from);
                 if points > 0 {
                     self.add_faults(trajectory, period, Nanos(points * spacing));
+                    if sources.working_parts(&trajectory.current.state) < all_parts {
+                        self.degraded = self.degraded + Nanos(points * spacing);
+                    }
                 }
                 if let Some((_, timer)) = next.filter(|(_, timer)| !trajectory.is_fault(*timer)) {
                     let initiator = Initiator {

@@ -1,6 +1,7 @@
 //! The timers of a trajectory, with the ages from which a fault can be forced.
 
 use super::background::Background;
+use super::inputs::{Draws, ScalingId};
 use crate::automaton::{Delay, Nanos, StreamId, Timer};
 use crate::engine::event_queue::EventQueue;
 
@@ -30,6 +31,8 @@ pub(super) struct Timers {
     pub recoveries: usize,
     /// By [`Background::slot`].
     lifetimes: Vec<Option<Lifetime>>,
+    /// Also by slot: the uncertain rate at which a timer runs.
+    rates: Vec<Option<ScalingId>>,
 }
 
 /// A period in which no timer expires.
@@ -53,6 +56,7 @@ impl Timers {
             pending: 0,
             recoveries: 0,
             lifetimes: vec![None; background.random.len()],
+            rates: vec![None; background.random.len()],
         }
     }
 
@@ -61,6 +65,7 @@ impl Timers {
         self.is_pending.clone_from(&other.is_pending);
         (self.pending, self.recoveries) = (other.pending, other.recoveries);
         self.lifetimes.clone_from(&other.lifetimes);
+        self.rates.clone_from(&other.rates);
     }
 
     /// Whether only background timers run.
@@ -105,6 +110,30 @@ impl Timers {
         if let Some(slot) = background.slot(timer) {
             self.recoveries -= ended;
             self.lifetimes[slot] = None;
+            self.rates[slot] = None;
+        }
+    }
+
+    /// The uncertain rate at which a timer runs.
+    #[inline]
+    pub fn rate_of(&self, background: &Background, timer: Timer) -> Option<ScalingId> {
+        self.rates[background.slot(timer)?]
+    }
+
+    /// Makes a timer that has just been armed run at an uncertain rate.
+    pub fn set_rate(&mut self, slot: usize, rate: ScalingId) {
+        self.rates[slot] = Some(rate);
+    }
+
+    /// Changes the timers of a start state, at the moment of its next event, from the mean rates to the drawn ones.
+    pub fn take_drawn_rates(&mut self, background: &Background, draws: &mut Draws, now: Nanos) {
+        self.queue.advance_to(now);
+        for (random, rate) in background.random.iter().zip(&self.rates) {
+            let Some(rate) = rate else { continue };
+            if let Some((_, pace)) = self.queue.rest(random.timer) {
+                let factor = draws.relative_factor(*rate);
+                self.queue.pace(random.timer, pace * factor);
+            }
         }
     }
 
@@ -116,24 +145,21 @@ impl Timers {
             .is_some_and(|slot| self.lifetimes[slot].is_some())
     }
 
-    /// Whether a timer is a fault of the kind that is forced during an incident.
-    #[inline]
-    pub fn is_further_fault(&self, background: &Background, timer: Timer) -> bool {
-        background.slot(timer).is_some_and(|slot| {
-            self.lifetimes[slot].is_some() && !background.random[slot].is_routine()
-        })
-    }
-
     /// When the last running recovery ends; now if there is none.
     pub fn end_of_recoveries(&self, background: &Background) -> Nanos {
+        self.recovery_ends(background)
+            .fold(self.queue.now(), Nanos::max)
+    }
+
+    /// When each running recovery ends.
+    pub fn recovery_ends(&self, background: &Background) -> impl Iterator<Item = Nanos> {
         let pending = background
             .random
             .iter()
             .filter(|random| self.is_pending[random.timer.0 as usize]);
-        let ends = pending
+        pending
             .take(self.recoveries)
-            .filter_map(|random| self.queue.time_of(random.timer));
-        ends.fold(self.queue.now(), Nanos::max)
+            .filter_map(|random| self.queue.time_of(random.timer))
     }
 
     /// The period from now to the next event, or to `end`.

@@ -1,12 +1,14 @@
 //! The weighted results of one replication, stratum by stratum.
 
+use super::inputs::ScalingId;
+use super::losses::Losses;
+use super::record::Incident;
 use super::requests::{BadRequests, seconds_each};
 use super::starts::Initiator;
 use crate::automaton::{Nanos, StreamId};
 use crate::engine::causes::{Root, Sources};
 use crate::engine::observation::ServiceTotals;
 use crate::engine::record::ReplicationRecord;
-use crate::engine::replication_lag::LagTracker;
 use crate::model::Model;
 
 /// An outage that the sample lacks is assumed to last as long as its incident, up to the slowest
@@ -58,36 +60,6 @@ impl Course {
             Err(index) => &model.registry().extra_streams()[index],
         };
         Course::Branch(info.component.clone())
-    }
-}
-
-/// Acknowledged writes that one replicated system has lost.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub struct Losses {
-    pub events: f64,
-    pub seconds: f64,
-}
-
-impl Losses {
-    pub(super) fn until<const W: usize>(tracker: &LagTracker<'_, W>, now: Nanos) -> Losses {
-        let running = tracker.running_loss();
-        Losses {
-            events: running.count as f64,
-            seconds: running.lost.seconds() + running.rate * now.since(running.since).seconds(),
-        }
-    }
-
-    /// Negative if earlier losses were withdrawn.
-    pub(super) fn since(self, earlier: Losses) -> Losses {
-        Losses {
-            events: self.events - earlier.events,
-            seconds: self.seconds - earlier.seconds,
-        }
-    }
-
-    pub fn add(&mut self, other: Losses, weight: f64) {
-        self.events += weight * other.events;
-        self.seconds += weight * other.seconds;
     }
 }
 
@@ -216,7 +188,7 @@ impl StratumTotals {
 }
 
 /// One replication. Its sums over the strata have the expectation of plain simulation.
-#[derive(Clone, Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default)]
 pub struct IncidentTotals {
     pub strata: Vec<StratumTotals>,
     /// As [`StratumTotals::requests`], outside incidents.
@@ -224,6 +196,12 @@ pub struct IncidentTotals {
     /// Events of the plain simulation, and of the incidents too.
     pub plain_events: u64,
     pub events: u64,
+    /// See [`Starts::degraded`](super::starts::Starts::degraded), as a share of the horizon.
+    pub degraded_share: f64,
+    /// The uncertain rates whose faults so seldom meet another that their downtime is proportional to them.
+    pub rare_rates: Vec<ScalingId>,
+    /// The incidents that did harm, if the sampler keeps them. Sums of replications have none.
+    pub incidents: Vec<Incident>,
 }
 
 impl IncidentTotals {
@@ -274,6 +252,7 @@ impl IncidentTotals {
             strata: vec![all],
             plain_events: record.events,
             events: record.events,
+            ..IncidentTotals::default()
         }
     }
 
@@ -294,6 +273,7 @@ impl IncidentTotals {
     pub fn add(&mut self, other: &IncidentTotals, weight: f64) {
         self.plain_events += other.plain_events;
         self.events += other.events;
+        self.degraded_share += weight * other.degraded_share;
         self.healthy_requests_s
             .resize(other.healthy_requests_s.len(), [0.0; 2]);
         let sums = self.healthy_requests_s.iter_mut().flatten();

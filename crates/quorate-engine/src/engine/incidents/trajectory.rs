@@ -4,8 +4,9 @@ mod queues;
 
 use super::background::Background;
 use super::driver::{IncidentDriver, Mode, Sampling};
+use super::inputs::{Draws, IncidentInputs};
 use super::requests::RequestCounter;
-use super::timers::Timers;
+use super::timers::{Period, Timers};
 use crate::automaton::{Disturbance, Nanos, State, Timer};
 use crate::engine::SimulationError;
 use crate::engine::causes::Sources;
@@ -17,6 +18,10 @@ use crate::engine::replication_lag::LagTracker;
 use crate::engine::watchdog::Watchdog;
 use crate::model::measure::Condition;
 use crate::model::{Cause, Model};
+
+/// Brief faults are forced for this long after a fault, a repair or a step of a maintenance. That covers
+/// a failover, and the boot and return of a node.
+const RACE: Nanos = Nanos(600 * Nanos::SECOND.0);
 
 /// All that the future of a trajectory depends on, apart from random numbers.
 #[derive(Clone)]
@@ -51,6 +56,10 @@ pub(super) struct Trajectory<'m, const W: usize> {
     pub measured: u64,
     pub requests: Option<RequestCounter<'m, W>>,
     calls: Option<Box<CallCache<W>>>,
+    /// Until when brief faults are forced.
+    race_ends: Nanos,
+    /// Whether all other faults are also left to chance after that.
+    pub is_in_long_repair: bool,
 }
 
 impl<'m, const W: usize> Trajectory<'m, W> {
@@ -70,6 +79,8 @@ impl<'m, const W: usize> Trajectory<'m, W> {
             sampling: Sampling::new(registry, sources),
             watchdog: Watchdog::new(registry.timer_count(), max_events),
             events: 0,
+            race_ends: Nanos::ZERO,
+            is_in_long_repair: false,
             measured: model.service_bits(),
             requests: RequestCounter::new(model, warm_up),
             calls: (registry.timer_count() > FEW_TIMERS)
@@ -78,11 +89,17 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         }
     }
 
+    /// Lets its incidents draw these inputs.
+    pub fn set_inputs(&mut self, inputs: &IncidentInputs) {
+        self.sampling.draws = Draws::new(self.model.registry(), inputs);
+    }
+
     /// Starts a plain simulation in the initial state.
     pub fn begin(&mut self, seed: u64, replication: u64) -> Result<(), SimulationError> {
         self.events = 0;
         self.watchdog.begin();
         self.sampling.mode = Mode::Plain;
+        self.sampling.draws.take_means();
         self.sampling.streams.seed(seed, replication);
         let Snapshot { state, timers, .. } = &mut self.current;
         state.clear();
@@ -162,12 +179,42 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         self.current.timers.is_fault(&self.background, timer)
     }
 
-    /// See [`Timers::is_further_fault`].
+    /// Whether a timer that expires at this time of an incident is a fault of the kind that is forced.
     #[inline]
-    pub fn is_further_fault(&self, timer: Timer) -> bool {
-        self.current
-            .timers
-            .is_further_fault(&self.background, timer)
+    pub fn is_further_fault(&self, timer: Timer, time: Nanos) -> bool {
+        let slot = self.background.slot(timer);
+        self.is_fault(timer) && slot.is_some_and(|slot| time < self.forced_until(slot))
+    }
+
+    /// The part of a period of an incident in which the faults of a random timer are forced.
+    pub fn forced_part(&self, slot: usize, period: Period) -> Period {
+        Period {
+            to: self.forced_until(slot).clamp(period.from, period.to),
+            ..period
+        }
+    }
+
+    fn forced_until(&self, slot: usize) -> Nanos {
+        match self.background.random[slot] {
+            random if random.is_routine() => Nanos::ZERO,
+            random if random.is_brief => self.race_ends,
+            _ => self.any_forced_until(),
+        }
+    }
+
+    /// Until when any fault is forced, unless another event comes first.
+    pub fn any_forced_until(&self) -> Nanos {
+        if self.is_in_long_repair {
+            self.race_ends
+        } else {
+            Nanos::NEVER
+        }
+    }
+
+    /// Takes note of an event with whose consequences a brief fault could race.
+    #[inline]
+    pub fn start_race(&mut self, time: Nanos) {
+        self.race_ends = time + RACE;
     }
 
     /// Estimates the number of unrepaired faults. A node that waits for a crew has no timer.
@@ -217,6 +264,9 @@ impl<'m, const W: usize> Trajectory<'m, W> {
         {
             let (watchdog, model) = (&mut self.watchdog, self.model);
             return Err(SimulationError::halted(halt, watchdog, time, timer, model));
+        }
+        if self.background.starts_race(timer) {
+            self.start_race(time);
         }
         let Snapshot { state, timers, .. } = &mut self.current;
         timers.queue.begin_event(time, timer);

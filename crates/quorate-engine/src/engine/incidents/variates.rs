@@ -30,6 +30,7 @@ pub(super) enum Decision {
     Origin,
     Timer,
     Time,
+    Tilt,
 }
 
 impl Point {
@@ -39,7 +40,7 @@ impl Point {
 
     /// A uniform number, 0 <= u < 1.
     #[inline]
-    fn uniform(self, dimension: u64) -> f64 {
+    pub fn uniform(self, dimension: u64) -> f64 {
         let hash = split_mix(self.seed ^ dimension);
         let coarse = f64::from(sobol_burley::sample(self.index, 0, hash as u32));
         coarse + RESOLUTION * (hash >> 34) as f64 / (1 << 30) as f64

@@ -8,6 +8,8 @@ use crate::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFau
 
 /// The name of the automaton.
 pub const GRAY_FAULTS: &str = "gray.failure";
+/// The set that has all nodes while no gray failure lasts.
+pub const CALM: &str = "gray.calm";
 
 /// Begins the fault with this index in the scenario.
 pub fn begin<const W: usize>(index: usize) -> Command<W> {
@@ -263,7 +265,7 @@ impl<const W: usize> Faults<W> {
                 .map(|spec| Fault::new(spec, registry))
                 .collect(),
             all: registry.all_nodes(),
-            calm: registry.private_set("gray.calm"),
+            calm: registry.private_set(CALM),
         }
     }
 

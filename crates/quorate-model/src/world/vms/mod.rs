@@ -13,8 +13,8 @@ use crate::automaton::evaluate::Set;
 use crate::automaton::registry::ManagedVms;
 use crate::automaton::variables::Variable;
 use crate::automaton::{
-    Automaton, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Reason, Registry, Replication,
-    SetId, Sets, State, Step, Timer, TimerClass, Waits,
+    Automaton, Command, Delay, Mark, Nanos, NodeCommand, NodeSet, Probability, Reason, Registry,
+    Replication, SetId, Sets, State, Step, Timer, TimerClass, Waits,
 };
 use crate::scenario::Scenario;
 use crate::scenario::vms::{Restart, VMS, VmGroup, Vms};
@@ -90,7 +90,7 @@ struct Storage<const W: usize> {
 
 /// The restarts that do not work, from `[environment.failover]`.
 struct FailedRestarts {
-    probability: f64,
+    probability: Probability,
     intervenes: Delay,
     intervention: Timer,
     /// Never expires: it tells whether random events are enabled.
@@ -240,7 +240,7 @@ impl<const W: usize> VirtualMachines<W> {
             supplied,
             impaired: Vec::new(),
             failures: failover.map(|spec| FailedRestarts {
-                probability: 1.0 - spec.works,
+                probability: registry.probability(1.0 - spec.works),
                 intervenes: registry.delay(&spec.intervenes),
                 intervention: registry.timer(VMS, "intervention", TimerClass::Chance),
                 luck: registry.timer(VMS, "luck", TimerClass::Chance),

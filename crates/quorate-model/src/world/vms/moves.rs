@@ -79,7 +79,7 @@ impl<const W: usize> VirtualMachines<W> {
             let is_planned = step.has(self.vars.shut_down, host);
             if let Some(failures) = self.failures.as_ref().filter(|_| !is_planned)
                 && step.chance_has_a_say(failures.luck)
-                && step.chance(failures.probability)
+                && step.happens(failures.probability)
             {
                 step.insert_all(self.vars.abandoned, lost);
                 step.insert_private(self.vars.abandoned_on, host);

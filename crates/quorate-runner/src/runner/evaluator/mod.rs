@@ -312,10 +312,7 @@ impl Evaluator {
         let Some(forecaster) = &self.forecaster else {
             return Ok(None);
         };
-        Ok(forecaster
-            .forecast_variant(variant, service, baseline, observer)?
-            .services
-            .remove(service))
+        forecaster.forecast_variant(variant, service, baseline, observer)
     }
 
     /// A design with its inputs at their `index`th plausible values.

@@ -27,9 +27,18 @@ pub(in crate::runner) type Repeat<'a> = dyn Fn(usize, usize) -> Option<f64> + 'a
 pub(super) struct Observed {
     pub fitted: Observations,
     /// For each of its parts, the name of the cause.
-    causes: Vec<u64>,
+    pub causes: Vec<u64>,
     /// For each of its points, the index in the sample and the weight.
     weights: Vec<(usize, f64)>,
+}
+
+/// One design minus another, at the points that they share.
+pub(super) struct Differences {
+    pub by_cause: Observations,
+    /// For each of its parts, the name of the cause.
+    pub causes: Vec<u64>,
+    /// For each point, the sum of both designs.
+    pub sums: Vec<f64>,
 }
 
 /// The difference of two non-negative values as a fraction of the larger.
@@ -66,7 +75,7 @@ impl Observed {
             self.fitted
                 .points
                 .iter()
-                .map(|scores| surface.value(scores)),
+                .map(|scores| surface.of_point(scores)),
         );
         let miss = |at: usize| relative(totals[at], predicted[at]) * self.weights[at].1.min(1.0);
         let mut order = Vec::from_iter(0..totals.len());
@@ -102,13 +111,9 @@ impl Observed {
             .map(move |(cause, values)| (*cause, values[at]))
     }
 
-    /// This design minus the `reference`, by cause, where both had the same inputs; and the sum of
-    /// both there. The reference's inputs come first; `positions` locates this design's among all.
-    pub fn minus(
-        &self,
-        reference: &Observed,
-        positions: &[usize],
-    ) -> Option<(Observations, Vec<f64>)> {
+    /// This design minus the `reference`, where both had the same inputs.
+    /// The reference's inputs come first; `positions` locates this design's among all.
+    pub fn minus(&self, reference: &Observed, positions: &[usize]) -> Option<Differences> {
         let others = BTreeMap::from_iter(reference.fitted.numbers.iter().zip(0usize..));
         let shared = self
             .fitted
@@ -140,7 +145,8 @@ impl Observed {
                 sums[at] += value.abs();
             }
         }
-        let differences = Observations {
+        let causes = parts.keys().copied().collect();
+        let by_cause = Observations {
             numbers: shared
                 .iter()
                 .map(|(index, ..)| self.fitted.numbers[*index])
@@ -149,7 +155,11 @@ impl Observed {
             parts: parts.into_values().collect(),
             is_exact: self.fitted.is_exact && reference.fitted.is_exact,
         };
-        Some((differences, sums))
+        Some(Differences {
+            by_cause,
+            causes,
+            sums,
+        })
     }
 }
 

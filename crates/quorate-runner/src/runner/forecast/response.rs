@@ -1,15 +1,17 @@
 //! A measure as a function of the inputs, and its distribution over the plausible cases.
 //!
 //! The noise of single points would widen that distribution, so a surface smooths them. If it fails
-//! its check, it only orders the cases, and their values are the quantiles of the points.
+//! its check, it only orders the cases, and their values are the quantiles of the points. If incidents
+//! draw all inputs, there are no points to fit, and the response is a sum of their power laws.
 
-use super::InputShare;
-use super::observed::{self, Observed, Repeat};
+use super::observed::{self, Differences, Observed, Repeat};
+use super::{HarmSample, InputShare};
 use crate::estimate::Moments;
-use crate::estimate::surface::{REPLICATES, Surface};
+use crate::estimate::surface::{PowerLaws, REPLICATES, Surface};
 use crate::runner::forecaster::{Point, Series};
 use crate::scenario::range::Range;
 use crate::sort::Sort;
+use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError, Weak};
 
 const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
@@ -68,11 +70,28 @@ impl Function {
             Some(replicate) => surface.replicate(replicate, scores),
             None => surface.value(scores),
         });
-        if let Some((_, below_last)) = self.quantiles.split_last() {
-            let key = value * tie_break(scores);
-            value = self.quantiles[below_last.partition_point(|(bound, _)| *bound < key)].1;
+        if !self.quantiles.is_empty() {
+            // The quantiles are those of the points, within which the shape varies.
+            let (shaped, of_point) = (self.surface.value(scores), self.surface.of_point(scores));
+            let shape = if shaped > 0.0 { shaped / of_point } else { 1.0 };
+            value = shape * self.quantile(value / shape, scores);
         }
         (value + offset).clamp(0.0, 1.0)
+    }
+
+    /// The mean over the inputs that incidents draw, without any offset.
+    fn of_point(&self, scores: &[f64]) -> f64 {
+        self.quantile(self.surface.of_point(scores), scores)
+            .min(1.0)
+    }
+
+    /// What a value of the surface stands for.
+    fn quantile(&self, value: f64, scores: &[f64]) -> f64 {
+        let Some((_, below_last)) = self.quantiles.split_last() else {
+            return value;
+        };
+        let key = value * tie_break(scores);
+        self.quantiles[below_last.partition_point(|(bound, _)| *bound < key)].1
     }
 }
 
@@ -83,7 +102,9 @@ type Pair = (Weak<Response>, Option<Arc<Response>>);
 pub(in crate::runner) struct Response {
     pub(super) cases: Arc<Cases>,
     function: Function,
+    /// None if incidents drew all inputs.
     observed: Option<Observed>,
+    pub(super) harm: Option<HarmSample>,
     /// The value in each case.
     pub(super) values: Vec<f64>,
     /// `values` with a draw of their sampling error, paired between designs.
@@ -102,17 +123,39 @@ impl std::fmt::Debug for Response {
     }
 }
 
+/// The response of some causes to the inputs that incidents draw.
+fn shape_of(harm: Option<&HarmSample>, causes: &[u64], indices: &[usize]) -> PowerLaws {
+    let strata = BTreeSet::from_iter(indices.iter().map(|index| causes[*index]));
+    let harm = harm.filter(|harm| !harm.scalings.is_empty());
+    harm.map_or_else(PowerLaws::default, |harm| harm.response_of(&strata))
+}
+
 impl Response {
+    /// For a design whose incidents drew all inputs.
+    pub fn of_incidents(harm: HarmSample, cases: Arc<Cases>) -> Response {
+        let function = Function {
+            surface: harm.response().into(),
+            ..Function::default()
+        };
+        Response {
+            harm: Some(harm),
+            ..Response::new(function, cases, None)
+        }
+    }
+
+    /// For a design with inputs that were drawn per model.
     pub fn fit(
         points: &[Point],
         series: &Series,
+        harm: HarmSample,
         is_exact: bool,
         cases: Arc<Cases>,
         repeat: &Repeat<'_>,
     ) -> Response {
         let observed = Observed::new(points, series, is_exact);
+        let shapes = |indices: &[usize]| shape_of(Some(&harm), &observed.causes, indices);
         let mut function = Function {
-            surface: Surface::fit(&observed.fitted, &series.sigmas),
+            surface: Surface::fit(&observed.fitted, &series.sigmas, &shapes),
             ..Function::default()
         };
         let mut effective_points = None;
@@ -121,7 +164,7 @@ impl Response {
                 cases
                     .scores
                     .iter()
-                    .map(|scores| function.surface.value(scores) * tie_break(scores)),
+                    .map(|scores| function.surface.of_point(scores) * tie_break(scores)),
             );
             keys.order_by(f64::total_cmp);
             let (values, effective) = observed::quantiles(points, series, keys.len());
@@ -130,6 +173,7 @@ impl Response {
         }
         Response {
             observed: Some(observed),
+            harm: Some(harm),
             ..Response::new(function, cases, effective_points)
         }
     }
@@ -219,13 +263,44 @@ impl Response {
     }
 
     fn fit_difference(&self, reference: &Response) -> Option<Response> {
-        let (this, other) = self.observed.as_ref().zip(reference.observed.as_ref())?;
         let (cases, positions) = reference.cases.joined(&self.cases);
-        let (differences, sums) = this.minus(other, &positions)?;
-        let offset = Surface::of_differences(
-            &differences,
-            &Vec::from_iter(cases.ranges.iter().map(Range::sigma)),
-        );
+        let offset = match (&self.observed, &reference.observed) {
+            (None, None) => {
+                let (this, other) = self.harm.as_ref().zip(reference.harm.as_ref())?;
+                this.minus(other, &positions).into()
+            }
+            _ => self.difference_at_points(reference, &cases, &positions)?,
+        };
+        let function = Function {
+            offset,
+            ..reference.function.clone()
+        };
+        Some(Response::new(function, Arc::new(cases), None))
+    }
+
+    /// `cases` has the inputs of both designs, and `positions` locates this design's among them.
+    fn difference_at_points(
+        &self,
+        reference: &Response,
+        cases: &Cases,
+        positions: &[usize],
+    ) -> Option<Surface> {
+        let (this, other) = self.observed.as_ref().zip(reference.observed.as_ref())?;
+        let Differences {
+            by_cause: differences,
+            causes,
+            sums,
+        } = this.minus(other, positions)?;
+        // A difference has the shape of its cause in the design that has more of it.
+        let shapes = |indices: &[usize]| {
+            if differences.parts[indices[0]].iter().sum::<f64>() > 0.0 {
+                shape_of(self.harm.as_ref(), &causes, indices).at_positions(positions)
+            } else {
+                shape_of(reference.harm.as_ref(), &causes, indices)
+            }
+        };
+        let sigmas = Vec::from_iter(cases.ranges.iter().map(Range::sigma));
+        let offset = Surface::of_differences(&differences, &sigmas, &shapes);
         let error = |predict: &dyn Fn(&[f64]) -> f64| -> f64 {
             let errors = differences.points.iter().enumerate().map(|(at, scores)| {
                 let observed: f64 = differences.parts.iter().map(|part| part[at]).sum();
@@ -236,14 +311,8 @@ impl Response {
         };
         let separately = |scores: &[f64]| {
             let selected = Vec::from_iter(positions.iter().map(|at| scores[*at]));
-            self.at(None, &selected) - reference.at(None, scores)
+            self.function.of_point(&selected) - reference.function.of_point(scores)
         };
-        (error(&|scores| offset.value(scores)) <= error(&separately)).then(|| {
-            let function = Function {
-                offset,
-                ..reference.function.clone()
-            };
-            Response::new(function, Arc::new(cases), None)
-        })
+        (error(&|scores| offset.of_point(scores)) <= error(&separately)).then_some(offset)
     }
 }

@@ -1,35 +1,28 @@
 //! Evaluates some services of one design at given inputs, over the full horizon.
 
 use super::layout::Layout;
-use super::points::ServiceShares;
-use crate::engine::SimulationError;
-use crate::engine::causes::Sources;
+use super::points::{Measure, ServiceShares};
 use crate::engine::incidents::{Allocation, IncidentTotals, Stratum};
 use crate::engine::rare::ServiceTotals;
-use crate::engine::simulate::Simulator;
 use crate::engine::solve::Limits;
-use crate::model::{Model, with_width};
+use crate::model::with_width;
 use crate::runner::causes::Names;
 use crate::runner::incidents::{self, Breakdown, Replications};
 use crate::runner::part::for_incidents;
-use crate::runner::{ProgressObserver, RunConfig, RunError, main_cause, solve};
+use crate::runner::{ProgressObserver, RunConfig, RunError, absorbing, main_cause, solve};
 use crate::scenario::{Files, Scenario, read};
-use std::sync::Arc;
 
 /// The largest chain that costs no more than a simulated point.
 const MAX_STATES: usize = 200;
 /// The steady state stands for the horizon if they differ by less than this fraction.
 const MAX_TRANSIENT: f64 = 1e-3;
-/// A node is often down from this ratio of MTTR to MTBF on.
-const OFTEN_DOWN: f64 = 0.05;
-/// The first replication number of a forecast, clear of those used at the central values.
-const FIRST_REPLICATION: u64 = 3 << 48;
-/// Added to the replication numbers of trials, to give them independent random numbers.
-const TRIAL_OFFSET: u64 = 1 << 47;
 /// The most replications of one point.
 pub(super) const MAX_ROUNDS: u64 = 1 << 8;
 
-type Built<'a, const W: usize> = (&'a Scenario, &'a Model<W>, &'a Arc<Sources<W>>);
+/// An unbiased estimate of one model. The number of the point selects the random numbers, and its
+/// weight only guides the allocation.
+pub(super) type Evaluate<'a> =
+    dyn Fn(usize, f64, &Work) -> Result<Evaluation, RunError> + Sync + 'a;
 
 /// How the downtime of a point is computed.
 #[derive(Clone)]
@@ -51,8 +44,6 @@ pub(super) struct Work {
     pub method: Method,
     /// The replications of any plain simulation.
     pub rounds: u64,
-    /// Incidents with more events give way to plain simulation, and that to an error.
-    pub max_events: u64,
 }
 
 pub(super) struct Evaluation {
@@ -79,29 +70,7 @@ pub(super) fn at_scores(
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
 }
 
-fn often_down_nodes(scenario: &Scenario) -> usize {
-    scenario
-        .nodes
-        .iter()
-        .filter(|node| node.repair.mean() > OFTEN_DOWN * node.failure.mean())
-        .count()
-}
-
-/// The expected number of pairs of nodes that are under repair together.
-fn pairs_down(scenario: &Scenario) -> f64 {
-    let shares = scenario
-        .nodes
-        .iter()
-        .map(|node| node.repair.mean() / (node.failure.mean() + node.repair.mean()));
-    let (mut single, mut pairs) = (0.0, 0.0);
-    for share in shares.filter(|share| share.is_finite()) {
-        pairs += single * share;
-        single += share;
-    }
-    pairs
-}
-
-fn index_of(service: &str, scenario: &Scenario) -> usize {
+pub(super) fn index_of(service: &str, scenario: &Scenario) -> usize {
     let index = scenario.service_index(service);
     index.expect("only services of the design are evaluated")
 }
@@ -146,53 +115,50 @@ impl PointEvaluator<'_> {
         })
     }
 
-    /// An unbiased estimate at these scores. `number` selects the random numbers, and `weight` only
-    /// guides the allocation.
-    pub fn evaluate(
-        &self,
-        scores: &[f64],
-        number: usize,
-        weight: f64,
-        work: &Work,
-    ) -> Result<Evaluation, RunError> {
-        let scenario = at_scores(self.scenario, self.files, scores)?;
-        let part = self.part(&scenario);
-        let first = FIRST_REPLICATION + number as u64 * MAX_ROUNDS;
-        with_width!(&part, W => self.evaluate_part::<W>(&part, first, weight, work))
+    /// Whether a service stays down for good after the loss of a whole cluster.
+    pub fn may_stay_down(&self) -> bool {
+        let part = self.part(self.scenario);
+        // An error shows when the points are evaluated.
+        with_width!(&part, W => incidents::model::<W>(&part, self.files)
+            .is_ok_and(|(model, _)| absorbing::is_possible(&part, &model, &self.config)))
     }
 
-    fn evaluate_part<const W: usize>(
-        &self,
-        part: &Scenario,
-        first: u64,
-        weight: f64,
-        work: &Work,
-    ) -> Result<Evaluation, RunError> {
-        let (model, sources) = incidents::model::<W>(part, self.files)?;
-        let solved = matches!(work.method, Method::Solve).then(|| self.solve(part));
-        let totals = match solved.flatten() {
-            Some(solved) => solved,
-            None => self.sample((part, &model, &sources), first, weight, work)?,
-        };
-        let shares = |name: &String| {
-            let service = index_of(name, part);
-            ServiceShares::of(
-                &totals,
-                service,
-                incidents::demand_of(&model, service),
-                sources.list(),
-                self.config.horizon.seconds(),
-            )
-        };
-        Ok(Evaluation {
-            services: self.services.iter().map(shares).collect(),
-            layout: Layout::of(&model, &sources),
-            overlaps: [totals.overlap_s(), pairs_down(part)],
-            totals,
-        })
+    /// The measures that a service has.
+    pub fn measures(&self, service: usize) -> Vec<Measure> {
+        let (scenario, name) = (self.scenario, &self.services[service]);
+        let has_requests = scenario
+            .services
+            .iter()
+            .any(|spec| spec.name == *name && (spec.demand.is_some() || spec.success.is_some()));
+        let mut measures = vec![Measure::Downtime];
+        if has_requests {
+            measures.push(Measure::FailedRequests);
+        }
+        if self.allowed_misses(service).is_some() {
+            measures.push(Measure::MissedLatency);
+        }
+        measures
     }
 
-    fn solve(&self, part: &Scenario) -> Option<IncidentTotals> {
+    /// The share of a service's requests that may miss its latency objective.
+    pub fn allowed_misses(&self, service: usize) -> Option<f64> {
+        let mut demands = self.scenario.behaviours();
+        let (_, demand) = demands.find(|(name, _)| *name == self.services[service])?;
+        Some(1.0 - demand.clients.latency?.share)
+    }
+
+    /// The scenario of these services, with its ranges at these scores.
+    pub fn part_at(&self, scores: &[f64]) -> Result<Scenario, RunError> {
+        Ok(self.part(&at_scores(self.scenario, self.files, scores)?))
+    }
+
+    /// The index of each service in the model of a point.
+    pub fn service_indices(&self) -> Vec<usize> {
+        let part = self.part(self.scenario);
+        Vec::from_iter(self.services.iter().map(|name| index_of(name, &part)))
+    }
+
+    pub fn solve(&self, part: &Scenario) -> Option<IncidentTotals> {
         let all = solve::steady_state(
             part,
             self.files,
@@ -212,116 +178,6 @@ impl PointEvaluator<'_> {
                 ..ServiceTotals::default()
             });
         Some(IncidentTotals::exact(per_second.collect()).scaled(self.config.horizon.seconds()))
-    }
-
-    fn simulator<'m, const W: usize>(
-        &'m self,
-        model: &'m Model<W>,
-        max_events: u64,
-    ) -> Simulator<'m, W> {
-        self.config
-            .limited_to(max_events)
-            .simulator(model, self.observer.stop())
-    }
-
-    fn sample<const W: usize>(
-        &self,
-        design: Built<'_, W>,
-        first: u64,
-        weight: f64,
-        work: &Work,
-    ) -> Result<IncidentTotals, RunError> {
-        // Plain simulation also reports an error of the model if it meets it too.
-        if !self.has_common_long_outages(design, first, work)
-            && let Ok(Some(totals)) = self.incidents(design, first, weight, work)
-        {
-            return Ok(totals);
-        }
-        self.simulate(design, first, work)
-    }
-
-    /// Whether the inputs keep nodes down so often that plain simulation is the more precise. An outage
-    /// that needs many of them can still be rare, so a trial with its own random numbers has to see some.
-    fn has_common_long_outages<const W: usize>(
-        &self,
-        design: Built<'_, W>,
-        first: u64,
-        work: &Work,
-    ) -> bool {
-        let (part, model, _) = design;
-        // All of n nodes are down together for 1/n of a repair.
-        let outage_s =
-            model.slowest_repair().min(self.config.horizon).seconds() / part.nodes.len() as f64;
-        matches!(work.method, Method::Incidents { .. })
-            && often_down_nodes(part) > often_down_nodes(self.scenario)
-            && self
-                .simulate(design, first + TRIAL_OFFSET, work)
-                .is_ok_and(|trial| {
-                    self.services.iter().all(|name| {
-                        trial.sum(index_of(name, part), |totals| totals.down_s) * work.rounds as f64
-                            >= outage_s
-                    })
-                })
-    }
-
-    fn simulate<const W: usize>(
-        &self,
-        (_, model, sources): Built<'_, W>,
-        first: u64,
-        work: &Work,
-    ) -> Result<IncidentTotals, RunError> {
-        let mut simulator = self
-            .simulator(model, work.max_events)
-            .tracing(sources.clone());
-        let mut totals = IncidentTotals::default();
-        for replication in first..first + work.rounds {
-            let record = simulator
-                .replicate(replication)
-                .map_err(|error| RunError::of_replication(replication, error))?;
-            totals.add(
-                &IncidentTotals::of_plain(&record, self.config.horizon),
-                1.0 / work.rounds as f64,
-            );
-        }
-        Ok(totals)
-    }
-
-    /// Samples incidents; none with another method, or if the cluster is seldom healthy here.
-    fn incidents<const W: usize>(
-        &self,
-        (part, model, sources): Built<'_, W>,
-        first: u64,
-        weight: f64,
-        work: &Work,
-    ) -> Result<Option<IncidentTotals>, SimulationError> {
-        let Method::Incidents {
-            allocation,
-            rounds,
-            has_trial,
-        } = &work.method
-        else {
-            return Ok(None);
-        };
-        // Other random numbers than those of the plain simulation that may take its place.
-        let first = !first;
-        let config = self.config.limited_to(work.max_events);
-        let mut sampler = incidents::sampler(part, model, sources, &config, true)
-            .measuring(incidents::mask(part, &self.services))
-            .cancellable(self.observer.stop());
-        if !sampler.begin(first - rounds * u64::from(*has_trial))? {
-            return Ok(None);
-        }
-        let (allocation, mut totals) = (allocation.weighted(weight), IncidentTotals::default());
-        for round in 0..*rounds {
-            if round > 0 || *has_trial {
-                sampler.begin(first - round)?;
-            }
-            totals.add(
-                &sampler.sample(first - round, &allocation)?,
-                1.0 / *rounds as f64,
-            );
-        }
-        Ok(Some(totals))
     }
 
     /// Names the causes and risks of each service, from independent means over the inputs.

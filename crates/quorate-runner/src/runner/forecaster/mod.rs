@@ -1,27 +1,36 @@
 //! Computes forecasts: evaluates a design at drawn inputs, and takes their weighted average.
 //!
+//! Inputs are drawn at two [`levels`]. Rates, probabilities and durations are drawn by each incident.
+//! Other inputs are drawn once for a *point*, which gets a model of its own. If there are no others, all
+//! points share one model. A [`level_test`] moves inputs to the points if incidents cannot draw them well.
+//!
 //! See docs/explanation/methods.md#forecasts.
 
+mod dependence;
 mod effort;
 mod evaluator;
 mod layout;
+mod level_test;
+mod levels;
+mod model;
 mod points;
 mod proposal;
 mod sampler;
 mod space;
 mod summary;
+mod variant;
 
-use super::forecast::{Cases, Forecast, ForecastBasis, SCRAMBLINGS};
+use super::forecast::{Cases, Forecast, ForecastBasis, InputLevel, LevelReason, SCRAMBLINGS};
 use super::incidents::Breakdown;
 use super::outcome::{EngineKind, RunOutcome};
 use super::{ProgressObserver, RunConfig, RunError, precision};
 use crate::diagnostic::{Diagnosed, Diagnostic};
 use crate::scenario::{Files, Scenario};
 use evaluator::PointEvaluator;
-use points::Measure;
-pub(super) use points::{Point, Series};
+use levels::Levels;
+pub(super) use points::{Measure, Point, Series};
 pub(super) use sampler::Plan;
-use sampler::Sampler;
+use sampler::{Sample, Sampler};
 use space::{SobolPoint, Space};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -65,6 +74,7 @@ pub struct ServiceForecast {
     pub expected: Option<Breakdown>,
     engine: EngineKind,
     points: usize,
+    drawn: InputLevel,
 }
 
 impl Forecaster {
@@ -130,6 +140,7 @@ impl Forecaster {
                     points: result.points,
                     sampling_error: result.unavailability.sampling_error(),
                     inputs: result.unavailability.input_shares(),
+                    drawn: result.drawn,
                 });
                 service.expected = result.expected;
                 service.forecast = Some(result.unavailability);
@@ -181,58 +192,18 @@ impl Forecaster {
         let mut all = Forecasts::default();
         for (services, takes_incidents) in [(rare, true), (frequent, false)] {
             if !services.is_empty() {
-                let sampler = &Sampler::new(
-                    self.evaluator(design, services, observer),
-                    &cases.dimensions,
-                    takes_incidents,
-                )?;
+                let evaluator = self.evaluator(design, services, observer);
+                let levels = first_levels(&evaluator, takes_incidents);
+                let (sampler, sample) = sample(&evaluator, levels, &cases, takes_incidents)?;
                 let summary = Summary {
-                    sampler,
-                    sample: sampler.sample()?,
+                    sampler: &sampler,
+                    sample,
                     cases: &cases,
+                    is_variant: false,
                     baseline: None,
                 };
                 summary.add_to(&mut all)?;
             }
-        }
-        Ok(all)
-    }
-
-    /// Forecasts a variant at the first points of its `baseline`, so that their difference is precise.
-    pub fn forecast_variant(
-        &self,
-        design: Design<'_>,
-        service: &str,
-        baseline: Baseline<'_>,
-        observer: &dyn ProgressObserver,
-    ) -> Result<Forecasts, RunError> {
-        let (mut all, cases) = (Forecasts::default(), &self.cases(design.0));
-        let exists = |name: &str| design.0.service(name).is_some();
-        let (judged, measure) = match baseline {
-            (_, Some(requests)) => (requests, Measure::FailedRequests),
-            (downtime, None) => (downtime, Measure::Downtime),
-        };
-        if let Some(mean) = judged.average().filter(|_| exists(service)) {
-            // With the same services, an incident ends where it does in the baseline.
-            let others = mean
-                .plan
-                .services
-                .iter()
-                .filter(|name| *name != service && exists(name));
-            let services = [service.to_owned()].into_iter().chain(others.cloned());
-            let evaluator = self.evaluator(design, services.collect(), observer);
-            let sampler = &match Sampler::new(evaluator, &cases.dimensions, true) {
-                // A variant that cannot be simulated has no forecast, and does not end the analysis.
-                Err(RunError::Play { .. }) => return Ok(all),
-                other => other?,
-            };
-            let summary = Summary {
-                sampler,
-                sample: sampler.follow(mean, measure)?,
-                cases,
-                baseline: Some(baseline),
-            };
-            summary.add_to(&mut all)?;
         }
         Ok(all)
     }
@@ -261,6 +232,37 @@ impl Forecaster {
                 .collect(),
             dimensions,
         })
+    }
+}
+
+/// The levels before any sample has tested them.
+fn first_levels(evaluator: &PointEvaluator<'_>, takes_incidents: bool) -> Levels {
+    let inputs = evaluator.scenario.ranges().len();
+    if evaluator.is_solvable() {
+        Levels::all_per_model(inputs, LevelReason::Solved)
+    } else if !takes_incidents {
+        Levels::all_per_model(inputs, LevelReason::OftenUnhealthy)
+    } else if evaluator.may_stay_down() {
+        // Such a loss is so rare that a sample could lack it, and then pass the test of its levels.
+        Levels::all_per_model(inputs, LevelReason::PermanentOutages)
+    } else {
+        Levels::by_structure(evaluator)
+    }
+}
+
+/// Samples a design until its levels pass their test. Each failure moves more inputs to the points.
+fn sample<'a>(
+    evaluator: &'a PointEvaluator<'a>,
+    mut levels: Levels,
+    cases: &'a Cases,
+    takes_incidents: bool,
+) -> Result<(Sampler<'a>, Sample), RunError> {
+    loop {
+        let sampler = Sampler::new(evaluator, levels, &cases.dimensions, takes_incidents)?;
+        match sampler.sample()? {
+            Ok(sample) => return Ok((sampler, sample)),
+            Err(rejection) => levels = sampler.levels.after(&rejection),
+        }
     }
 }
 

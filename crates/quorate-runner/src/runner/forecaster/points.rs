@@ -2,22 +2,22 @@
 
 use crate::automaton::fnv::fnv1a;
 use crate::engine::causes::{Mechanism, Root, Source};
-use crate::engine::incidents::IncidentTotals;
-
+use crate::engine::incidents::{Harm, Incident, IncidentTotals};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// A hash of the name of a cause, which other designs share, and one of its mechanisms. Each of
 /// these is close to a power law in a few inputs, which their sum is not.
 pub(in crate::runner) type Cause = (u64, Option<Mechanism>);
 
 /// What no named cause accounts for: the requests that fail outside incidents.
-const OTHER: Cause = (0, None);
+const OTHER: Cause = (Measure::OUTSIDE, None);
 /// Engines are mixed if each has this share of the cases.
 const MIXED: f64 = 0.01;
 /// Differences below this fraction are rounding errors.
 const ROUNDING: f64 = 1e-6;
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(in crate::runner) struct Point {
     /// Identifies its Sobol point and its random numbers.
     pub number: usize,
@@ -25,6 +25,10 @@ pub(in crate::runner) struct Point {
     /// The likelihood ratio of its inputs.
     pub weight: f64,
     pub(super) services: Vec<ServiceShares>,
+    /// Its harmful incidents; none from plain simulation or a solution.
+    pub(super) incidents: Arc<[Incident]>,
+    /// See [`IncidentTotals::degraded_share`].
+    pub(super) degraded_share: f64,
 }
 
 impl Point {
@@ -93,6 +97,12 @@ impl ServiceShares {
         }
     }
 
+    /// The share of a measure that lies outside incidents.
+    pub fn outside(&self, measure: Measure) -> f64 {
+        let shares = &self.by_measure[measure as usize];
+        shares.get(&OTHER).copied().unwrap_or(0.0)
+    }
+
     pub fn total(&self, measure: Measure) -> f64 {
         self.by_measure[measure as usize]
             .values()
@@ -114,10 +124,24 @@ fn excess(whole: f64, part: f64) -> Option<f64> {
 }
 
 #[derive(Clone, Copy, PartialEq)]
-pub(super) enum Measure {
+pub(in crate::runner) enum Measure {
     Downtime,
     FailedRequests,
     MissedLatency,
+}
+
+impl Measure {
+    /// The name of the cause of the bad requests outside incidents.
+    pub const OUTSIDE: u64 = 0;
+
+    /// The seconds of it in one incident.
+    pub fn of(self, harm: &Harm) -> f64 {
+        match self {
+            Measure::Downtime => harm.down_s,
+            Measure::FailedRequests => harm.failed_s,
+            Measure::MissedLatency => harm.missed_s,
+        }
+    }
 }
 
 /// One measure of one service at each of some points.

@@ -52,9 +52,11 @@ impl Proposal {
         }
     }
 
-    /// Fits a proposal to a pilot's `measures`, which count equally, and to its `overlaps`.
+    /// Fits a proposal to a pilot's `measures`, which count equally, and to its `overlaps`. Only the
+    /// dimensions that are drawn `per_model` vary between its points.
     pub fn fitted(
         dimensions: &[usize],
+        per_model: &[usize],
         pilot: &[Point],
         measures: &[Series],
         overlaps: &[[f64; 2]],
@@ -105,7 +107,7 @@ impl Proposal {
             .iter()
             .map(|component| component.probability)
             .sum();
-        let mut proposal = Proposal::wide(dimensions);
+        let mut proposal = Proposal::wide(per_model);
         for mut component in components {
             proposal.components[0].probability = DEFENSIVE;
             component.probability *= (1.0 - DEFENSIVE) / total;
@@ -209,7 +211,7 @@ mod tests {
                     number,
                     scores,
                     weight,
-                    services: Vec::new(),
+                    ..Point::default()
                 }
             }))
         };
@@ -223,7 +225,7 @@ mod tests {
             sigmas: vec![1.0; 2],
         };
         let points = draw(
-            &Proposal::fitted(&DIMENSIONS, &pilot, &[series], &[]),
+            &Proposal::fitted(&DIMENSIONS, &DIMENSIONS, &pilot, &[series], &[]),
             1,
             512,
         );

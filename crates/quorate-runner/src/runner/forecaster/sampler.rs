@@ -2,14 +2,16 @@
 //! are averaged. The pilot stays out of the mean, which it would bias.
 
 use super::effort::Effort;
-use super::evaluator::{Evaluation, Method, PointEvaluator, Work};
+use super::evaluator::{Evaluate, Evaluation, Method, PointEvaluator, Work};
 use super::layout::Layout;
+use super::level_test::{self, Rejection};
+use super::levels::Levels;
 use super::points::{Measure, Point, Series};
 use super::proposal::{Proposal, effective_points};
 use super::space::SobolPoint;
-use crate::engine::incidents::{Allocation, IncidentTotals};
+use crate::engine::incidents::{Allocation, IncidentTotals, ScalingId};
 use crate::estimate::Moments;
-use crate::runner::forecast::{Mean, SCRAMBLINGS};
+use crate::runner::forecast::{DrawLevel, HarmSample, LevelReason, Mean, Replication, SCRAMBLINGS};
 use crate::runner::{RunError, parallel};
 use crate::scenario::range::Range;
 use std::sync::Arc;
@@ -30,8 +32,6 @@ const POINT_EVENTS: u64 = 1_000;
 /// Extreme inputs can leave software retrying until the horizon. So a point is given up at this
 /// multiple of the usual events.
 const RUNAWAY: u64 = 200;
-/// Points are added in multiples of this, and a thread keeps the totals of no more.
-const BATCH: usize = 32;
 
 /// The error of a difference may be that of a forecast this many times its size.
 const DIFFERENCE_FACTOR: f64 = 3.0;
@@ -39,10 +39,16 @@ const DIFFERENCE_FACTOR: f64 = 3.0;
 const BASELINE_FRACTION: f64 = 0.4;
 
 /// Where a design is evaluated, and how. Variants follow that of their design, which pairs them.
+#[derive(Clone)]
 pub(in crate::runner) struct Plan {
     pub(super) services: Vec<String>,
+    pub(super) levels: Levels,
+    /// The dimensions of the inputs that are drawn per model.
+    pub(super) per_model: Vec<usize>,
     proposal: Proposal,
     work: Work,
+    /// If incidents draw all inputs: the work after the first points, which are its pilot.
+    later_work: Option<Work>,
 }
 
 pub(super) struct Sample {
@@ -56,6 +62,8 @@ pub(super) struct Sample {
     pub failures: Vec<(f64, RunError)>,
     /// The weighted sum over each scrambling.
     totals: Vec<IncidentTotals>,
+    /// See [`IncidentTotals::rare_rates`].
+    pub rare_rates: Vec<ScalingId>,
 }
 
 impl Sample {
@@ -67,11 +75,21 @@ impl Sample {
             drawn: 0,
             failures: Vec::new(),
             totals: vec![IncidentTotals::default(); SCRAMBLINGS],
+            rare_rates: Vec::new(),
         }
     }
 
     pub fn is_solved(&self) -> bool {
         matches!(self.plan.work.method, Method::Solve)
+    }
+
+    /// The number of times that the inputs were drawn.
+    pub fn draws(&self) -> usize {
+        if self.plan.levels.level() == DrawLevel::Model {
+            return self.drawn;
+        }
+        let strata = self.totals.iter().flat_map(|totals| &totals.strata);
+        strata.map(|totals| totals.samples as usize).sum()
     }
 
     /// The probability of the inputs that could not be evaluated.
@@ -114,13 +132,36 @@ impl Sample {
     }
 }
 
-/// A point whose `services` are still empty, and its evaluation.
+/// A point with only its number, scores and weight, and its evaluation.
 type Evaluated = (Point, Result<Evaluation, RunError>);
 
+/// Evaluates a point.
+type Models<'a> = dyn Fn(&Point, &Work) -> Result<Evaluation, RunError> + Sync + 'a;
+
+/// A sample, unless it fails the test of its levels.
+pub(super) type Tested = Result<Result<Sample, Rejection>, RunError>;
+
+impl Point {
+    /// Moves the results that a point keeps out of its evaluation.
+    fn completed(self, evaluation: &mut Evaluation) -> Point {
+        Point {
+            services: std::mem::take(&mut evaluation.services),
+            incidents: std::mem::take(&mut evaluation.totals.incidents).into(),
+            degraded_share: evaluation.totals.degraded_share,
+            ..self
+        }
+    }
+}
+
 pub(super) struct Sampler<'a> {
-    pub evaluator: PointEvaluator<'a>,
+    pub evaluator: &'a PointEvaluator<'a>,
+    pub levels: Levels,
     dimensions: &'a [usize],
+    /// The index of each service in the model.
+    service_indices: Vec<usize>,
     effort: Effort,
+    /// A point with more events is given up.
+    max_events: u64,
     /// The work of a simulated point before any pilot.
     initial_work: Work,
     /// The layout of the model at the central values.
@@ -131,7 +172,8 @@ pub(super) struct Sampler<'a> {
 impl<'a> Sampler<'a> {
     /// Measures the cost of a point at the central values.
     pub fn new(
-        evaluator: PointEvaluator<'a>,
+        evaluator: &'a PointEvaluator<'a>,
+        levels: Levels,
         dimensions: &'a [usize],
         takes_incidents: bool,
     ) -> Result<Sampler<'a>, RunError> {
@@ -148,12 +190,14 @@ impl<'a> Sampler<'a> {
         };
         let minimal = Work {
             method: method(1, 1),
-            max_events: u64::MAX,
             rounds: 1,
         };
-        let probe =
-            evaluator.evaluate(&vec![0.0; dimensions.len()], FIRST_PILOT - 1, 1.0, &minimal)?;
+        let centre = vec![0.0; dimensions.len()];
+        let probe = evaluator.with_model(&centre, &levels, u64::MAX, |evaluate| {
+            evaluate(FIRST_PILOT - 1, 1.0, &minimal)
+        })?;
         let effort = Effort::new(
+            levels.level(),
             evaluator.scenario,
             evaluator.config.replications,
             probe.totals.plain_events,
@@ -169,8 +213,10 @@ impl<'a> Sampler<'a> {
             initial_work: Work {
                 method: method(1 << count.max(PILOT_INCIDENTS).ilog2(), effort.rounds),
                 rounds: effort.plain_rounds,
-                max_events,
             },
+            max_events,
+            service_indices: evaluator.service_indices(),
+            levels,
             layout: probe.layout,
             evaluator,
             dimensions,
@@ -179,45 +225,25 @@ impl<'a> Sampler<'a> {
         })
     }
 
-    /// The measures that a service has.
-    pub fn measures(&self, service: usize) -> Vec<Measure> {
-        let (scenario, name) = (self.evaluator.scenario, &self.evaluator.services[service]);
-        let has_requests = scenario
-            .services
-            .iter()
-            .any(|spec| spec.name == *name && (spec.demand.is_some() || spec.success.is_some()));
-        let mut measures = vec![Measure::Downtime];
-        if has_requests {
-            measures.push(Measure::FailedRequests);
-        }
-        if self.allowed_misses(service).is_some() {
-            measures.push(Measure::MissedLatency);
-        }
-        measures
-    }
-
-    /// The share of a service's requests that may miss its latency objective.
-    pub fn allowed_misses(&self, service: usize) -> Option<f64> {
-        let mut demands = self.evaluator.scenario.behaviours();
-        let (_, demand) = demands.find(|(name, _)| *name == self.evaluator.services[service])?;
-        Some(1.0 - demand.clients.latency?.share)
-    }
-
     pub fn series(&self, points: &[Point], service: usize, measure: Measure) -> Series {
         let scenario = self.evaluator.scenario;
         let reads_load = measure != Measure::Downtime || scenario.load_feeds_back();
-        let sigma = |range: &Range| range.sigma() * f64::from(reads_load || !range.is_of_load);
+        let sigma = |(input, range): (usize, &Range)| {
+            let varies = self.levels.is_per_model(input) && (reads_load || !range.is_of_load);
+            range.sigma() * f64::from(varies)
+        };
         Series::of(
             points,
             service,
             measure,
-            scenario.ranges().iter().map(sigma).collect(),
+            scenario.ranges().iter().enumerate().map(sigma).collect(),
         )
     }
 
     fn all_series(&self, points: &[Point]) -> Vec<Series> {
         let of_service = |service| {
-            self.measures(service)
+            self.evaluator
+                .measures(service)
                 .into_iter()
                 .map(move |measure| self.series(points, service, measure))
         };
@@ -226,42 +252,145 @@ impl<'a> Sampler<'a> {
             .collect()
     }
 
-    /// Samples until every measure is precise, or the effort is spent.
-    pub fn sample(&self) -> Result<Sample, RunError> {
-        let mut sample = self.pilot()?;
-        self.extend(&mut sample, self.effort.first_points)?;
-        while sample.drawn < self.effort.max_points && !self.is_precise(&sample) {
-            let more = (sample.drawn / 8).next_multiple_of(BATCH);
-            self.extend(&mut sample, more)?;
+    /// The incidents of the averaged points, for one measure of a service.
+    pub fn harm(&self, sample: &Sample, service: usize, measure: Measure) -> HarmSample {
+        let valid = 1.0 - sample.failed_share();
+        let horizon_s = self.evaluator.config.horizon.seconds();
+        let mut replications = vec![Replication::default(); sample.drawn];
+        for point in &sample.points[sample.first_averaged..] {
+            let weight = point.weight / valid;
+            replications[point.number] = Replication {
+                weight: weight / horizon_s,
+                incidents: point.incidents.clone(),
+                outside: weight * point.services[service].outside(measure),
+            };
         }
-        Ok(sample)
+        HarmSample {
+            replications,
+            factors: vec![1.0; self.levels.scalings.len()],
+            scalings: self.levels.scalings.clone(),
+            rare_rates: sample.rare_rates.clone(),
+            service: self.service_indices[service],
+            measure,
+        }
     }
 
-    /// Evaluates the points of another design, until their difference in this measure is precise.
-    pub fn follow(&self, baseline: &Mean, measure: Measure) -> Result<Sample, RunError> {
-        let other = &baseline.plan;
-        let suits = match other.work.method {
+    fn all_harm(&self, sample: &Sample) -> Vec<HarmSample> {
+        let mut all = Vec::new();
+        for service in 0..self.evaluator.services.len() {
+            let measures = self.evaluator.measures(service).into_iter();
+            all.extend(measures.map(|measure| self.harm(sample, service, measure)));
+        }
+        all
+    }
+
+    /// The dimensions of the inputs that are drawn per model.
+    pub fn per_model(&self) -> Vec<usize> {
+        let all = self.dimensions.iter().enumerate();
+        let per_model = all.filter(|(input, _)| self.levels.is_per_model(*input));
+        per_model.map(|(_, dimension)| *dimension).collect()
+    }
+
+    /// Runs `body` with the models of the points. If incidents draw all inputs, one serves them all.
+    fn with_models(&self, body: &dyn Fn(&Models<'_>) -> Tested) -> Tested {
+        if self.levels.level() != DrawLevel::Incident {
+            return body(&|point, work| self.in_own_model(point, point.number, work));
+        }
+        let centre = vec![0.0; self.dimensions.len()];
+        let in_one_model = |evaluate: &Evaluate<'_>| {
+            body(&|point, work| evaluate(point.number, point.weight, work))
+        };
+        self.evaluator
+            .with_model(&centre, &self.levels, self.max_events, in_one_model)
+    }
+
+    fn in_own_model(
+        &self,
+        point: &Point,
+        number: usize,
+        work: &Work,
+    ) -> Result<Evaluation, RunError> {
+        let evaluate = |evaluate: &Evaluate<'_>| evaluate(number, point.weight, work);
+        self.evaluator
+            .with_model(&point.scores, &self.levels, self.max_events, evaluate)
+    }
+
+    /// Tests the levels by the plain simulations of a sample, unless all inputs are drawn per model.
+    fn test_states(&self, sample: &Sample) -> Option<Rejection> {
+        if self.levels.level() == DrawLevel::Model {
+            return None;
+        }
+        level_test::check_states(&sample.points, !sample.failures.is_empty())
+    }
+
+    /// Tests them by its incidents too.
+    fn test(&self, sample: &Sample) -> Option<Rejection> {
+        if self.levels.level() == DrawLevel::Model {
+            return None;
+        }
+        let (level, horizon) = (self.levels.level(), self.evaluator.config.horizon);
+        self.test_states(sample)
+            .or_else(|| level_test::check_incidents(&self.all_harm(sample), level, horizon))
+    }
+
+    /// Samples until every measure is precise, or the effort is spent.
+    pub fn sample(&self) -> Tested {
+        self.with_models(&|models| {
+            let mut sample = self.pilot(models)?;
+            if let Some(rejection) = self.test_states(&sample) {
+                return Ok(Err(rejection));
+            }
+            self.extend(models, &mut sample, self.effort.first_points)?;
+            if let Some(rejection) = self.test(&sample) {
+                return Ok(Err(rejection));
+            }
+            while sample.drawn < self.effort.max_points && !self.is_precise(&sample) {
+                self.reallocate(&mut sample);
+                let more = (sample.drawn / 8).next_multiple_of(self.effort.batch);
+                self.extend(models, &mut sample, more)?;
+            }
+            // Later points can still meet a cluster that is seldom healthy.
+            Ok(self.test_states(&sample).map_or(Ok(sample), Err))
+        })
+    }
+
+    /// The first large replications are a better pilot than the small ones before them.
+    fn reallocate(&self, sample: &mut Sample) {
+        if self.levels.level() == DrawLevel::Incident && sample.plan.later_work.is_none() {
+            let mut work = sample.plan.work.clone();
+            if let Method::Incidents { allocation, .. } = &mut work.method {
+                *allocation = Allocation::neyman(&sample.totals, self.effort.events);
+            }
+            Arc::make_mut(&mut sample.plan).later_work = Some(work);
+        }
+    }
+
+    /// Evaluates the points of another design with the same levels, until their difference in this
+    /// measure is precise.
+    pub fn follow(&self, baseline: &Mean, measure: Measure) -> Tested {
+        let mut plan = Plan::clone(&baseline.plan);
+        plan.levels = self.levels.clone();
+        let suits = match plan.work.method {
             Method::Solve => self.evaluator.is_solvable(),
             Method::Incidents { .. } => {
                 matches!(self.initial_work.method, Method::Incidents { .. })
             }
             Method::Simulate => true,
         };
-        let mut sample = Sample::after(
-            Vec::new(),
-            if suits {
-                other.clone()
-            } else {
-                self.simulated(other)
-            },
-        );
-        while sample.drawn == 0
-            || sample.drawn < baseline.values.len()
-                && !self.resolves_difference(&sample, baseline, measure)
-        {
-            self.extend(&mut sample, BATCH)?;
+        if !suits {
+            plan.work = self.initial_work.clone();
         }
-        Ok(sample)
+        let plan = Arc::new(plan);
+        self.with_models(&|models| {
+            let mut sample = Sample::after(Vec::new(), plan.clone());
+            while sample.drawn == 0
+                || sample.drawn < baseline.values.len()
+                    && !self.resolves_difference(&sample, baseline, measure)
+            {
+                self.extend(models, &mut sample, self.effort.batch)?;
+            }
+            Ok(self.test(&sample).map_or(Ok(sample), Err))
+        })
     }
 
     fn resolves_difference(&self, sample: &Sample, baseline: &Mean, measure: Measure) -> bool {
@@ -279,20 +408,10 @@ impl<'a> Sampler<'a> {
         differences.standard_error() <= self.effort.error * size
     }
 
-    fn simulated(&self, plan: &Plan) -> Arc<Plan> {
-        Arc::new(Plan {
-            services: plan.services.clone(),
-            proposal: plan.proposal.clone(),
-            work: self.initial_work.clone(),
-        })
-    }
-
     /// Evaluates a point again with other random numbers. None if that fails.
     pub fn repeat(&self, point: &Point, repetition: usize, plan: &Plan) -> Option<Evaluation> {
         let number = (repetition + 1) * FIRST_REPEAT + point.number;
-        self.evaluator
-            .evaluate(&point.scores, number, point.weight, &plan.work)
-            .ok()
+        self.in_own_model(point, number, &plan.work).ok()
     }
 
     pub fn check_interrupted(&self) -> Result<(), RunError> {
@@ -304,32 +423,44 @@ impl<'a> Sampler<'a> {
     }
 
     /// Runs the pilot. Its first round has the same inputs and incidents in all similar designs.
-    fn pilot(&self) -> Result<Sample, RunError> {
+    fn pilot(&self, models: &Models<'_>) -> Result<Sample, RunError> {
         let mut plan = Plan {
             services: self.evaluator.services.clone(),
-            proposal: Proposal::wide(self.dimensions),
+            levels: self.levels.clone(),
+            proposal: Proposal::wide(&self.per_model()),
+            per_model: self.per_model(),
             work: self.initial_work.clone(),
+            later_work: None,
         };
-        if self.evaluator.is_solvable() {
+        if self.levels.reason == Some(LevelReason::Solved) {
             plan.work.method = Method::Solve;
         }
         let (mut points, size) = (Vec::new(), self.effort.pilot_points);
         let (mut totals, mut overlaps, mut undivided) = (Vec::new(), Vec::new(), false);
         for round in 0..MAX_PILOT_ROUNDS {
             let (first, before) = (FIRST_PILOT + round * size, points.len());
-            for (point, result) in self.evaluate(first..first + size, &plan)? {
-                if let Ok(evaluation) = result {
+            for (point, result) in self.evaluate(models, first..first + size, &plan)? {
+                if let Ok(mut evaluation) = result {
                     undivided |= evaluation.totals.is_undivided();
                     overlaps.push(evaluation.overlaps);
                     totals.push(evaluation.totals.scaled(point.weight));
-                    points.push(Point {
-                        services: evaluation.services,
-                        ..point
-                    });
+                    points.push(point.completed(&mut evaluation));
                 }
             }
+            if self.levels.level() == DrawLevel::Incident {
+                if let Method::Incidents { allocation, .. } = &mut plan.work.method {
+                    *allocation = Allocation::neyman(&totals, self.effort.events);
+                }
+                break;
+            }
             let measures = self.all_series(&points);
-            plan.proposal = Proposal::fitted(self.dimensions, &points, &measures, &overlaps);
+            plan.proposal = Proposal::fitted(
+                self.dimensions,
+                &plan.per_model,
+                &points,
+                &measures,
+                &overlaps,
+            );
             if let Method::Incidents {
                 allocation,
                 has_trial,
@@ -343,7 +474,7 @@ impl<'a> Sampler<'a> {
                 effective_points(&series.totals[before..], &points[before..])
                     >= MIN_EFFECTIVE_SHARE * size as f64
             };
-            let needed = (POINTS_PER_INPUT * self.dimensions.len()).min(self.effort.first_points);
+            let needed = (POINTS_PER_INPUT * plan.per_model.len()).min(self.effort.first_points);
             if (round + 1) * size >= needed && measures.iter().all(is_covered) {
                 break;
             }
@@ -351,11 +482,18 @@ impl<'a> Sampler<'a> {
         Ok(Sample::after(points, Arc::new(plan)))
     }
 
-    fn extend(&self, sample: &mut Sample, count: usize) -> Result<(), RunError> {
+    fn extend(
+        &self,
+        models: &Models<'_>,
+        sample: &mut Sample,
+        count: usize,
+    ) -> Result<(), RunError> {
         let end = sample.drawn + count;
-        let size = BATCH * parallel::current_num_threads();
+        let size = self.effort.batch * parallel::current_num_threads();
         for first in (sample.drawn..end).step_by(size) {
-            for (point, result) in self.evaluate(first..end.min(first + size), &sample.plan)? {
+            for (point, result) in
+                self.evaluate(models, first..end.min(first + size), &sample.plan)?
+            {
                 match result {
                     Ok(mut evaluation) => {
                         evaluation
@@ -363,10 +501,8 @@ impl<'a> Sampler<'a> {
                             .translate(&mut evaluation.totals, &self.layout);
                         sample.totals[point.number % SCRAMBLINGS]
                             .add(&evaluation.totals, point.weight);
-                        sample.points.push(Point {
-                            services: evaluation.services,
-                            ..point
-                        });
+                        sample.points.push(point.completed(&mut evaluation));
+                        sample.rare_rates = evaluation.totals.rare_rates;
                     }
                     Err(error) => sample.failures.push((point.weight, error)),
                 }
@@ -387,38 +523,49 @@ impl<'a> Sampler<'a> {
 
     fn evaluate(
         &self,
+        models: &Models<'_>,
         numbers: std::ops::Range<usize>,
         plan: &Plan,
     ) -> Result<Vec<Evaluated>, RunError> {
         let PointEvaluator {
             observer, config, ..
-        } = &self.evaluator;
+        } = self.evaluator;
         let total = (MAX_PILOT_ROUNDS * self.effort.pilot_points + self.effort.max_points) as u64;
         parallel::try_count(numbers.len(), &|index| {
-            let number = numbers.start + index;
-            let (scores, weight) = plan.draw(config.seed, number, self.dimensions);
-            let result = self.evaluator.evaluate(&scores, number, weight, &plan.work);
+            let point = plan.point(config.seed, numbers.start + index, self.dimensions);
+            let result = models(&point, plan.work_at(point.number));
             self.check_interrupted()?;
             let done = self.done.fetch_add(1, Ordering::Relaxed) + 1;
             observer.progress(done.min(total), total);
-            let point = Point {
-                number,
-                scores,
-                weight,
-                services: Vec::new(),
-            };
             Ok((point, result))
         })
     }
 }
 
 impl Plan {
-    /// The scores of a point and its weight. The scramblings take turns; the pilot has its own.
-    pub(super) fn draw(&self, seed: u64, number: usize, dimensions: &[usize]) -> (Vec<f64>, f64) {
+    /// A point before its evaluation. The scramblings take turns; the pilot has its own.
+    fn point(&self, seed: u64, number: usize, dimensions: &[usize]) -> Point {
         let point = match number.checked_sub(FIRST_PILOT) {
             Some(index) => SobolPoint::new(seed, SCRAMBLINGS, index),
             None => SobolPoint::new(seed, number % SCRAMBLINGS, number / SCRAMBLINGS),
         };
-        self.proposal.draw(point, dimensions)
+        let (mut scores, weight) = self.proposal.draw(point, dimensions);
+        // The model has the inputs of incidents at their central values.
+        for (input, score) in scores.iter_mut().enumerate() {
+            if !self.levels.is_per_model(input) {
+                *score = 0.0;
+            }
+        }
+        Point {
+            number,
+            scores,
+            weight,
+            ..Point::default()
+        }
+    }
+
+    fn work_at(&self, number: usize) -> &Work {
+        let later = self.later_work.as_ref().filter(|_| number >= SCRAMBLINGS);
+        later.unwrap_or(&self.work)
     }
 }

@@ -5,7 +5,9 @@ use super::sampler::{Sample, Sampler};
 use super::{Baseline, Forecasts, ServiceForecast};
 use crate::diagnostic::Diagnostic;
 use crate::runner::RunError;
-use crate::runner::forecast::{Cases, FORECAST_CONFIDENCE, Forecast, Mean, Response};
+use crate::runner::forecast::{
+    Cases, DrawLevel, FORECAST_CONFIDENCE, Forecast, InputLevel, Mean, Response,
+};
 use crate::runner::outcome::EngineKind;
 use std::sync::Arc;
 
@@ -18,7 +20,9 @@ pub(super) struct Summary<'a> {
     pub sampler: &'a Sampler<'a>,
     pub sample: Sample,
     pub cases: &'a Arc<Cases>,
-    /// For a variant, the forecasts of the design whose plan it has followed.
+    /// Of a variant, only the first service is forecast, without its causes.
+    pub is_variant: bool,
+    /// The forecasts of the design whose plan it has followed, if any.
     pub baseline: Option<Baseline<'a>>,
 }
 
@@ -44,15 +48,15 @@ impl Summary<'_> {
                 return Ok(());
             }
         }
-        let breakdowns = match self.baseline {
-            None => sampler.evaluator.breakdowns(&sample.mean_totals())?,
-            Some(_) => Vec::new(),
+        let breakdowns = if self.is_variant {
+            Vec::new()
+        } else {
+            sampler.evaluator.breakdowns(&sample.mean_totals())?
         };
         let mut breakdowns = breakdowns.into_iter();
-        // Only the first service of a variant is forecast.
-        let count = self.baseline.map_or(usize::MAX, |_| 1);
+        let count = if self.is_variant { 1 } else { usize::MAX };
         for (service, name) in sampler.evaluator.services.iter().enumerate().take(count) {
-            let measures = sampler.measures(service);
+            let measures = sampler.evaluator.measures(service);
             let optional = |measure| {
                 measures
                     .contains(&measure)
@@ -62,9 +66,10 @@ impl Summary<'_> {
                 unavailability: self.forecast(service, Measure::Downtime),
                 failed_requests: optional(Measure::FailedRequests),
                 missed_latency: optional(Measure::MissedLatency)
-                    .zip(sampler.allowed_misses(service)),
+                    .zip(sampler.evaluator.allowed_misses(service)),
                 expected: breakdowns.next(),
-                points: sample.drawn,
+                points: sample.draws(),
+                drawn: self.input_level(service),
                 engine: if sample.is_solved() {
                     EngineKind::Solve
                 } else {
@@ -106,6 +111,22 @@ impl Summary<'_> {
         sampler.check_interrupted()
     }
 
+    fn input_level(&self, service: usize) -> InputLevel {
+        let (sampler, levels) = (self.sampler, &self.sampler.levels);
+        let ranges = sampler.evaluator.scenario.ranges().iter().enumerate();
+        let per_model = ranges
+            .filter(|(input, _)| levels.level() == DrawLevel::Both && levels.is_per_model(*input));
+        InputLevel {
+            level: levels.level(),
+            reason: levels.reason,
+            per_model: per_model.map(|(_, range)| range.label()).collect(),
+            unhealthy_share: (levels.level() != DrawLevel::Model).then(|| {
+                let harm = sampler.harm(&self.sample, service, Measure::Downtime);
+                harm.unhealthy_share()
+            }),
+        }
+    }
+
     fn forecast(&self, service: usize, measure: Measure) -> Forecast {
         let Summary {
             sampler, sample, ..
@@ -119,7 +140,10 @@ impl Summary<'_> {
                 Measure::MissedLatency => None,
             });
         let mean = Mean::new(sample.weighted(&series), sample.plan.clone(), baseline);
-
+        let harm = sampler.harm(sample, service, measure);
+        if sampler.levels.level() == DrawLevel::Incident {
+            return Forecast::new(mean, Response::of_incidents(harm, self.cases.clone()));
+        }
         let repeat = |index: usize, repetition: usize| {
             let evaluation = sampler.repeat(&sample.points[index], repetition, &sample.plan)?;
             Some(evaluation.services[service].total(measure))
@@ -127,6 +151,7 @@ impl Summary<'_> {
         let response = Response::fit(
             &sample.points,
             &series,
+            harm,
             sample.is_solved(),
             self.cases.clone(),
             &repeat,

@@ -7,7 +7,7 @@ use crate::report::text::comparison::Odds;
 use crate::report::text::forecast::Spread;
 use crate::report::text::{forecast, numbers};
 use crate::runner::RunOutcome;
-use crate::runner::forecast::Forecast;
+use crate::runner::forecast::{DrawLevel, Forecast, InputLevel, LevelReason};
 use crate::runner::outcome::ServiceOutcome;
 
 /// Adds nothing if no design has a forecast.
@@ -42,7 +42,7 @@ pub(super) fn add(document: &mut Document, designs: &[RunOutcome]) {
             ..0.01 => "< 1%".to_owned(),
             error => format!("{}%", forecast::number(100.0 * error)),
         };
-        methods.push(cells![label, basis.engine, error]);
+        methods.push(cells![label, basis.engine, error, level(&basis.drawn)]);
     }
     if ranges.is_empty() {
         return;
@@ -67,10 +67,30 @@ pub(super) fn add(document: &mut Document, designs: &[RunOutcome]) {
             "heading-service",
             "heading-engine",
             "heading-error-of-its-ends",
+            "heading-inputs-drawn",
         ]),
         methods,
     );
     document.line(at_central_values());
+}
+
+/// At which level the inputs were drawn, and why.
+fn level(drawn: &InputLevel) -> Diagnostic {
+    let reason = match drawn.reason {
+        None if drawn.level == DrawLevel::Incident => return message("details-level-incident"),
+        Some(LevelReason::Solved) => "details-level-solved",
+        Some(LevelReason::ChangesModel) => "details-level-changes-model",
+        Some(LevelReason::Threshold) => "details-level-threshold",
+        Some(LevelReason::OftenUnhealthy) => "details-level-often-unhealthy",
+        Some(LevelReason::LatentFaults) => "details-level-latent-faults",
+        Some(LevelReason::PermanentOutages) => "details-level-permanent-outages",
+        Some(LevelReason::Skewed) => "details-level-skewed",
+        // The result of an earlier release.
+        _ => return message("details-level-model"),
+    };
+    message("details-level-with-reason")
+        .value("is_all", drawn.level == DrawLevel::Model)
+        .value("reason", message(reason))
 }
 
 /// Adds a table of [`range_rows`]. `header` has any columns before theirs.

@@ -4,6 +4,7 @@
 use super::{Expansion, free_name};
 use crate::automaton::{Distribution, MAX_NODES};
 use crate::scenario::error::Result;
+use crate::scenario::quantities::ARP_CACHE;
 use crate::scenario::read::nodes::COMMON_CAUSE;
 use crate::scenario::read::trouble;
 use crate::scenario::reader::{self, Reader};
@@ -156,7 +157,7 @@ pub(super) fn arp_cache(env: &mut Expansion<'_>, table: &Reader<'_>) -> Result<b
     let mut is_applied = false;
     for protocol in env.scenario.protocols.iter_mut() {
         if protocol.nodes.len() > 1 {
-            is_applied |= protocol.parameters.set_default("arp_cache", timeout);
+            is_applied |= protocol.parameters.set_default(ARP_CACHE, timeout);
         }
     }
     Ok(is_applied)

@@ -1,0 +1,336 @@
+//! One measure of one service, incident by incident. Its response to the inputs that incidents draw,
+//! its difference from another design, and the effect of a changed rate all follow from these.
+
+use crate::engine::incidents::{Incident, Scaling, ScalingId};
+use crate::estimate::surface::{Contribution, Group, PowerLaws, Prior};
+use crate::runner::forecaster::Measure;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// Courses with a smaller share, of the mean and at the central values, are pooled by their initiator.
+const MIN_SHARE: f64 = 0.005;
+/// Two designs are compared at their common incidents of a stratum if its means differ by less than
+/// this fraction. Otherwise the whole samples tell more.
+const SIMILAR: f64 = 0.25;
+/// The bounds of the scores between which the power laws are checked: the outer tenths, and three more parts.
+const BINS: [f64; 6] = [f64::NEG_INFINITY, -1.28, -0.45, 0.45, 1.28, f64::INFINITY];
+/// The laws fail if they miss a part by this fraction, and by this many standard errors more.
+const MAX_MISS: f64 = 0.15;
+const STANDARD_ERRORS: f64 = 3.0;
+/// A rare fault is taken to stay rare at up to this multiple of its rate.
+const MAX_FACTOR: f64 = 2.0;
+
+/// The incidents of one replication.
+#[derive(Clone, Default)]
+pub(in crate::runner) struct Replication {
+    /// What a second of harm in it adds to its estimate: the weight of its point, over the horizon.
+    pub weight: f64,
+    pub incidents: Arc<[Incident]>,
+    /// The part of its estimate that lies outside incidents.
+    pub outside: f64,
+}
+
+#[derive(Clone)]
+pub(in crate::runner) struct HarmSample {
+    /// By the number of their point.
+    pub replications: Vec<Replication>,
+    pub scalings: Arc<[Scaling]>,
+    /// For each scaling, the factor on its rate in this design over that in the simulated one.
+    pub factors: Vec<f64>,
+    /// The rates whose factor may differ from 1.
+    pub rare_rates: Vec<ScalingId>,
+    /// The service's index in the model.
+    pub service: usize,
+    pub measure: Measure,
+}
+
+/// An incident, and what it adds to the mean.
+#[derive(Clone, Copy)]
+struct Weighted<'a> {
+    incident: &'a Incident,
+    replication: usize,
+    value: f64,
+}
+
+/// Incidents that share a power law.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Course<'a> {
+    causes: &'a [ScalingId],
+    /// None for a pool of small courses.
+    stratum: Option<u64>,
+}
+
+impl HarmSample {
+    /// The harmful incidents of the first replications, as an estimate of the mean.
+    fn weighted(&self, replications: usize) -> impl Iterator<Item = Weighted<'_>> {
+        let first = self.replications[..replications].iter().enumerate();
+        let all = first.flat_map(move |(replication, run)| {
+            run.incidents.iter().map(move |incident| {
+                let causes = incident.inputs.causes.iter();
+                let factor: f64 = causes.map(|id| self.factors[id.index()]).product();
+                let seconds = self.measure.of(&incident.harm[self.service]);
+                Weighted {
+                    incident,
+                    replication,
+                    value: run.weight * incident.weight * factor * seconds / replications as f64,
+                }
+            })
+        });
+        all.filter(|sample| sample.value > 0.0)
+    }
+
+    fn all(&self) -> impl Iterator<Item = Weighted<'_>> {
+        self.weighted(self.replications.len())
+    }
+
+    /// The same incidents, in a design whose scalings differ by these factors. None if that takes
+    /// more than other weights: for a duration, a frequent fault, or a rate that grows much.
+    pub fn rescaled(&self, factors: &[f64]) -> Option<HarmSample> {
+        let is_allowed = |(id, factor): (u16, &f64)| {
+            *factor == 1.0 || *factor <= MAX_FACTOR && self.rare_rates.contains(&ScalingId(id))
+        };
+        (0..).zip(factors).all(is_allowed).then(|| HarmSample {
+            factors: factors.to_vec(),
+            ..self.clone()
+        })
+    }
+
+    /// The estimate of each replication.
+    pub fn values(&self) -> Vec<f64> {
+        let mut values = Vec::from_iter(self.replications.iter().map(|run| run.outside));
+        for sample in self.all() {
+            values[sample.replication] += sample.value * self.replications.len() as f64;
+        }
+        values
+    }
+
+    /// The mean of a property of the incidents, weighted by their harm. Zero without any harm.
+    pub fn mean_of(&self, property: impl Fn(&Incident) -> f64) -> f64 {
+        let (mut sum, mut total) = (0.0, f64::MIN_POSITIVE);
+        for sample in self.all() {
+            sum += sample.value * property(sample.incident);
+            total += sample.value;
+        }
+        sum / total
+    }
+
+    pub fn unhealthy_share(&self) -> f64 {
+        self.mean_of(|incident| incident.inputs.unhealthy_share)
+            .max(0.0)
+    }
+
+    /// The whole measure as a function of the inputs that incidents draw.
+    pub fn response(&self) -> PowerLaws {
+        let mut groups = self.groups(self.all().collect());
+        groups.push(self.outside(self.replications.len()));
+        PowerLaws::fit(&groups, self.replications.len())
+    }
+
+    /// The part of that function that belongs to some strata.
+    pub fn response_of(&self, strata: &BTreeSet<u64>) -> PowerLaws {
+        let samples = self
+            .all()
+            .filter(|each| strata.contains(&each.incident.stratum));
+        let mut groups = self.groups(samples.collect());
+        if strata.contains(&Measure::OUTSIDE) {
+            groups.push(self.outside(self.replications.len()));
+        }
+        PowerLaws::fit(&groups, self.replications.len())
+    }
+
+    /// Its response minus the other's. `positions` locates its inputs among the other's.
+    pub fn minus(&self, other: &HarmSample, positions: &[usize]) -> PowerLaws {
+        let replications = self.replications.len().min(other.replications.len());
+        let mut by_stratum: BTreeMap<u64, Vec<f64>> = BTreeMap::new();
+        let mut add = |stratum: u64, replication: usize, value: f64| {
+            let values = by_stratum.entry(stratum);
+            values.or_insert_with(|| vec![0.0; replications])[replication] += value;
+        };
+        for (harm, rival, sign) in [(self, other, 1.0), (other, self, -1.0)] {
+            for each in harm.beside(rival, replications) {
+                add(each.incident.stratum, each.replication, sign * each.value);
+            }
+            for each in harm.outside(replications).contributions {
+                add(Measure::OUTSIDE, each.replication, sign * each.value);
+            }
+        }
+        let (strata, differences): (Vec<u64>, Vec<Vec<f64>>) = by_stratum.into_iter().unzip();
+        // A difference has the shape of its stratum in the design that has more of it.
+        PowerLaws::of_differences(&differences, &|index| {
+            let stratum = BTreeSet::from([strata[index]]);
+            if differences[index].iter().sum::<f64>() > 0.0 {
+                self.response_of(&stratum).at_positions(positions)
+            } else {
+                other.response_of(&stratum)
+            }
+        })
+    }
+
+    /// The incidents that `other` has too, so that the causes which both share cancel with their noise.
+    fn beside(&self, other: &HarmSample, replications: usize) -> Vec<Weighted<'_>> {
+        let [these, others] = [self, other].map(|sample| sample.strata(replications));
+        let shared = self.weighted(replications).filter_map(|mut sample| {
+            let stratum = sample.incident.stratum;
+            let rival = others
+                .get(&stratum)
+                .filter(|rival| (rival.mean - these[&stratum].mean).abs() < SIMILAR * rival.mean);
+            let limit = rival.and_then(|rival| rival.samples[sample.replication]);
+            if let Some((position, limit)) = sample.incident.position.zip(limit) {
+                if position.index >= limit {
+                    return None;
+                }
+                sample.value *=
+                    f64::from(position.samples) / f64::from(limit.min(position.samples));
+            }
+            Some(sample)
+        });
+        shared.collect()
+    }
+
+    fn strata(&self, replications: usize) -> BTreeMap<u64, StratumSample> {
+        let mut strata = BTreeMap::new();
+        for sample in self.weighted(replications) {
+            let stratum = strata.entry(sample.incident.stratum);
+            let stratum = stratum.or_insert_with(|| StratumSample {
+                mean: 0.0,
+                samples: vec![None; replications],
+            });
+            stratum.mean += sample.value;
+            if let Some(position) = sample.incident.position {
+                stratum.samples[sample.replication] = Some(position.samples);
+            }
+        }
+        strata
+    }
+
+    /// What lies outside incidents does not depend on their inputs.
+    fn outside(&self, replications: usize) -> Group<'static> {
+        let contribution = |replication: usize| Contribution {
+            replication,
+            value: self.replications[replication].outside / replications as f64,
+            scores: &[],
+        };
+        Group {
+            priors: Vec::new(),
+            contributions: (0..replications).map(contribution).collect(),
+        }
+    }
+
+    fn groups<'a>(&self, samples: Vec<Weighted<'a>>) -> Vec<Group<'a>> {
+        let mut courses: BTreeMap<Course<'a>, Vec<Weighted<'a>>> = BTreeMap::new();
+        for sample in samples {
+            let course = Course {
+                causes: &sample.incident.inputs.causes,
+                stratum: Some(sample.incident.stratum),
+            };
+            courses.entry(course).or_default().push(sample);
+        }
+        let size = |(course, samples): (&Course<'_>, &Vec<Weighted<'_>>)| {
+            let mean: f64 = samples.iter().map(|sample| sample.value).sum();
+            let factors = course
+                .causes
+                .iter()
+                .map(|id| self.scalings[id.index()].mean);
+            (mean, mean / factors.product::<f64>())
+        };
+        let (means, centrals): (Vec<f64>, Vec<f64>) = courses.iter().map(size).unzip();
+        let (mean, central): (f64, f64) = (means.iter().sum(), centrals.iter().sum());
+        let mut pooled: BTreeMap<Course<'a>, Vec<Weighted<'a>>> = BTreeMap::new();
+        for (index, (mut course, samples)) in courses.into_iter().enumerate() {
+            if means[index] < MIN_SHARE * mean && centrals[index] < MIN_SHARE * central {
+                course.causes = course.causes.get(..1).unwrap_or_default();
+                course.stratum = None;
+            }
+            pooled.entry(course).or_default().extend(samples);
+        }
+        let group = |(course, samples): (&Course<'_>, &Vec<Weighted<'a>>)| Group {
+            priors: self.priors(course, samples),
+            contributions: Vec::from_iter(samples.iter().map(|sample| Contribution {
+                replication: sample.replication,
+                value: sample.value,
+                scores: &sample.incident.inputs.scores,
+            })),
+        };
+        pooled.iter().map(group).collect()
+    }
+
+    /// A course is proportional to its causes. Its durations, and the further causes in a pool, may
+    /// have any effect.
+    fn priors(&self, course: &Course<'_>, samples: &[Weighted<'_>]) -> Vec<Prior> {
+        let mut priors = vec![Prior::default(); samples[0].incident.inputs.scores.len()];
+        let slopes = |id: &ScalingId| &self.scalings[id.index()].slopes;
+        for (input, slope) in course.causes.iter().flat_map(slopes) {
+            priors[*input].slope += slope;
+        }
+        for inputs in samples.iter().map(|sample| &sample.incident.inputs) {
+            let further = &inputs.causes[course.causes.len()..];
+            for (input, _) in inputs.durations.iter().chain(further).flat_map(slopes) {
+                priors[*input].is_open = true;
+            }
+        }
+        priors
+    }
+
+    /// The inputs on which the measure does not depend as a sum of power laws does, as when a duration
+    /// has to outlast a timeout. Only replications of one model differ by noise alone.
+    pub fn inputs_with_thresholds(&self, has_one_model: bool) -> Vec<usize> {
+        let samples = Vec::from_iter(self.all());
+        let laws = PowerLaws::fit(&self.groups(samples.clone()), self.replications.len());
+        let slopes = self.scalings.iter().flat_map(|scaling| &scaling.slopes);
+        let inputs = BTreeSet::from_iter(slopes.map(|(input, _)| *input));
+        let has_threshold = |input: &usize| {
+            let mut bins = vec![Bin::new(self.replications.len()); BINS.len() - 1];
+            for sample in &samples {
+                let score = f64::from(sample.incident.inputs.scores[*input]);
+                bins[BINS[1..].partition_point(|bound| *bound < score)].add(sample);
+            }
+            let largest = samples.iter().fold(0.0, |max, each| each.value.max(max));
+            bins.iter().zip(BINS.windows(2)).any(|(bin, bounds)| {
+                let predicted = laws.mean_between(*input, bounds[0], bounds[1]);
+                let observed: f64 = bin.sums.iter().sum();
+                // A bin may lack a rare incident of the largest size.
+                let lacking = if observed < predicted { largest } else { 0.0 };
+                let error = libm::hypot(bin.standard_error(has_one_model), lacking);
+                (observed - predicted).abs()
+                    > MAX_MISS * observed.max(predicted) + STANDARD_ERRORS * error
+            })
+        };
+        inputs.into_iter().filter(has_threshold).collect()
+    }
+}
+
+/// The estimate of one stratum, and its number of samples in each replication.
+struct StratumSample {
+    mean: f64,
+    samples: Vec<Option<u32>>,
+}
+
+/// The incidents whose score of one input lies between two bounds.
+#[derive(Clone)]
+struct Bin {
+    /// By replication.
+    sums: Vec<f64>,
+    squares: f64,
+}
+
+impl Bin {
+    fn new(replications: usize) -> Bin {
+        Bin {
+            sums: vec![0.0; replications],
+            squares: 0.0,
+        }
+    }
+
+    fn add(&mut self, sample: &Weighted<'_>) {
+        self.sums[sample.replication] += sample.value;
+        self.squares += sample.value * sample.value;
+    }
+
+    /// Of its sum: as for independent incidents, or between like replications if that is larger.
+    fn standard_error(&self, are_alike: bool) -> f64 {
+        let between = crate::estimate::Moments::from_iter(self.sums.iter().copied()).variance();
+        self.squares
+            .max(f64::from(are_alike) * between * self.sums.len() as f64)
+            .sqrt()
+    }
+}

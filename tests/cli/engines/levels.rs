@@ -1,0 +1,112 @@
+//! The two levels at which a forecast draws its inputs, and what follows from the kept incidents.
+
+use crate::support::paths::folder;
+use crate::support::program::succeeds;
+use serde_json::Value;
+
+const YEAR_H: f64 = 8766.0;
+/// The mean over the median of a lognormal range whose ends differ by a factor of 4.
+const SPREAD_OF_FOUR: f64 = 1.092_9;
+/// A chain leaves out maintenance, so a design with this is simulated.
+const DEPLOY: &str = "[process.app]\n[maintenance.m]\nevery = '99y'\ndo = 'restart'";
+const UNCERTAIN: &str = "mtbf = { between = ['1y', '4y'] }\nmttr = { between = ['4h', '16h'] }";
+
+fn design(name: &str, count: u32, node: &str, rest: &str) -> String {
+    let text = format!(
+        "schema = 1\nname = '{name}'\n[[node]]\nname = 's'\ncount = {count}\n{node}\n\
+         {DEPLOY}\n[service.x]\nup = 'majority(node.up)'\n{rest}"
+    );
+    let path = folder(&format!("levels-{name}")).join("design.toml");
+    std::fs::write(&path, text).unwrap();
+    path.display().to_string()
+}
+
+fn json(arguments: &[&str]) -> Value {
+    serde_json::from_str(&succeeds(&[arguments, &["--format", "json"]].concat())).unwrap()
+}
+
+fn service(design: &str) -> Value {
+    json(&["run", design])["services"]["x"].take()
+}
+
+#[track_caller]
+fn assert_near(found: &Value, truth: f64, tolerance: f64) {
+    let ratio = found.as_f64().unwrap() / truth;
+    assert!((ratio - 1.0).abs() < tolerance, "{found} for {truth}");
+}
+
+/// Two of three [`UNCERTAIN`] nodes are down: the mean of a square is the fourth power of the spread.
+fn two_of_three_down() -> f64 {
+    3.0 * (8.0 / (2.0 * YEAR_H)).powi(2) * SPREAD_OF_FOUR.powi(8)
+}
+
+#[test]
+fn rates_and_durations_are_drawn_per_incident() {
+    let three = design("incident", 3, UNCERTAIN, "");
+    let service = service(&three);
+    assert_eq!(service["forecast_basis"]["drawn"]["level"], "incident");
+    assert_near(&service["forecast"]["mean"], two_of_three_down(), 0.06);
+    for input in service["forecast_basis"]["inputs"].as_array().unwrap() {
+        assert_near(&input["share"], 0.5, 0.1);
+    }
+    assert!(succeeds(&["run", &three, "--details"]).contains("per incident"));
+}
+
+#[test]
+fn only_the_demand_is_drawn_per_model() {
+    let demand = "demand = { rate = '1000/s', busy = '20% of one node', on = 'node.up', timeout = '2s' }\n\
+                  [load]\nscale = { between = [0.9, 1.1] }";
+    let service = service(&design("both", 3, UNCERTAIN, demand));
+    let drawn = &service["forecast_basis"]["drawn"];
+    assert_eq!(drawn["level"], "both");
+    assert_eq!(drawn["reason"], "changes_model");
+    assert_eq!(drawn["per_model"], serde_json::json!(["load.scale"]));
+    assert_near(&service["forecast"]["mean"], two_of_three_down(), 0.08);
+}
+
+#[test]
+fn a_cluster_that_is_often_unhealthy_gets_a_model_for_each_draw() {
+    let node = "mtbf = { between = ['4d', '16d'] }\nmttr = { between = ['4h', '16h'] }";
+    let printed = succeeds(&["run", &design("often", 3, node, ""), "--details"]);
+    assert!(
+        printed.contains("all per model: often unhealthy"),
+        "{printed}"
+    );
+}
+
+#[test]
+fn a_forecast_per_incident_does_not_depend_on_the_thread_count() {
+    let three = design("threads", 3, UNCERTAIN, "");
+    let on = |threads| json(&["run", &three, "--threads", threads]);
+    assert_eq!(on("1"), on("3"));
+}
+
+/// A sixth node adds a way to fail and tolerates no more, so it doubles the downtime in every case.
+#[test]
+fn five_nodes_of_a_plain_majority_beat_six_in_nearly_all_cases() {
+    let compared = json(&[
+        "compare",
+        &design("odds", 5, UNCERTAIN, ""),
+        "--set=nodes=5,6",
+    ]);
+    let odds = &compared["differences"][0];
+    assert!(odds["probability_a_better"].as_f64() > Some(0.97), "{odds}");
+}
+
+#[test]
+fn harmless_pauses_do_not_widen_the_interval() {
+    let pauses = "[gray_failure.gc]\ndo = 'pause'\nprocess = 'app'\nmtbf = '1d'\nlength = '2s'";
+    let forecast = service(&design("paused", 3, UNCERTAIN, pauses))["forecast"].take();
+    for end in forecast["mean_interval"].as_array().unwrap() {
+        assert_near(end, two_of_three_down(), 0.08);
+    }
+}
+
+#[test]
+fn changes_that_only_remove_downtime_help_in_all_cases() {
+    let changes = "--change=gray-failure-alerts,fewer-bad-releases";
+    let advice = json(&["advise", "galera", changes]);
+    for change in advice["changes"].as_array().unwrap() {
+        assert_eq!(change["over_ranges"]["helps"], "always", "{change}");
+    }
+}

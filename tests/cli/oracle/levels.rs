@@ -1,0 +1,69 @@
+//! Designs on both sides of the test that picks the level of the inputs, where a bias would be largest.
+
+use super::checks::{Case, json, number};
+use super::design::Input::Between;
+use super::design::{DAY, Design, HOUR, Part, Repair};
+use crate::support::paths::folder;
+
+const MAX_BIAS: f64 = 0.03;
+/// With this many runs for each seed, the mean of all has a standard error of about 0.5%.
+const SEEDS: [&str; 4] = ["1", "2", "3", "4"];
+const REPLICATIONS: &str = "run.replications=1200";
+
+/// Servers whose MTBF lies between `shortest_days` and five times that.
+fn servers(needed: i32, count: i32, shortest_days: f64, repair: Repair) -> Design {
+    let part = Part::Servers {
+        needed,
+        count,
+        mtbf: Between(shortest_days * DAY, 5.0 * shortest_days * DAY),
+        mttr: Between(8.0 * HOUR, 48.0 * HOUR),
+        repair,
+    };
+    Design {
+        name: format!("{needed}-of-{count}-{shortest_days}"),
+        parts: vec![part],
+        has_deploy: true,
+    }
+}
+
+/// Checks the level and the bias, and returns the unhealthy share if incidents drew the inputs.
+fn check(design: Design, level: &str) -> f64 {
+    let folder = folder(&format!("oracle-level-{}", design.name));
+    let case = Case::new(design, &folder);
+    std::fs::write(&case.file, case.design.scenario()).expect("is written");
+    let (mut mean, mut unhealthy) = (0.0, 0.0);
+    for seed in SEEDS {
+        let result = json(&["run", &case.file, "--seed", seed, "--set", REPLICATIONS]);
+        let service = &result["services"]["x"];
+        let drawn = &service["forecast_basis"]["drawn"];
+        assert_eq!(drawn["level"], level, "{}: {drawn}", case.design.name);
+        mean += number(&service["forecast"]["mean"]) / SEEDS.len() as f64;
+        unhealthy += number(&drawn["unhealthy_share"]) / SEEDS.len() as f64;
+    }
+    let bias = mean / case.downtime.mean - 1.0;
+    println!("{} {level} {unhealthy:.3}: {bias:+.4}", case.design.name);
+    assert!(bias.abs() <= MAX_BIAS, "{}: {bias}", case.design.name);
+    unhealthy
+}
+
+#[test]
+fn incidents_draw_the_inputs_without_bias_just_below_the_limit() {
+    for design in [
+        servers(1, 2, 35.0, Repair::Exponential),
+        servers(2, 3, 50.0, Repair::Lognormal { sigma: 1.0 }),
+        servers(3, 5, 140.0, Repair::Exponential),
+        servers(1, 2, 36.0, Repair::OneCrew),
+    ] {
+        let unhealthy = check(design, "incident");
+        assert!(unhealthy > 0.06, "{unhealthy} is far from the limit");
+    }
+}
+
+#[test]
+fn models_draw_the_inputs_without_bias_just_above_the_limit() {
+    check(servers(1, 2, 18.0, Repair::Exponential), "model");
+    check(
+        servers(2, 3, 25.0, Repair::Lognormal { sigma: 1.0 }),
+        "model",
+    );
+}
