@@ -2,7 +2,9 @@
 
 use super::result::{Bounds, Ranged};
 use crate::automaton::special::{exp, log, log1p};
+use crate::engine::incidents::{Base, Power, Scaling};
 use crate::history::Outage;
+use crate::scenario::quantities::Role;
 use crate::scenario::range::UPPER_SCORE;
 
 /// Failures that begin within this time of the first are one event.
@@ -46,6 +48,11 @@ impl Belief {
         Belief { centre, ..self }
     }
 
+    /// The belief of the same width whose mean is this one's centre.
+    pub fn with_mean_at_centre(self) -> Belief {
+        self.times(exp(-0.5 * self.sigma * self.sigma))
+    }
+
     /// The central 90%.
     pub fn bounds(self) -> Bounds {
         let factor = exp(UPPER_SCORE * self.sigma);
@@ -73,6 +80,43 @@ impl Belief {
 /// The share that these odds stand for.
 pub(super) fn share_of(odds: f64) -> f64 {
     odds / (1.0 + odds)
+}
+
+/// A logit-normal belief about a share.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Share {
+    odds: Belief,
+}
+
+impl Share {
+    /// `low` is the lower end of the central 90%.
+    pub fn new(centre: f64, low: f64) -> Share {
+        let odds = |share: f64| share / (1.0 - share);
+        let odds = Belief {
+            centre: odds(centre),
+            sigma: log(odds(centre) / odds(low)) / UPPER_SCORE,
+        };
+        Share { odds }
+    }
+
+    pub fn ranged(self) -> Ranged {
+        self.odds.mapped(share_of)
+    }
+
+    /// The mean of a power of the share, weighted by a lognormal rate that moves together with it.
+    pub fn weighted_mean(self, exponent: f64, rate_sigma: f64) -> f64 {
+        // Weighting a standard normal score by exp(rate_sigma * score) shifts it by rate_sigma.
+        let Belief { centre, sigma } = self.odds;
+        let logit = log(centre) + sigma * rate_sigma;
+        let power = Power {
+            input: 0,
+            sigma,
+            base: Base::Probability { logit },
+            exponent,
+        };
+        let factor = Scaling::new(Role::Probability, vec![power]).mean;
+        factor * libm::pow(share_of(exp(logit)), exponent)
+    }
 }
 
 /// The number of some values, their sum and the sum of their squares.
@@ -264,6 +308,26 @@ mod tests {
         let mixed = (*state ^ (*state >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         let mixed = (mixed ^ (mixed >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         (((mixed ^ (mixed >> 31)) >> 11) as f64 + 0.5) / (1u64 << 53) as f64
+    }
+
+    #[test]
+    fn a_rate_times_a_power_of_a_share_has_the_mean_of_a_direct_sum() {
+        let cases = [(0.25, 0.008, 0.1), (0.95, 0.03, 2.0), (0.9, 0.0009, 1.0)];
+        for (centre, low, sigma) in cases {
+            let share = Share::new(centre, low);
+            let rate = Belief { centre: 1.0, sigma }.with_mean_at_centre();
+            for exponent in [0.0, 1.0, 2.0] {
+                let term = |step: i32| {
+                    let score = 0.01 * f64::from(step);
+                    let at = |belief: Belief| belief.centre * exp(belief.sigma * score);
+                    let density = exp(-0.5 * score * score) / std::f64::consts::TAU.sqrt();
+                    0.01 * density * at(rate) * libm::pow(share_of(at(share.odds)), exponent)
+                };
+                let sum: f64 = (-1200..=1200).map(term).sum();
+                let mean = share.weighted_mean(exponent, sigma);
+                assert!((mean / sum - 1.0).abs() < 1e-4, "{mean} {sum}");
+            }
+        }
     }
 
     /// The estimators alone; tests/cli/fit.rs does the same through the reader and the whole fit.

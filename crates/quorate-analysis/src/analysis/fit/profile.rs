@@ -1,6 +1,6 @@
 //! Writes a fitted model as a commented failure profile.
 
-use super::belief::{Belief, share_of};
+use super::belief::{Belief, Share, share_of};
 use super::model::{self, Model, Planned, Recurring, Shock};
 use super::result::{Bounds, Fit, Ranged, RepairPart};
 use super::{HOUR_S, YEAR_S};
@@ -24,6 +24,8 @@ const REMNANT: f64 = 0.001;
 const MAX_HITS: f64 = 0.95;
 const LASTING: f64 = 0.9;
 const MAY_END: &str = "The record has only a few such episodes, and their cause may be gone.";
+const MEAN_IS_RECORD: &str =
+    "The mean of these ranges reproduces the record. Their central values are lower.";
 /// The built-in profiles with an operating environment.
 const BASES: [&str; 3] = ["on-premises", "data-centre", "cloud-region"];
 /// The downtime from which recorded outages of the fleet replace those of the base profile. It is about
@@ -189,7 +191,8 @@ fn node(text: &mut ProfileWriter, fit: &Fit, model: &Model) {
     if model.own_share() < 0.995 || model.fleet_wide.is_some() {
         text.comment("Without the failures that the sections below account for.");
     }
-    let node_mtbf = model.rate.times(model.own_share()).inverse();
+    let shares = model.shocks.iter().map(|shock| stated_share(shock, model));
+    let node_mtbf = model.rate.times(1.0 - shares.sum::<f64>()).inverse();
     text.value("mtbf", &times(node_mtbf, MTBF));
     text.comment("Recorded outages include the boot.");
     text.value("boot", "\"0s\"");
@@ -228,9 +231,58 @@ fn node(text: &mut ProfileWriter, fit: &Fit, model: &Model) {
     text.line("]");
 }
 
-fn shock(text: &mut ProfileWriter, Shock { burst, sigma }: &Shock, model: &Model) {
+/// A shock that takes more than [`SMALL_HITS`] of the nodes, as the profile states it.
+struct LargeShock {
+    rate: Belief,
+    /// The range of its hits, if its cause may be gone.
+    hits: Option<Share>,
+    /// Its share of a node's failures.
+    share: f64,
+}
+
+impl LargeShock {
+    /// Decisions use the mean, which for such wide ranges is several times the centre. So the rate of
+    /// a recorded shock is set to give the model's overlap of pairs on average over the ranges.
+    fn of(Shock { burst, sigma }: &Shock, model: &Model) -> Option<LargeShock> {
+        if burst.hits <= SMALL_HITS {
+            return None;
+        }
+        let mut shock = LargeShock {
+            rate: Belief {
+                centre: model.rate.centre * (burst.share / burst.hits),
+                sigma: model::limited(*sigma, burst.share),
+            },
+            hits: None,
+            share: burst.share,
+        };
+        if burst.name == UNSEEN_COMMON_CAUSE {
+            return Some(shock);
+        }
+        if model.is_episodic {
+            // Overlap grows with the square of the hits.
+            let centre = burst.hits.min(MAX_HITS);
+            let hits = Share::new(centre, centre * REMNANT.sqrt());
+            // The range of the hits takes over a part of the uncertainty of a node's downtime.
+            shock.rate.sigma -= log(hits.ranged().high / centre) / UPPER_SCORE;
+            let [one, pair] = [1.0, 2.0].map(|nodes| hits.weighted_mean(nodes, shock.rate.sigma));
+            shock.rate.centre *= burst.hits * burst.hits / pair;
+            shock.share *= burst.hits * one / pair;
+            shock.hits = Some(hits);
+        }
+        shock.rate = shock.rate.with_mean_at_centre();
+        Some(shock)
+    }
+}
+
+/// The share of a node's failures that a shock has in the profile.
+fn stated_share(shock: &Shock, model: &Model) -> f64 {
+    LargeShock::of(shock, model).map_or(shock.burst.share, |large| large.share)
+}
+
+fn shock(text: &mut ProfileWriter, shock: &Shock, model: &Model) {
+    let Shock { burst, sigma } = shock;
     let node_rate = model.rate;
-    let share = percent(burst.share);
+    let share = percent(stated_share(shock, model));
     let comment = match burst.name {
         UNSEEN_COMMON_CAUSE => format!(
             "ASSUMPTION: a common cause that the record is too short to show, with {share} of a node's failures."
@@ -242,26 +294,19 @@ fn shock(text: &mut ProfileWriter, Shock { burst, sigma }: &Shock, model: &Model
     };
     text.section(&comment, "[[shock]]");
     text.value("name", &format!("\"{}\"", burst.name));
-    let rate = node_rate.times(burst.share / burst.hits);
-    if burst.hits > SMALL_HITS {
-        let mut event_rate = Belief {
-            centre: rate.centre,
-            sigma: model::limited(*sigma, burst.share),
-        };
-        if model.is_episodic && burst.name != UNSEEN_COMMON_CAUSE {
-            let hits = burst.hits.min(MAX_HITS);
-            // Overlap grows with the square of the hits.
-            let (range, high) = share_range(hits, hits * REMNANT.sqrt());
+    if let Some(large) = LargeShock::of(shock, model) {
+        if let Some(hits) = large.hits {
             text.comment(&format!("{MAY_END} At the low end, they take few nodes."));
-            text.value("hits", &range);
-            // The rate leaves a node's downtime as it was, at the centre and at the high end.
-            event_rate.centre *= burst.hits / hits;
-            event_rate.sigma -= log(high / hits) / UPPER_SCORE;
+            text.value("hits", &share_range(hits));
         } else {
             text.value("hits", &format!("\"{}\"", percent(burst.hits)));
         }
-        return recurrence(text, "every", event_rate, node_rate);
+        if burst.name != UNSEEN_COMMON_CAUSE {
+            text.comment(MEAN_IS_RECORD);
+        }
+        return recurrence(text, "every", large.rate, node_rate);
     }
+    let rate = node_rate.times(burst.share / burst.hits);
     let odds = Belief {
         centre: burst.hits / (1.0 - burst.hits),
         sigma: *sigma,
@@ -302,18 +347,24 @@ fn fleet_wide(text: &mut ProfileWriter, outages: &Recurring, model: &Model) {
         text.value("replaces", "false");
     }
     let share = outages.rate.centre * outages.mean_s.centre / model.all_down()[0];
-    let rate = Belief {
+    let mut rate = Belief {
         sigma: model::limited(outages.rate.sigma, share),
         ..outages.rate
     };
-    recurrence(text, "failure", rate, model.rate);
+    let weight = Share::new(LASTING, LASTING * REMNANT);
+    if model.is_episodic {
+        rate.centre *= LASTING / weight.weighted_mean(1.0, rate.sigma);
+    }
+    text.comment(MEAN_IS_RECORD);
+    recurrence(text, "failure", rate.with_mean_at_centre(), model.rate);
+    let mean_s = outages.mean_s.with_mean_at_centre();
     let length = |mean_s| lognormal(mean_s, outages.spread, "fleet-wide outage length");
     if !model.is_episodic {
-        return text.value("repair", &length(outages.mean_s));
+        return text.value("repair", &length(mean_s));
     }
     text.comment(&format!("{MAY_END} At the low end, hardly any lasts."));
-    let (weight, _) = share_range(LASTING, LASTING * REMNANT);
-    let (lasting, rest) = (length(outages.mean_s.times(1.0 / LASTING)), 1.0 - LASTING);
+    let weight = share_range(weight);
+    let (lasting, rest) = (length(mean_s.times(1.0 / LASTING)), 1.0 - LASTING);
     text.value("repair.dist", "\"mixture\"");
     text.value("repair.components", "[");
     text.line(&format!("    {{ weight = {weight}, of = {lasting} }},"));
@@ -324,13 +375,10 @@ fn fleet_wide(text: &mut ProfileWriter, outages: &Recurring, model: &Model) {
     text.line("]");
 }
 
-/// The logit-normal range of a share with this centre and this low end, and its high end.
-fn share_range(centre: f64, low: f64) -> (String, f64) {
-    let odds = |share: f64| share / (1.0 - share);
-    let high = share_of(odds(centre) * odds(centre) / odds(low));
+fn share_range(share: Share) -> String {
+    let Ranged { low, high, .. } = share.ranged();
     // Near 100%, the digits that count are those of the complement.
-    let text = format!("{:.5}%", 100.0 * high);
-    (between(percent(low), text, CORRELATION), high)
+    between(percent(low), format!("{:.5}%", 100.0 * high), CORRELATION)
 }
 
 fn planned_work(text: &mut ProfileWriter, planned: &Planned) {

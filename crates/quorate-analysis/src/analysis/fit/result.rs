@@ -130,7 +130,8 @@ pub struct RepairPart {
     pub sigma: f64,
 }
 
-/// A `[[shock]]` of the profile, at its central values.
+/// A correlated failure of the fitted model. The profile states it as a `[[shock]]` with ranges,
+/// whose central values can be lower.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
 pub struct CorrelatedFit {
@@ -216,7 +217,7 @@ pub struct Together {
     pub recorded: f64,
     /// If the recorded outages had been independent.
     pub independent: f64,
-    /// In the model, at its central values.
+    /// In the fitted model, without the ranges of the profile.
     pub fitted: f64,
 }
 
