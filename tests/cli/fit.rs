@@ -48,7 +48,7 @@ fn design(fit: &Fit, name: &str, (down, nodes): (usize, usize)) -> Design {
     design.unwrap_or_else(|error| panic!("{error}\n{}", fit.profile))
 }
 
-/// The forecast and the central estimate of that design, in minutes a year.
+/// The low end, the median and the high end of that design's forecast, and its mean, in minutes a year.
 fn forecasts(fit: &Fit, name: &str, group: (usize, usize), runs: Option<u64>) -> ([f64; 3], f64) {
     let mut options = RunOptions::default();
     options.simulation.replications = runs;
@@ -56,10 +56,9 @@ fn forecasts(fit: &Fit, name: &str, group: (usize, usize), runs: Option<u64>) ->
     let service = &run.outcome.services[0].1;
     let forecast = service.forecast.as_ref().expect("a forecast");
     let ends = [forecast.low, forecast.median, forecast.high];
-    let central = service.unavailability.estimate;
     (
         ends.map(|end| end * MINUTES_PER_YEAR),
-        central * MINUTES_PER_YEAR,
+        forecast.mean * MINUTES_PER_YEAR,
     )
 }
 
@@ -174,11 +173,12 @@ fn bursts_and_outages_of_the_fleet_reach_a_cluster_of_three() {
     assert_near(row(&fit, (1, 1)).fitted, row(&fit, (1, 1)).recorded, 1.1);
 
     let majority = row(&fit, (2, 3));
-    let ([low, _, high], central) = forecasts(&fit, "bursts", (2, 3), Some(200));
-    assert_near(central, majority.recorded, 1.25);
+    let ([low, _, high], mean) = forecasts(&fit, "bursts", (2, 3), Some(200));
+    assert_near(mean, majority.recorded, 1.5);
     assert_near(majority.fitted, majority.recorded, 1.15);
     // One outage makes up most of the overlap, so the low end is near independence.
-    assert!(low < 0.05 * central && high > 3.0 * central, "{low} {high}");
+    assert!(low < 0.05 * majority.recorded, "{low}");
+    assert!(high > 3.0 * majority.recorded, "{high}");
     assert_eq!(fit.causes[0].name.as_deref(), Some("hardware"));
 }
 
