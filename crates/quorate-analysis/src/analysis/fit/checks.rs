@@ -1,6 +1,7 @@
 //! Goodness of fit, and warnings about what the record cannot support.
 
 use super::belief::Sample;
+use super::model::Model;
 use super::result::{Checks, Fit, Together};
 use crate::automaton::special::gamma_below;
 use crate::diagnostic::Diagnostic;
@@ -12,6 +13,8 @@ const HARMLESS_DISTANCE: f64 = 0.1;
 /// The critical value of the Kolmogorov-Smirnov statistic at 1%.
 /// It is sqrt(ln(2 / 0.01) / 2).
 const KOLMOGOROV: f64 = 1.63;
+/// The model misses a recorded downtime if they differ by more than this factor.
+const MAX_MISMATCH: f64 = 1.5;
 
 /// `timed` is the number of repairs that the distribution was fitted to.
 pub(super) fn checks(fit: &Fit, all: &Sample, timed: f64, rate_p_value: Option<f64>) -> Checks {
@@ -21,7 +24,7 @@ pub(super) fn checks(fit: &Fit, all: &Sample, timed: f64, rate_p_value: Option<f
     });
     let repair_distance = (timed >= FEW as f64).then_some(distance);
     let limit = HARMLESS_DISTANCE.max(KOLMOGOROV / timed.sqrt());
-    let has_downtime = all.events >= FEW && all.repairs >= 4 * all.open && all.down_s > 0.0;
+    let has_downtime = all.events >= FEW && has_ends(all);
     Checks {
         rate_is_constant: rate_p_value.map(|p_value| p_value >= 0.01),
         rate_p_value,
@@ -31,18 +34,48 @@ pub(super) fn checks(fit: &Fit, all: &Sample, timed: f64, rate_p_value: Option<f
     }
 }
 
+/// Whether enough outages have an end for the recorded downtime to be compared with the model.
+fn has_ends(all: &Sample) -> bool {
+    all.repairs >= 4 * all.open && all.down_s > 0.0
+}
+
 /// The first group whose downtime the model misses. More overlap than was recorded is intended.
 fn misfit(fit: &Fit) -> Option<&Together> {
     fit.together.iter().find(|row| match row.group {
-        1 => row.fitted > 1.5 * row.recorded || row.recorded > 1.5 * row.fitted,
+        1 => mismatch(row) > MAX_MISMATCH,
         2 => row.recorded > 3.0 * row.fitted,
         _ => false,
     })
 }
 
+/// The factor between the recorded and the fitted downtime, in either direction.
+fn mismatch(row: &Together) -> f64 {
+    (row.fitted / row.recorded).max(row.recorded / row.fitted)
+}
+
+/// The group of three or four nodes that the model misses most, if it turns outages of a part of the
+/// fleet into outages of all nodes. In other models, such groups differ from the record by chance
+/// and through the assumed common cause.
+fn large_group_misfit<'a>(fit: &'a Fit, model: &Model) -> Option<&'a Together> {
+    if !model.has_left_over {
+        return None;
+    }
+    let rows = fit.together.iter();
+    rows.filter(|row| row.down >= 3 && mismatch(row) > MAX_MISMATCH)
+        .max_by(|a, b| mismatch(a).total_cmp(&mismatch(b)))
+}
+
+fn with_downtimes(warning: Diagnostic, row: &Together) -> Diagnostic {
+    warning
+        .value("nodes", row.group)
+        .value("recorded", 60.0 * row.recorded)
+        .value("fitted", 60.0 * row.fitted)
+}
+
 /// The warnings, most important first. `worst` is the node with most failures, and their number.
 pub(super) fn diagnostics(
     fit: &Fit,
+    model: &Model,
     all: &Sample,
     worst: Option<(&str, usize)>,
 ) -> Vec<Diagnostic> {
@@ -62,9 +95,12 @@ pub(super) fn diagnostics(
         diagnostics.push(warning.value("share", all.open_s / all.down_s));
     }
     if let Some(row) = misfit(fit).filter(|_| fit.checks.downtime_fits.is_some()) {
-        let warning = Diagnostic::warning("fit-downtime-missed").value("nodes", row.group);
-        let warning = warning.value("recorded", 60.0 * row.recorded);
-        diagnostics.push(warning.value("fitted", 60.0 * row.fitted));
+        let warning = Diagnostic::warning("fit-downtime-missed");
+        diagnostics.push(with_downtimes(warning, row));
+    }
+    if let Some(row) = large_group_misfit(fit, model).filter(|_| has_ends(all)) {
+        let warning = Diagnostic::warning("fit-large-groups-missed");
+        diagnostics.push(with_downtimes(warning, row));
     }
     if fit.is_service && fit.planned.is_some() {
         diagnostics.push(Diagnostic::warning("fit-service-maintenance"));

@@ -127,7 +127,8 @@ pub fn fit(history: &History, prior: &Prior, zone: &Zone) -> Fit {
     };
     fit.checks = checks::checks(&fit, &all, model.lengths.completed, rate_p_value);
     let named = history.nodes.iter().map(String::as_str).zip(by_node);
-    let warnings = checks::diagnostics(&fit, &all, named.max_by_key(|(_, count)| *count));
+    let worst = named.max_by_key(|(_, count)| *count);
+    let warnings = checks::diagnostics(&fit, &model, &all, worst);
     fit.diagnose(history.diagnostics.iter().cloned().chain(warnings));
     fit.diagnose(profile::base_note(&fit, &model, planned.as_ref()));
     fit.profile = profile::profile(&fit, &model, planned.as_ref());

@@ -69,6 +69,8 @@ pub(super) struct Model {
     pub fleet_wide: Option<Recurring>,
     /// Whether the recorded overlap comes from so few episodes that its cause may be gone.
     pub is_episodic: bool,
+    /// Whether outages of the whole fleet stand in for overlap of a part of it.
+    pub has_left_over: bool,
     pub drifts: Drifts,
 }
 
@@ -148,6 +150,7 @@ impl Model {
             shocks,
             fleet_wide,
             is_episodic,
+            has_left_over: left_over > 0.0,
             drifts,
         }
     }
