@@ -150,20 +150,55 @@ fn the_mean_of_a_long_tail_is_kept_and_independence_is_recognised() {
     assert_eq!(fit.checks.repair_fits, Some(true));
 }
 
-#[test]
-fn bursts_and_outages_of_the_fleet_reach_a_cluster_of_three() {
+/// Independent failures, and 40 bursts that each take this share of the fleet.
+fn fleet_with_bursts(hits: f64) -> Tickets {
     let (mut tickets, mut random) = (Tickets::new(40, 4), Random(2));
     tickets.fail(&mut random, 2000.0, |random| random.exponential(3.0));
     for event in 0..40 {
         for node in 0..tickets.nodes {
-            if random.uniform() < 0.25 {
+            if random.uniform() < hits {
                 let start = 100.0 + 850.0 * f64::from(event);
                 tickets.add(node, start, random.exponential(3.0), "network");
             }
         }
     }
+    tickets
+}
+
+fn fleet_with_bursts_and_a_power_cut() -> Tickets {
+    let mut tickets = fleet_with_bursts(0.25);
     (0..40).for_each(|node| tickets.add(node, 7777.0, 6.0, "power"));
-    let fit = tickets.fit();
+    tickets
+}
+
+/// Frequent failures, brief outages of all nodes, and two long outages of about half of them.
+fn troubled_fleet() -> Tickets {
+    let (mut tickets, mut random) = (Tickets::new(57, 2), Random(6));
+    tickets.fail(&mut random, 200.0, |random| {
+        if random.uniform() < 0.7 {
+            0.16
+        } else {
+            random.lognormal(15.0, 2.0)
+        }
+    });
+    for event in 0..40 {
+        let start = 50.0 + 430.0 * f64::from(event);
+        let length = if event == 7 { 48.0 } else { 0.2 };
+        (0..57).for_each(|node| tickets.add(node, start, length, "power"));
+    }
+    for start in [3500.0, 12_200.0] {
+        for node in 0..tickets.nodes {
+            if random.uniform() < 0.55 {
+                tickets.add(node, start, 240.0, "cooling");
+            }
+        }
+    }
+    tickets
+}
+
+#[test]
+fn bursts_and_outages_of_the_fleet_reach_a_cluster_of_three() {
+    let fit = fleet_with_bursts_and_a_power_cut().fit();
     let outages = fit.fleet_wide.expect("one outage of the fleet");
     assert_eq!(outages.count, 1);
     assert_near(outages.mean_hours.estimate, 6.0, 1.1);
@@ -180,6 +215,60 @@ fn bursts_and_outages_of_the_fleet_reach_a_cluster_of_three() {
     assert!(low < 0.05 * majority.recorded, "{low}");
     assert!(high > 3.0 * majority.recorded, "{high}");
     assert_eq!(fit.causes[0].name.as_deref(), Some("hardware"));
+}
+
+#[test]
+fn the_ranges_of_large_bursts_do_not_inflate_the_downtime_of_one_node() {
+    let fit = fleet_with_bursts_and_a_power_cut().fit();
+    let (_, mean) = forecasts(&fit, "bursts-one", (1, 1), Some(200));
+    assert_near(mean, row(&fit, (1, 1)).recorded, 1.5);
+}
+
+#[test]
+fn a_pair_of_a_troubled_fleet_is_expected_to_be_down_as_long_as_recorded() {
+    let fit = troubled_fleet().fit();
+    let (_, mean) = forecasts(&fit, "troubled", (2, 2), Some(200));
+    assert_near(mean, row(&fit, (2, 2)).recorded, 1.5);
+}
+
+#[test]
+fn a_model_that_misses_groups_of_four_warns() {
+    const CODE: &str = "fit-large-groups-missed";
+    let fit = troubled_fleet().fit();
+    let four = row(&fit, (4, 4));
+    assert!(four.fitted > 1.5 * four.recorded, "{four:?}");
+    assert!(warns(&fit, CODE), "{:?}", fit.warnings);
+    assert!(fit.profile.contains("# Caution: 4 nodes were all down"));
+    assert!(!warns(&fleet_with_bursts_and_a_power_cut().fit(), CODE));
+}
+
+#[test]
+fn small_bursts_and_the_assumed_cause_keep_the_model_at_their_centre() {
+    let fit = fleet_with_bursts(0.1).fit();
+    let profile: toml::Table = fit.profile.parse().expect("TOML");
+    // The geometric mean of the ends of a range, in years or per year.
+    let centre = |range: &toml::Value| {
+        let ends = [0, 1].map(|end| {
+            let text = range["between"][end].as_str().expect("a quantity");
+            let (number, unit) = text.split_at(text.find(['/', 'y', 'd']).expect("a unit"));
+            number.parse::<f64>().expect("a number") / if unit == "d" { 365.25 } else { 1.0 }
+        });
+        (ends[0] * ends[1]).sqrt()
+    };
+    assert!(fit.correlated.iter().any(|mode| mode.is_recorded));
+    let mut own_share = 1.0;
+    for (index, mode) in fit.correlated.iter().enumerate() {
+        let every = &profile["shock"][index]["every"]["of"];
+        let per_year = if mode.is_recorded {
+            1.0 / centre(&every["mean"])
+        } else {
+            centre(&every["rate"])
+        };
+        assert_near(per_year, mode.per_year, 1.01);
+        own_share -= mode.share_of_failures;
+    }
+    let mtbf_hours = centre(&profile["node"]["mtbf"]) * HOURS_PER_YEAR;
+    assert_near(mtbf_hours * own_share, fit.mtbf_hours.estimate, 1.01);
 }
 
 #[test]
