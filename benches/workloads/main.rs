@@ -7,7 +7,7 @@
 //! after the other, and the best of each is compared.
 //!
 //! `cargo bench -- questions` times whole commands about the largest shipped design instead,
-//! `cargo bench -- templates` those about the templates, `cargo bench -- compare` their comparisons, and
+//! `cargo bench -- templates` those about the templates, `cargo bench -- compare` the usual comparisons, and
 //! `cargo bench -- sizes` commands about large clusters.
 
 mod agendas;

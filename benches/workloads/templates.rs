@@ -12,6 +12,7 @@ use std::time::Instant;
 
 /// The plain simulation whose error is extrapolated.
 const PLAIN_RUNS: u64 = 300;
+const MANY_VMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/benches/vms80.toml");
 
 pub fn print() {
     let unit_s = 1e8 / by_hand::w1_in_an_array(30_000_000);
@@ -36,27 +37,24 @@ pub fn print() {
     }
 }
 
-/// Compares 2, 3 and 4 nodes of each template that has one group of them.
+/// The commands whose time users feel most, with default settings: `compare` of each template and of
+/// the reference design, and `run` of a cluster with many VMs.
 pub fn print_comparisons() {
     let unit_s = 1e8 / by_hand::w1_in_an_array(30_000_000);
-    println!("{:20} {:>7} {:>7}", "compare", "s", "units");
+    println!("{:28} {:>7} {:>7}", "command", "s", "units");
+    let print = |label: &str, took_s: f64| {
+        println!("{label:28} {took_s:7.1} {:7.1}", took_s / unit_s);
+    };
     let mut all = Vec::new();
     for name in TEMPLATES.iter().map(|template| template.name) {
-        let file = written(name);
-        let text = std::fs::read_to_string(folder().join(&file)).expect("it was written");
-        if text
-            .lines()
-            .filter(|line| line.starts_with("[[node]]"))
-            .count()
-            == 1
-        {
-            let (took_s, _) = quorate(&["compare", &file, "--set", "nodes=2,3,4"]);
-            println!("{name:20} {took_s:7.1} {:7.1}", took_s / unit_s);
-            all.push(took_s / unit_s);
-        }
+        let (took_s, _) = quorate(&["compare", name]);
+        print(&format!("compare {name}"), took_s);
+        all.push(took_s);
     }
     all.sort_by(f64::total_cmp);
-    println!("median: {:.1} units", all[all.len() / 2]);
+    print("median of the templates", all[all.len() / 2]);
+    print("compare full-copy", quorate(&["compare", "full-copy"]).0);
+    print("run vms80.toml", quorate(&["run", MANY_VMS]).0);
 }
 
 /// Writes a template, and returns the name of its file.
