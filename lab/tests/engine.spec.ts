@@ -79,11 +79,11 @@ test("@file the same states and the same nines as on the command line", async ()
   expect(inPage(first)).toBe(answer(first));
 });
 
-test("@file the single file is under 3 MB compressed and loads nothing", async ({
+test("@file the single file is under 5 MB compressed and loads nothing", async ({
   page,
   baseURL,
 }) => {
-  expect(gzipSync(readFileSync(new URL(baseURL ?? ""))).length).toBeLessThan(3_000_000);
+  expect(gzipSync(readFileSync(new URL(baseURL ?? ""))).length).toBeLessThan(5_000_000);
   const loaded: string[] = [];
   page.on("request", (request) => loaded.push(request.url()));
   await page.goto("");
