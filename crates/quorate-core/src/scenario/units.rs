@@ -159,6 +159,12 @@ pub fn unit_s(unit: &str) -> Result<f64, UnitError> {
 
 /// Help for a number with a colon, a comma, spaces between thousands or a missing unit.
 fn number_help(text: &str) -> Option<String> {
+    if text.contains("between") {
+        return Some(
+            "this takes one value; give a range in the scenario, or in an override of its path"
+                .to_owned(),
+        );
+    }
     if text.contains(':') {
         return Some("write hours and minutes with their units, e.g. \"1h 30m\"".to_owned());
     }
@@ -420,6 +426,7 @@ mod tests {
         for (text, help) in [
             ("1,5 h", "write a decimal point: \"1.5 h\""),
             ("1,000 h", "\"1.000 h\" or \"1000 h\""),
+            ("{between=[\"1y\",\"5y\"]}", "give a range in the scenario"),
             ("1 000 h", "thousands without a space"),
             ("1:30:00", "hours and minutes with their units"),
             ("1h30", "every number needs a unit"),
