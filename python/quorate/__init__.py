@@ -13,7 +13,15 @@ from ._ask import Progress
 from ._backtest import Backtest, RecordedOutage, ReplayedOutage, ReplayedService
 from ._capacity import Bottleneck, Capacity, Headroom, Purchase, capacity
 from ._configuration import Audit, ConfigurationValue, Finding, Import
-from ._decision import Decision, DecisionCase, DesignFigures, FailoverTime, PriceBoundary, Reversal
+from ._decision import (
+    Decision,
+    DecisionCase,
+    DecisiveDefault,
+    DesignFigures,
+    FailoverTime,
+    PriceBoundary,
+    Reversal,
+)
 from ._demand import DemandFit, OneOffPeak
 from ._disaster import DisasterRecovery
 from ._errors import EngineError, QuorateWarning, ScenarioError
@@ -99,6 +107,7 @@ __all__ = [
     "CutSequence",
     "Decision",
     "DecisionCase",
+    "DecisiveDefault",
     "DemandFit",
     "DesignFigures",
     "Diagnostic",

@@ -255,6 +255,10 @@ class Reversal:
     reason_design: str | None = None
     command: str | None = None
     """A command line that shows the designs on both sides of the value."""
+    assumed_range: tuple[str, str] | None = None
+    """The ends of the input's range, if it has one."""
+    is_interval_cut: bool = False
+    """Whether the `interval` goes on beyond the searched values."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> Reversal:
@@ -271,7 +275,25 @@ class Reversal:
             reason=str(read_diagnostics([reason["change"]])[0]) if reason else None,
             reason_design=reason["design"] if reason else None,
             command=raw.get("command"),
+            assumed_range=_pair(raw.get("assumed_range")),
+            is_interval_cut=raw.get("is_interval_cut", False),
         )
+
+
+@dataclass(frozen=True)
+class DecisiveDefault:
+    """An assumption of a template that reverses its choice, with no other input changed."""
+
+    input: str
+    """The path of its override, or `item.` and the name of a price."""
+    assumed: str
+    value: str
+    """A plausible value at which the design `choice` wins."""
+    choice: str
+    instead_of: str
+    """The design that wins at the assumed value."""
+    command: str | None
+    """A command line that compares the two at that value; `None` for a price."""
 
 
 @dataclass(frozen=True)
@@ -318,6 +340,10 @@ class Decision:
     """The values of the `searched_inputs` that would change the choice, the likeliest first."""
     searched_inputs: dict[str, tuple[str, str]] = field(default_factory=dict)
     """The lowest and the highest value of each searched input; empty without a search."""
+    unsearched_inputs: dict[str, str] = field(default_factory=dict)
+    """Why the search could not vary an input that the designs have."""
+    decisive_defaults: list[DecisiveDefault] = field(default_factory=list)
+    """For a template: its other assumptions that would change the choice."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> Decision:
@@ -346,6 +372,11 @@ class Decision:
                 one["input"]: (one["between"][0], one["between"][1])
                 for one in raw.get("searched_inputs", [])
             },
+            unsearched_inputs={
+                one["input"]: str(read_diagnostics([one["reason"]])[0])
+                for one in raw.get("unsearched_inputs", [])
+            },
+            decisive_defaults=[DecisiveDefault(**one) for one in raw.get("decisive_defaults", [])],
         )
 
     def __str__(self) -> str:

@@ -122,6 +122,13 @@ def test_reversals(program):
     assert (skipped.reversals, skipped.searched_inputs) == ([], {})
 
 
+def test_decisive_defaults():
+    decision = quorate.compare("galera", set={"nodes": ["2+witness", 3]}, effort="quick").decision
+    by_input = {one.input: one for one in decision.decisive_defaults}
+    assert by_input["galera.sst.rate"].choice == "nodes=3"
+    assert by_input["item.small_machine"].command is None
+
+
 def test_decision(program):
     design = "@textbook/two-of-three"
     found = quorate.compare(design, set={"nodes": [3, 4]}, downtime_cost=900, replications=20)

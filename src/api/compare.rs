@@ -1,6 +1,8 @@
 //! [`compare`]: several designs on common random numbers.
 
 mod candidates;
+mod command_line;
+mod decisive;
 mod fairness;
 mod json;
 mod judge;
@@ -236,7 +238,7 @@ pub(crate) fn compare_before_search(
     // Decide among the designs of each case.
     let begun = designs.iter().take(outcomes.len());
     let conditions = Vec::from_iter(begun.map(|design| question::conditions(design.varied())));
-    let decision = decision::by_case(&conditions, |_, indices| {
+    let mut decision = decision::by_case(&conditions, |_, indices| {
         let of_case = Vec::from_iter(indices.iter().map(|index| designs[*index].clone()));
         let judge = Judge {
             entrants: indices.iter().map(|index| &entrants[*index]).collect(),
@@ -257,6 +259,9 @@ pub(crate) fn compare_before_search(
         }
         Ok::<_, Error>(judged.decision)
     })?;
+    if let Some(decision) = &mut decision {
+        decision.set_decisive_defaults(decisive::defaults(&entrants, decision, options));
+    }
     let sources = Vec::from_iter(designs.iter().map(|design| design.source().name()));
     let compared = Compared {
         decision,

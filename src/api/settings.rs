@@ -40,8 +40,7 @@ pub(crate) fn of_sources<O: Serialize + Default>(
     if !design.set.is_empty() {
         settings.insert("set".to_owned(), assignments(&design.set).into());
     }
-    let json = |options: &O| serde_json::to_value(options).unwrap_or_default();
-    add_changed(&mut settings, &json(options), &json(&O::default()));
+    settings.extend(changed(options));
     // The command line has one option for both.
     if let Some(Value::String(currency)) = settings.remove("currency")
         && let Some(Value::String(price)) = settings.get_mut("downtime-cost")
@@ -49,6 +48,14 @@ pub(crate) fn of_sources<O: Serialize + Default>(
         *price = format!("{currency} {price}");
     }
     record_revision(&mut settings);
+    settings
+}
+
+/// The options that differ from their defaults, by the names of their flags.
+pub(crate) fn changed<O: Serialize + Default>(options: &O) -> Settings {
+    let json = |options: &O| serde_json::to_value(options).unwrap_or_default();
+    let mut settings = Settings::new();
+    add_changed(&mut settings, &json(options), &json(&O::default()));
     settings
 }
 

@@ -121,27 +121,29 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         search.run(compared, &progress);
         progress.clear();
     };
-    let shown = summary::Compared {
-        designs: &comparison.designs,
-        decision: compared.decision.as_ref(),
-    };
-    let next = next(arguments, &compared.designs, &shown, invocation);
-    let summary = compared.summary(invocation.wording());
-    if format == Format::Human && !invocation.wants_details {
-        // The search takes longer than the comparison, so the table does not wait for it.
-        let foot = presenter.all_but_next(summary, &compared.assumed, next)?;
-        add_reversals(&mut compared);
-        let decisions = compared.decision.iter();
-        let found = decisions.flat_map(|decision| reversals::brief(decision, invocation.language));
-        foot.print_after(&Vec::from_iter(found))?;
-    } else {
-        // The table of replications has no place for reversals.
-        if format != Format::Csv || arguments.output.out.is_some() {
+    if matches!(format, Format::Human | Format::Md) {
+        let shown = summary::Compared {
+            designs: &comparison.designs,
+            decision: compared.decision.as_ref(),
+        };
+        let next = next(arguments, &compared.designs, &shown, invocation);
+        let summary = compared.summary(invocation.wording());
+        if format == Format::Human && !invocation.wants_details {
+            // The search takes longer than the comparison, so the table does not wait for it.
+            let foot = presenter.all_but_next(summary, &compared.assumed, next)?;
             add_reversals(&mut compared);
+            let decisions = compared.decision.iter();
+            let found = decisions.flat_map(|one| reversals::brief(one, invocation.language));
+            foot.print_after(&Vec::from_iter(found))?;
+        } else {
+            add_reversals(&mut compared);
+            let cautions = summary.parts().cautions;
+            let details: [&dyn Details; 3] = [&compared.decision, &cautions, &comparison];
+            presenter.text(&details, &compared.assumed, |_| summary, || next)?;
         }
-        let cautions = summary.parts().cautions;
-        let details: [&dyn Details; 3] = [&compared.decision, &cautions, &comparison];
-        presenter.text(&details, &compared.assumed, |_| summary, || next)?;
+    } else if format != Format::Csv || arguments.output.out.is_some() {
+        // The table of replications has no place for reversals.
+        add_reversals(&mut compared);
     }
     let decision = compared.decision.as_ref();
     presenter.json("compare.json", &compared)?;

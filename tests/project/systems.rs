@@ -251,6 +251,7 @@ fn every_data_folder_belongs_to_a_system_and_has_only_known_files() {
             let name = name.as_str();
             let is_known = DATA_FILES.contains(&name)
                 || name.ends_with(".template.jinja")
+                || name.ends_with("decisive.toml")
                 || is_common && COMMON_FILES.contains(&name);
             assert!(is_known, "nothing reads models/{folder}/{name}");
         }

@@ -66,6 +66,11 @@ fn assert_near(reversal: &Value, truth: f64, above: bool, choice: &str) {
     let condition = &reversal["condition"];
     let error = amount(&condition["value"]) / truth - 1.0;
     assert!(error.abs() < 0.1, "not {truth}: {reversal}");
+    let [low, high] = [0, 1].map(|end| amount(&reversal["interval"][end]));
+    assert!(
+        (low..=high).contains(&amount(&condition["value"])),
+        "{reversal}"
+    );
     assert_eq!(condition["above"], above, "{reversal}");
     assert_eq!(reversal["choice"], choice, "{reversal}");
 }
@@ -125,6 +130,8 @@ fn a_range_is_searched_from_end_to_end() {
         assert_near(reversal, SERVER / price, above, choice);
         assert_eq!(reversal["assumed"], "4h");
     }
+    let assumed = "(assumed: 1 h to 16 h, typically 4 h)";
+    place.says(&format!("compare {line} 350/h --details"), &[assumed]);
     let holds = "The choice holds over the plausible values of the server MTBF and repair time.";
     place.says(&format!("compare {line} 50000/h --out saved"), &[holds]);
     assert!(place.read("saved/report.html").contains("The choice holds"));
@@ -156,6 +163,9 @@ fn a_peak_reverses_the_choice_where_the_spare_capacity_ends() {
     assert_near(fewer, 80.0, false, "nodes=2");
     let codes = [more, fewer].map(|one| &one["reason"]["change"]["code"]);
     assert_eq!(codes, ["reversal-too-small", "reversal-large-enough"]);
+    let command = more["command"].as_str().unwrap();
+    let verdicts = ["Choose 3 nodes", "Choose 4 nodes"];
+    place.says(command.strip_prefix("quorate ").unwrap(), &verdicts);
 }
 
 #[test]
@@ -200,6 +210,7 @@ fn each_command_shows_both_choices() {
             assert!(details.contains(line), "{line}: {details}");
             let line = line.strip_prefix("quorate ").unwrap();
             assert!(line.starts_with(command), "{line}");
+            assert!(line.ends_with("--replications 200"), "{line}");
             place.says(line, &choices);
         }
     }
@@ -213,6 +224,44 @@ fn an_input_in_which_the_designs_differ_is_not_searched() {
     let searched = decision["searched_inputs"].as_array().unwrap();
     let inputs = Vec::from_iter(searched.iter().map(|one| &one["input"]));
     assert_eq!(inputs, ["downtime_cost", "mttr"]);
+    let details = "compare one.toml better.toml --replications 100 --details";
+    place.says(details, &["The server MTBF was not varied"]);
+}
+
+#[test]
+fn a_data_size_that_nobody_stated_is_searched_up_to_that_of_a_large_database() {
+    let design = "node = [{ name = 'n', count = 3, mtbf = '1y', mttr = '8h' }]
+process.mariadb = { restart = 'always' }
+protocol.db = { kind = 'galera' }
+service.s.up = 'any(db.writable)'";
+    let place = Workspace::new("unstated-size", &[("db", design)]);
+    for (flag, between) in [
+        ("", ["280MB", "500GB"]),
+        ("--data-size 3GB", ["1GB", "9GB"]),
+    ] {
+        let decision = place.decision(&format!("db.toml --nodes 3,5 --replications 8 {flag}"));
+        let mut searched = decision["searched_inputs"].as_array().unwrap().iter();
+        let size = searched.find(|one| one["input"] == "data_size").unwrap();
+        assert_eq!(size["between"], serde_json::json!(between));
+    }
+}
+
+#[test]
+fn the_details_name_the_assumptions_that_decide_until_the_user_states_them() {
+    let place = Workspace::new("decisive", &[]);
+    let line = "galera --nodes 2+witness,3 --effort quick";
+    let command = "compare galera --nodes 2+witness,3 --set galera.sst.rate=12.5MB";
+    let named = [
+        "Galera sst.rate: 12.5MB/s (assumed: 125MB/s)",
+        command,
+        "yearly price of a witness: 3,000 EUR (assumed: 300 EUR)",
+    ];
+    place.says(&format!("compare {line} --details"), &named);
+    place.says(&format!("{command} --no-reversals"), &["Choose 3 nodes"]);
+    let stated = place.decision(&format!("{line} --set galera.sst.rate=200MB"));
+    let left = stated["decisive_defaults"].as_array().unwrap();
+    assert!(left.iter().any(|one| one["input"] == "node.db.boot"));
+    assert!(left.iter().all(|one| one["input"] != "galera.sst.rate"));
 }
 
 #[derive(Default)]

@@ -3,6 +3,7 @@
 //! `build.rs` lists the folders. `models/common/` holds what belongs to no system, and each of its
 //! files explains the keys of the files with the same name.
 
+pub mod decisive;
 pub(crate) mod departures;
 pub mod design;
 pub mod omissions;

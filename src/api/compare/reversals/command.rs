@@ -2,9 +2,10 @@
 
 use super::ReversalSearch;
 use crate::api::compare::candidates::Entrant;
+use crate::api::compare::command_line::CommandLine;
+use crate::api::settings;
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::analysis::decision::reversal::Found;
-use quorate_analysis::report::escape::shell_word;
 use quorate_core::grouping::distinct;
 use quorate_core::scenario::advice::Overrides;
 use quorate_core::scenario::overrides::WITNESS;
@@ -24,7 +25,7 @@ pub(super) struct Commands<'a> {
 impl Commands<'_> {
     /// Gives each reversal of an input its command.
     pub fn added(&self, found: Found, input: Knowable, assumed: Assumed) -> Found {
-        let [low, high] = assumed.plausible();
+        let [low, high] = assumed.plausible;
         let value = |step| low * libm::pow(high / low, f64::from(step) / f64::from(STEPS));
         let values = Vec::from_iter((0..=STEPS).map(|step| input.text(value(step), DIGITS)));
         self.with_commands(found, &values, &|entrant| entrant.overrides_without(input))
@@ -52,8 +53,12 @@ impl Commands<'_> {
         for reversal in &mut found.reversals {
             let mut designs = self.decision.designs.iter();
             let rival = designs.position(|design| Some(&design.name) == reversal.choice.as_ref());
-            let indices = [self.winner].into_iter().chain(rival);
-            let entrants = Vec::from_iter(indices.map(|index| &self.search.entrants[index]));
+            let all = &self.search.entrants;
+            let entrants = match rival {
+                Some(rival) => vec![&all[self.winner], &all[rival]],
+                // That no design will do is a statement about all of them.
+                None => all.iter().collect(),
+            };
             reversal.command = self.command(&entrants, others, varied.clone());
         }
         found
@@ -68,15 +73,15 @@ impl Commands<'_> {
     ) -> Option<String> {
         let options = &self.search.options;
         let sources = distinct(entrants.iter().map(|one| one.design.source().name()));
-        // Only `compare` takes several scenarios, a price list or a service, and finds the setting for an RPO.
+        // Only `compare` takes several scenarios, a price list or a service, finds the setting for an RPO,
+        // and says which capacity is missing.
         let can_sweep = sources.len() == 1
+            && varied.0 != Knowable::Peak.path()
             && options.cost.is_none()
             && options.service.is_empty()
             && entrants.iter().all(|one| one.needed_change.is_none());
-        let mut words = vec!["quorate".to_owned()];
-        words.push(if can_sweep { "sweep" } else { "compare" }.to_owned());
-        words.extend(sources.iter().map(|name| (*name).to_owned()));
-        let mut add = |flag: &str, value: String| words.extend([format!("--{flag}"), value]);
+        let mut line = CommandLine::new(if can_sweep { "sweep" } else { "compare" }, &sources);
+        let mut add = |name: &str, value: String| line.add_option(name, value);
         let given = |entrant: &&Entrant| {
             let mut set = others(entrant);
             let needed = entrant.needed_change.iter().flat_map(|change| &change.set);
@@ -108,7 +113,15 @@ impl Commands<'_> {
         if !options.service.is_empty() {
             add("service", options.service.join(","));
         }
-        Some(Vec::from_iter(words.iter().map(|word| shell_word(word))).join(" "))
+        for (flag, value) in settings::changed(&options.simulation) {
+            add(
+                &flag,
+                value
+                    .as_str()
+                    .map_or_else(|| value.to_string(), str::to_owned),
+            );
+        }
+        Some(line.to_string())
     }
 }
 

@@ -2,17 +2,21 @@
 //!
 //! The search is a step of its own, so that the command line can print the verdict before it begins.
 
+mod changed;
 mod command;
+#[cfg(test)]
+mod long_test;
 mod simulator;
 
 use super::candidates::Entrant;
 use super::{CompareOptions, Compared};
 use crate::api::Progress;
 use command::Commands;
-use quorate_analysis::analysis::decision::reversal::{self, Found, Trend, Varied};
+use quorate_analysis::analysis::decision::reversal::{self, Found, Trend, UnsearchedInput, Varied};
+use quorate_core::diagnostic::message;
 use quorate_core::grouping::distinct;
 use quorate_core::scenario::advice::Costs;
-use quorate_core::scenario::question::knowable::{Assumed, Knowable};
+use quorate_core::scenario::question::knowable::{Assumed, Knowable, NoSingleValue};
 use simulator::Simulations;
 use std::sync::atomic::Ordering;
 
@@ -44,8 +48,20 @@ impl ReversalSearch {
         };
         let mut all: Vec<Found> = Vec::new();
         all.extend(reversal::along_price(decision).map(|found| commands.added_for_price(found)));
-        let assumed = |input| Some((input, self.assumed(input, winner)?));
-        let inputs = Vec::from_iter(Knowable::ALL.into_iter().filter_map(assumed));
+        let (mut inputs, mut unsearched) = (Vec::new(), Vec::new());
+        let left_out = |input: Knowable, reason| UnsearchedInput {
+            input: input.path().to_owned(),
+            reason,
+        };
+        for input in Knowable::ALL {
+            match self.assumed(input, winner) {
+                Ok(assumed) => inputs.push((input, assumed)),
+                Err(NoSingleValue::Several) => {
+                    unsearched.push(left_out(input, message("reversal-several-values")));
+                }
+                Err(NoSingleValue::Absent) => {}
+            }
+        }
         let is_stopped = || progress.stop().load(Ordering::Relaxed);
         let mut is_interrupted = false;
         for (done, (input, assumed)) in inputs.iter().copied().enumerate() {
@@ -71,25 +87,30 @@ impl ReversalSearch {
                 is_interrupted = true;
                 break;
             }
-            // If a design is refused at some value, nothing is said of this input. The verdict stands.
-            all.extend(
-                found
-                    .ok()
-                    .map(|found| commands.added(found, input, assumed)),
-            );
+            match found {
+                Ok(found) => all.push(commands.added(found, input, assumed)),
+                // The verdict stands, even if a design is refused at another value.
+                Err(_) => unsearched.push(left_out(input, message("reversal-value-failed"))),
+            }
         }
-        decision.set_reversals(all, is_interrupted);
+        decision.set_reversals(all, unsearched, is_interrupted);
     }
 
-    /// None unless the winner has the input, and all designs that have it assume the same of it.
-    fn assumed(&self, input: Knowable, winner: usize) -> Option<Assumed> {
+    /// The value of the winner, if all designs that have the input assume the same of it.
+    fn assumed(&self, input: Knowable, winner: usize) -> Result<Assumed, NoSingleValue> {
         let of = |entrant: &Entrant| {
             input.assumed_by(&entrant.design.variant(), entrant.design.scenario())
         };
         let assumed = of(&self.entrants[winner])?;
-        let mut all = self.entrants.iter().filter_map(of);
-        all.all(|other| other.is_same_as(&assumed))
-            .then_some(assumed)
+        let agrees = |entrant| match of(entrant) {
+            Ok(other) => other.is_same_as(&assumed),
+            Err(why) => why == NoSingleValue::Absent,
+        };
+        if self.entrants.iter().all(agrees) {
+            Ok(assumed)
+        } else {
+            Err(NoSingleValue::Several)
+        }
     }
 
     /// A design without a target gets that of the others, and would lose it where those are not simulated.

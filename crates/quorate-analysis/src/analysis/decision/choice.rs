@@ -70,6 +70,8 @@ impl Decision {
             price_band: None,
             reversals: None,
             searched_inputs: Vec::new(),
+            unsearched_inputs: Vec::new(),
+            decisive_defaults: Vec::new(),
             is_search_interrupted: false,
             service: String::new(),
             label: None,

@@ -1,7 +1,7 @@
 //! The choice among compared designs. Its field names are the JSON keys under `decision`.
 
 use super::prices::{DataLoss, Prices};
-use super::reversal::{Reversal, SearchedInput};
+use super::reversal::{DecisiveDefault, Reversal, SearchedInput, UnsearchedInput};
 use crate::analysis::figures::{Findings, Sources};
 use crate::analysis::stated_goals::{GoalStatuses, PeakAfterLoss};
 use quorate_core::automaton::Nanos;
@@ -62,7 +62,12 @@ pub struct Decision {
     /// The inputs along which they were sought; none if the search was left out.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) searched_inputs: Vec<SearchedInput>,
-    /// Whether that search was stopped before it had tried all inputs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) unsearched_inputs: Vec<UnsearchedInput>,
+    /// The recorded assumptions of a template that would change the choice.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) decisive_defaults: Vec<DecisiveDefault>,
+    /// Whether the search was stopped before it had tried all inputs.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_search_interrupted: bool,
     /// The service that decides.

@@ -1,10 +1,11 @@
 //! The conditions that a user can find out, such as the size of the data, and the values that a scenario
 //! assumes for them.
 
+use crate::data::parameters;
 use crate::scenario::advice::{Overrides, Variant};
-use crate::scenario::document::Item;
+use crate::scenario::document::{self, Item};
 use crate::scenario::range::{self, Range, SHOWN_DIGITS, UPPER_SCORE, Unit};
-use crate::scenario::{Scenario, mean_times, read, reader, short_paths, units};
+use crate::scenario::{Scenario, library, mean_times, read, reader, short_paths, template, units};
 
 /// An exact value is taken to be right within this factor.
 const FACTOR_OF_EXACT: f64 = 3.0;
@@ -27,20 +28,29 @@ pub struct Assumed {
     pub central: f64,
     /// The ends of its range, the lower one first. None for an exact value.
     pub range: Option<[f64; 2]>,
+    /// The lowest and the highest plausible value.
+    pub plausible: [f64; 2],
+}
+
+/// Why a design has no single value of a [`Knowable`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum NoSingleValue {
+    Absent,
+    /// Its parts have different ones. One override would make those equal, and so change the question.
+    Several,
 }
 
 impl Assumed {
-    /// The lowest and the highest plausible value.
-    pub fn plausible(&self) -> [f64; 2] {
-        let around = [
-            self.central / FACTOR_OF_EXACT,
-            self.central * FACTOR_OF_EXACT,
-        ];
-        self.range.unwrap_or(around)
+    pub fn exact(value: f64) -> Assumed {
+        Assumed {
+            central: value,
+            range: None,
+            plausible: [value / FACTOR_OF_EXACT, value * FACTOR_OF_EXACT],
+        }
     }
 
     pub fn is_same_as(&self, other: &Assumed) -> bool {
-        let ([low, high], [other_low, other_high]) = (self.plausible(), other.plausible());
+        let ([low, high], [other_low, other_high]) = (self.plausible, other.plausible);
         is_same(low, other_low) && is_same(high, other_high)
     }
 }
@@ -106,21 +116,61 @@ impl Knowable {
         set.iter().filter(is_kept).cloned().collect()
     }
 
-    /// None if the design has no such input, or if its parts have different values. One override would
-    /// make those equal, and so change the question. `scenario` is `design`, already read.
-    pub fn assumed_by(self, design: &Variant<'_>, scenario: &Scenario) -> Option<Assumed> {
-        let document = design.document().ok()?;
+    /// `scenario` is `design`, already read.
+    pub fn assumed_by(
+        self,
+        design: &Variant<'_>,
+        scenario: &Scenario,
+    ) -> Result<Assumed, NoSingleValue> {
+        let document = design.document().map_err(|_| NoSingleValue::Absent)?;
         let targets = self.targets(&document);
+        if targets.is_empty() {
+            // The override of the peak refuses to choose among several demands.
+            let has_demands = self == Knowable::Peak && scenario.has_demand();
+            return Err(if has_demands {
+                NoSingleValue::Several
+            } else {
+                NoSingleValue::Absent
+            });
+        }
         let at = |score: f64| {
-            let drawn = read::drawn(scenario, design.files, &|_| score).ok()?;
             let mut document = document.clone();
-            range::draw(&mut document, "", &|_| score, &mut Vec::new()).ok()?;
+            let drawn = range::draw(&mut document, "", &|_| score, &mut Vec::new())
+                .and_then(|()| read::drawn(scenario, design.files, &|_| score));
+            let drawn = drawn.map_err(|_| NoSingleValue::Absent)?;
             self.common_value(&targets, &drawn, &document)
         };
         let (low, central, high) = (at(-UPPER_SCORE)?, at(0.0)?, at(UPPER_SCORE)?);
-        Some(Assumed {
-            central,
-            range: (!is_same(low, high)).then_some([low.min(high), low.max(high)]),
+        if !is_same(low, high) {
+            let ends = [low.min(high), low.max(high)];
+            return Ok(Assumed {
+                central,
+                range: Some(ends),
+                plausible: ends,
+            });
+        }
+        let mut assumed = Assumed::exact(central);
+        if let Some([low, high]) = self.usual_if_unstated(&targets, scenario) {
+            assumed.plausible = [low.min(central), high.max(central)];
+        }
+        Ok(assumed)
+    }
+
+    /// The default of a system is the size of our test data, and says nothing of the user's. So if the scenario
+    /// states no value, all those of a template's range are plausible.
+    fn usual_if_unstated(self, targets: &[String], scenario: &Scenario) -> Option<[f64; 2]> {
+        targets.iter().find_map(|target| {
+            let (name, key) = target.strip_prefix("protocol.")?.split_once('.')?;
+            let system = scenario.protocols.iter().find(|one| one.name == name)?;
+            let mut all = system.parameters.iter();
+            all.find(|(path, parameter)| *path == key && !parameter.overridden)?;
+            let workload = parameters::of(&system.kind).workload.as_ref()?;
+            let lines = template::workload(workload, Some(library::DEFAULT_PROFILE));
+            let mut usual = document::parse(name, &lines).ok()?.at(key)?.clone();
+            let mut ranges = Vec::new();
+            range::draw(&mut usual, key, &|_| 0.0, &mut ranges).ok()?;
+            let range = ranges.first()?;
+            Some([-UPPER_SCORE, UPPER_SCORE].map(|end| range.value(end)))
         })
     }
 
@@ -142,7 +192,12 @@ impl Knowable {
         overrides.into_iter().map(|(path, _)| path).collect()
     }
 
-    fn common_value(self, targets: &[String], scenario: &Scenario, document: &Item) -> Option<f64> {
+    fn common_value(
+        self,
+        targets: &[String],
+        scenario: &Scenario,
+        document: &Item,
+    ) -> Result<f64, NoSingleValue> {
         // Beside a database, a data set with a size of its own is that of a small coordinator.
         let is_of_system = |target: &String| target.starts_with("protocol.");
         let has_system = targets.iter().any(is_of_system);
@@ -151,8 +206,12 @@ impl Knowable {
             .filter(|target| is_of_system(target) == has_system)
             .filter_map(|target| self.value_at(target, scenario, document))
             .filter(|value| value.is_finite() && *value > 0.0);
-        let first = values.next()?;
-        values.all(|other| is_same(other, first)).then_some(first)
+        let first = values.next().ok_or(NoSingleValue::Absent)?;
+        if values.all(|other| is_same(other, first)) {
+            Ok(first)
+        } else {
+            Err(NoSingleValue::Several)
+        }
     }
 
     fn value_at(self, target: &str, scenario: &Scenario, document: &Item) -> Option<f64> {

@@ -28,7 +28,7 @@ pub(super) struct Boundary {
 
 /// The boundaries next to the assumed value, at most one on each side.
 pub(super) fn all<S: Simulator>(prober: &mut Prober<'_, S>) -> Result<Vec<Boundary>, S::Error> {
-    let [low, high] = prober.varied.assumed.plausible();
+    let [low, high] = prober.varied.assumed.plausible;
     let ends = [prober.probe(low)?, prober.probe(high)?];
     let (holding, losing): (Vec<_>, Vec<_>) = ends.into_iter().partition(|end| prober.holds(end));
     if losing.is_empty() {
@@ -85,7 +85,7 @@ fn within<S: Simulator>(prober: &mut Prober<'_, S>, widest: Bracket) -> Result<B
         }
         crossing = EqualTotals::in_bracket(prober, &bracket)?;
     }
-    let ([low, high], [lowest, highest]) = (bracket.ends(), prober.varied.assumed.plausible());
+    let [low, high] = bracket.ends();
     let (value, interval) = match crossing {
         Some(EqualTotals {
             value,
@@ -93,15 +93,22 @@ fn within<S: Simulator>(prober: &mut Prober<'_, S>, widest: Bracket) -> Result<B
             is_settled,
         }) => {
             let [low, high] = if is_settled { [value; 2] } else { [low, high] };
-            let interval = [low.min(value / margin), high.max(value * margin)];
-            (value, interval.map(|end| end.clamp(lowest, highest)))
+            (value, [low.min(value / margin), high.max(value * margin)])
         }
         None => (bracket.middle(), [low, high]),
     };
+    let is_above = bracket.losing.value > bracket.holding.value;
+    // Unless the comparison is a close call, it has shown that the winner holds at an exact assumed value.
+    let is_shown = prober.decision.close_rival.is_none() && prober.varied.assumed.range.is_none();
+    let ([low, high], held) = (interval, widest.holding.value);
     Ok(Boundary {
         value,
-        interval,
-        is_above: bracket.losing.value > bracket.holding.value,
+        interval: match (is_shown, is_above) {
+            (false, _) => interval,
+            (true, true) => [low.max(held), high],
+            (true, false) => [low, high.min(held)],
+        },
+        is_above,
         choice: bracket.losing.trial.choice,
         reason: reason::of(prober, &bracket, &widest)?,
     })

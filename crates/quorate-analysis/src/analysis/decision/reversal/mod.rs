@@ -14,7 +14,7 @@ mod result;
 mod rivals;
 mod trial;
 
-use super::{Decision, PriceBoundary};
+use super::{Decision, DesignFigures, PriceBoundary};
 use boundary::Boundary;
 use probe::Prober;
 pub use probe::Simulator;
@@ -24,7 +24,7 @@ use quorate_core::scenario::question::knowable::{Assumed, Knowable};
 use quorate_core::scenario::question::{DOWNTIME_COST, hourly};
 use quorate_core::scenario::range::{UPPER_SCORE, rounded};
 use quorate_core::sort::Sort;
-pub use result::{Condition, Reason, Reversal, SearchedInput};
+pub use result::{Condition, DecisiveDefault, Reason, Reversal, SearchedInput, UnsearchedInput};
 pub use rivals::Trend;
 pub use trial::Trial;
 
@@ -74,9 +74,27 @@ impl Decision {
         (self.recommended.is_some() && has_totals).then_some(winner)
     }
 
+    /// The index of the design with the lowest total among the others that would do.
+    #[doc(hidden)]
+    pub fn nearest_rival(&self, winner: usize) -> Option<usize> {
+        let total = |(index, design): (usize, &DesignFigures)| {
+            let would_do = design.is_ranked && design.is_sound() && design.meets_targets();
+            let total = design.total_cost_per_year?;
+            (index != winner && would_do).then_some((index, total))
+        };
+        let totals = self.designs.iter().enumerate().filter_map(total);
+        let (index, _) = totals.min_by(|(_, a), (_, b)| a.total_cmp(b))?;
+        Some(index)
+    }
+
     /// Records a search, with the likeliest reversal first.
     #[doc(hidden)]
-    pub fn set_reversals(&mut self, all: Vec<Found>, is_interrupted: bool) {
+    pub fn set_reversals(
+        &mut self,
+        all: Vec<Found>,
+        unsearched: Vec<UnsearchedInput>,
+        is_interrupted: bool,
+    ) {
         let mut reversals = Vec::new();
         for found in all {
             self.searched_inputs.push(found.searched);
@@ -84,7 +102,13 @@ impl Decision {
         }
         reversals.order_by(|a, b| b.condition.probability.total_cmp(&a.condition.probability));
         self.reversals = Some(reversals);
+        self.unsearched_inputs = unsearched;
         self.is_search_interrupted = is_interrupted;
+    }
+
+    #[doc(hidden)]
+    pub fn set_decisive_defaults(&mut self, defaults: Vec<DecisiveDefault>) {
+        self.decisive_defaults = defaults;
     }
 }
 
@@ -104,32 +128,37 @@ pub fn along<S: Simulator>(
     };
     let text = |value| input.text(value, USUAL_DIGITS);
     let name = |design: usize| decision.designs[design].name.clone();
-    let reversal = |boundary: Boundary| Reversal {
-        condition: Condition {
-            input: input.path().to_owned(),
-            value: input.text(
-                boundary.value,
-                supported_digits(boundary.value, boundary.interval, |digits| {
-                    input.rounded(boundary.value, digits)
-                }),
-            ),
-            above: boundary.is_above,
-            probability: probability_beyond(boundary.value, boundary.is_above, assumed),
-        },
-        choice: boundary.choice.map(name),
-        assumed: Some(text(assumed.central)),
-        interval: Some(boundary.interval.map(text)),
-        reason: boundary.reason.map(|(design, change)| Reason {
-            design: name(design),
-            change,
-        }),
-        command: None,
+    let reversal = |boundary: Boundary| {
+        let [lowest, highest] = assumed.plausible;
+        let interval = boundary.interval.map(|end| end.clamp(lowest, highest));
+        let digits = supported_digits(boundary.value, interval, |digits| {
+            input.rounded(boundary.value, digits)
+        });
+        Reversal {
+            condition: Condition {
+                input: input.path().to_owned(),
+                value: input.text(boundary.value, digits),
+                above: boundary.is_above,
+                probability: probability_beyond(boundary.value, boundary.is_above, assumed),
+            },
+            choice: boundary.choice.map(name),
+            assumed: Some(text(assumed.central)),
+            assumed_range: assumed.range.map(|ends| ends.map(text)),
+            // With fewer digits than the value, the ends could both lie on one side of it.
+            interval: Some(interval.map(|end| input.text(end, digits.max(USUAL_DIGITS)))),
+            is_interval_cut: boundary.interval.iter().any(|end| is_beyond(*end, assumed)),
+            reason: boundary.reason.map(|(design, change)| Reason {
+                design: name(design),
+                change,
+            }),
+            command: None,
+        }
     };
     Ok(Found {
         reversals: Vec::from_iter(boundary::all(&mut prober)?.into_iter().map(reversal)),
         searched: SearchedInput {
             input: input.path().to_owned(),
-            between: assumed.plausible().map(text),
+            between: assumed.plausible.map(text),
         },
     })
 }
@@ -137,17 +166,16 @@ pub fn along<S: Simulator>(
 /// The ends of the band of prices that lie among the plausible ones. None if downtime has no price.
 pub fn along_price(decision: &Decision) -> Option<Found> {
     let band = decision.price_band.as_ref()?;
-    let assumed = Assumed {
-        central: decision.prices?.downtime_per_hour,
-        range: None,
-    };
-    let [lowest, highest] = assumed.plausible();
+    let assumed = Assumed::exact(decision.prices?.downtime_per_hour);
+    let [lowest, highest] = assumed.plausible;
     let text = |price: f64, digits| hourly(rounded(price, digits), &decision.currency);
     let reversal = |end: &Option<PriceBoundary>, above: bool| {
         let end = end.as_ref()?;
         let price = (end.per_hour).filter(|price| (lowest..=highest).contains(price))?;
         let interval = [end.low, end.high.unwrap_or(highest)];
+        // The verdict gives this price too, with the usual digits.
         let digits = supported_digits(price, interval, |digits| rounded(price, digits));
+        let digits = digits.max(USUAL_DIGITS);
         let change = if above {
             message("reversal-saving-pays")
         } else {
@@ -162,7 +190,9 @@ pub fn along_price(decision: &Decision) -> Option<Found> {
             },
             choice: Some(end.design.clone()),
             assumed: Some(text(assumed.central, MAX_DIGITS)),
-            interval: Some(interval.map(|end| text(end, USUAL_DIGITS))),
+            assumed_range: None,
+            interval: Some(interval.map(|end| text(end, digits))),
+            is_interval_cut: end.high.is_none(),
             reason: Some(Reason {
                 design: end.design.clone(),
                 change,
@@ -180,6 +210,13 @@ pub fn along_price(decision: &Decision) -> Option<Found> {
     })
 }
 
+/// Whether a value lies outside the plausible ones, by more than the rounding of a probe at their end.
+fn is_beyond(value: f64, assumed: Assumed) -> bool {
+    const ROUNDING: f64 = 1.01;
+    let [lowest, highest] = assumed.plausible;
+    value * ROUNDING < lowest || value > highest * ROUNDING
+}
+
 /// The fewest digits with which rounding moves a value by less than its standard error, which is half of
 /// the way to an end of its interval.
 fn supported_digits(value: f64, [low, high]: [f64; 2], round: impl Fn(usize) -> f64) -> usize {
@@ -190,7 +227,7 @@ fn supported_digits(value: f64, [low, high]: [f64; 2], round: impl Fn(usize) -> 
 
 /// The plausible values are read as every range is: as the central 90% of a lognormal belief.
 fn probability_beyond(value: f64, above: bool, assumed: Assumed) -> f64 {
-    let [low, high] = assumed.plausible().map(libm::log);
+    let [low, high] = assumed.plausible.map(libm::log);
     let score = UPPER_SCORE * (2.0 * libm::log(value) - low - high) / (high - low);
     normal_above(if above { score } else { -score })
 }
@@ -208,10 +245,7 @@ mod tests {
 
     #[test]
     fn one_value_in_twenty_lies_beyond_each_plausible_end() {
-        let assumed = Assumed {
-            central: 6.0,
-            range: None,
-        };
+        let assumed = Assumed::exact(6.0);
         let percent = |(value, above)| (100.0 * probability_beyond(value, above, assumed)).round();
         let cases = [(2.0, false), (18.0, true), (6.0, true), (2.0, true)];
         assert_eq!(cases.map(percent), [5.0, 5.0, 50.0, 95.0]);

@@ -13,9 +13,15 @@ pub struct Reversal {
     /// The value of the input in the comparison; of a range, its centre.
     #[serde(default)]
     pub assumed: Option<String>,
-    /// The values between which sampling error leaves the boundary.
+    /// The ends of that range. The comparison averages over it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub assumed_range: Option<[String; 2]>,
+    /// The values between which sampling error leaves the boundary, as far as those were searched.
     #[serde(default)]
     pub interval: Option<[String; 2]>,
+    /// Whether that interval goes on beyond the searched values.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_interval_cut: bool,
     #[serde(default)]
     pub reason: Option<Reason>,
     /// A command line that shows the designs on both sides of the value.
@@ -47,4 +53,26 @@ pub struct Reason {
 pub struct SearchedInput {
     pub input: String,
     pub between: [String; 2],
+}
+
+/// An input of the designs of which the search can say nothing.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct UnsearchedInput {
+    pub input: String,
+    pub reason: Diagnostic,
+}
+
+/// An assumption of a template that reverses its choice at a plausible value, with no other input changed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct DecisiveDefault {
+    /// The path of its override, or `item.` and the name of a price.
+    pub input: String,
+    pub assumed: String,
+    pub value: String,
+    /// The design that wins at that value.
+    pub choice: String,
+    /// The one that wins at the assumed value.
+    pub instead_of: String,
+    /// A command line that compares the two at that value.
+    pub command: Option<String>,
 }

@@ -40,7 +40,7 @@ impl Trend {
 
     /// A power law from the centre to the end on the side of `value`.
     fn at(&self, value: f64, varied: &Varied) -> f64 {
-        let (centre, ends) = (varied.assumed.central, varied.assumed.plausible());
+        let (centre, ends) = (varied.assumed.central, varied.assumed.plausible);
         let side = usize::from(value > centre);
         let way = libm::log(value / centre) / libm::log(ends[side] / centre);
         self.at_centre * libm::pow(self.at_ends[side] / self.at_centre, way)

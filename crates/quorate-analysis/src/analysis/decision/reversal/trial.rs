@@ -36,7 +36,6 @@ pub(super) struct Entry {
 #[derive(Clone, Debug, Default)]
 pub struct Trial {
     pub(super) entries: Vec<Entry>,
-    /// None if none of its designs will do.
     pub(super) choice: Option<usize>,
 }
 
@@ -71,7 +70,7 @@ impl Trial {
                 design: indices[offer.design],
                 is_eligible: figures.is_sound() && figures.meets_targets(),
                 machines: offer.cost,
-                total: offer.cost + of_share.estimate + of_data.estimate,
+                total: decision.exact_rule().total(offer),
                 lead: of_winner
                     .map(|winner| decision.with_rule(service, |rule| rule.gap(winner, offer))),
                 losses: waits.chain(others).collect(),
@@ -86,6 +85,17 @@ impl Trial {
                 .map(|(index, _)| indices[index]),
         };
         Some(Trial { entries, choice })
+    }
+
+    /// The index of the chosen design in the comparison. None if none of its designs will do.
+    pub fn choice(&self) -> Option<usize> {
+        self.choice
+    }
+
+    /// The yearly total of a design. None if that is ruled out, or takes no part.
+    pub fn total(&self, design: usize) -> Option<f64> {
+        let entry = self.entry(design)?;
+        entry.is_eligible.then_some(entry.total)
     }
 
     pub(super) fn entry(&self, design: usize) -> Option<&Entry> {

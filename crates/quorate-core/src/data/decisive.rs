@@ -1,0 +1,57 @@
+//! The assumed defaults that reverse the choice of a template: `models/*/*decisive.toml`.
+//!
+//! `.ci/long defaults` writes these files. See docs/explanation/methods.md#assumed-defaults.
+
+use super::{FILES, File};
+use serde::Deserialize;
+
+/// The `input` of a price is this, and the name of its item in the price list.
+pub const PRICE_PREFIX: &str = "item.";
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct DecisiveDefaults {
+    pub template: String,
+    /// The size that wins with all defaults, as `--nodes` takes it.
+    pub choice: String,
+    /// The size with the next lowest total.
+    pub rival: String,
+    #[serde(default)]
+    pub reversed_by: Vec<ReversingValue>,
+}
+
+/// A plausible value of one default, at which the rival wins.
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ReversingValue {
+    /// The path of its override, or a price.
+    pub input: String,
+    /// The default; of a range, its centre.
+    pub assumed: String,
+    pub value: String,
+}
+
+/// The record of the template with this name.
+pub fn of(template: &str) -> Option<DecisiveDefaults> {
+    all().find(|record| record.template == template)
+}
+
+fn all() -> impl Iterator<Item = DecisiveDefaults> {
+    let is_record = |file: &&File| file.name.ends_with("decisive.toml");
+    FILES.iter().filter(is_record).map(File::parse)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::template::Template;
+
+    #[test]
+    fn every_record_belongs_to_a_template() {
+        let records = Vec::from_iter(all());
+        assert!(!records.is_empty());
+        for DecisiveDefaults { template, .. } in records {
+            assert!(Template::named(&template).is_some(), "{template}");
+        }
+    }
+}
