@@ -1,7 +1,6 @@
 //! [`compare`]: several designs on common random numbers.
 
 mod candidates;
-mod command_line;
 mod decisive;
 mod fairness;
 mod json;

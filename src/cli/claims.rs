@@ -10,7 +10,7 @@ use super::{Ending, Invocation, Outcome, output, say};
 use crate::api::options::REPLICATIONS;
 use crate::api::{self, ClaimReport, ClaimVerdict, ClaimsOptions, ClaimsReport};
 use clap::Args;
-use quorate_analysis::report::escape::shell_word;
+use quorate_analysis::report::command_line::CommandLine;
 use quorate_analysis::report::text::claims as text;
 use quorate_analysis::report::text::details::WithTimelines;
 use quorate_analysis::report::text::summary::claims as summary;
@@ -133,8 +133,8 @@ fn script_name(kind: &str, id: &str) -> String {
 fn add_commands(claim: &mut ClaimReport, folder: Option<&Path>) {
     if let Some(nearest) = &mut claim.nearest_change {
         nearest.command = nearest.variant.as_ref().map(|variant| {
-            let words = ["quorate", "run", &variant.scenario];
-            command(&words, &[], variant.profile.as_ref(), &variant.set)
+            let line = CommandLine::new("run", &[&variant.scenario]);
+            with_design(line, variant.profile.as_ref(), &variant.set)
         });
     }
     let Some(folder) = folder else {
@@ -143,33 +143,16 @@ fn add_commands(claim: &mut ClaimReport, folder: Option<&Path>) {
     let id = claim.id.clone();
     for (kind, example) in claim.examples_mut() {
         let script = folder.join(script_name(kind, &id)).display().to_string();
-        let words = ["quorate", "replay", &example.scenario, &script];
-        let options = [
-            ("--seed", example.seed.to_string()),
-            ("--replications", (example.replication + 1).to_string()),
-        ];
-        let profile = example.profile.as_ref();
-        example.command = Some(command(&words, &options, profile, &example.set));
+        let mut line = CommandLine::new("replay", &[&example.scenario, &script]);
+        line.add_option("seed", example.seed);
+        line.add_option("replications", example.replication + 1);
+        example.command = Some(with_design(line, example.profile.as_ref(), &example.set));
     }
 }
 
-/// A command as a shell reads it.
-fn command(
-    words: &[&str],
-    options: &[(&str, String)],
-    profile: Option<&String>,
-    set: &[String],
-) -> String {
-    let mut all: Vec<&str> = words.to_vec();
-    for (name, value) in options {
-        all.extend([*name, value]);
-    }
-    if let Some(profile) = profile {
-        all.extend(["--profile", profile]);
-    }
-    for change in set {
-        all.extend(["--set", change]);
-    }
-    let quoted: Vec<_> = all.into_iter().map(shell_word).collect();
-    quoted.join(" ")
+/// The command with the profile and the overrides of its design.
+fn with_design(mut line: CommandLine, profile: Option<&String>, set: &[String]) -> String {
+    line.add_options("profile", profile);
+    line.add_options("set", set);
+    line.to_string()
 }

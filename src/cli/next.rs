@@ -4,14 +4,14 @@ use super::common_inputs;
 use super::invocation::Invocation;
 use super::options::ScenarioOptions;
 use clap::CommandFactory;
-use quorate_analysis::report::escape::shell_word;
+use quorate_analysis::report::command_line::CommandLine;
 use quorate_core::scenario::Scenario;
 use std::fmt;
 use std::path::{Path, PathBuf};
 
 /// A command line of the program. It ends with the `--lang` of the current one.
 pub(super) struct Next {
-    words: Vec<String>,
+    line: CommandLine,
     repeats_language: bool,
     /// The current command line, whose options can be repeated.
     current: Invocation,
@@ -20,7 +20,7 @@ pub(super) struct Next {
 impl Next {
     pub fn new(command: &str, current: &Invocation) -> Next {
         Next {
-            words: vec!["quorate".to_owned(), command.to_owned()],
+            line: CommandLine::new(command, &[]),
             repeats_language: true,
             current: current.clone(),
         }
@@ -39,13 +39,13 @@ impl Next {
 
     /// Adds a positional argument or a flag without a value.
     pub fn word(mut self, word: impl Into<String>) -> Next {
-        self.words.push(word.into());
+        self.line.words.push(word.into());
         self
     }
 
     /// Adds words of the current command line, which has any `--lang` among them.
     pub fn typed_words(mut self, words: &[String]) -> Next {
-        self.words.extend_from_slice(words);
+        self.line.words.extend_from_slice(words);
         self.without_language()
     }
 
@@ -68,18 +68,14 @@ impl Next {
     }
 
     /// Adds `--name value`.
-    pub fn option(self, name: &str, value: impl fmt::Display) -> Next {
-        match value.to_string() {
-            value if value.starts_with('-') => self.word(format!("--{name}={value}")),
-            value => self.word(format!("--{name}")).word(value),
-        }
+    pub fn option(mut self, name: &str, value: impl fmt::Display) -> Next {
+        self.line.add_option(name, value);
+        self
     }
 
     /// Adds `--name value` for each value of a list or an `Option`.
     pub fn options(mut self, name: &str, values: impl IntoIterator<Item: fmt::Display>) -> Next {
-        for value in values {
-            self = self.option(name, value);
-        }
+        self.line.add_options(name, values);
         self
     }
 
@@ -89,7 +85,7 @@ impl Next {
         let program = super::Arguments::command();
         let set = common_inputs::as_options(
             &options.set,
-            program.find_subcommand(&next.words[1]),
+            program.find_subcommand(next.line.command()),
             |flag| next.current.is_typed(flag),
         );
         set.into_iter()
@@ -98,7 +94,7 @@ impl Next {
 
     /// Adds `--set` for each of these `PATH=VALUE` that the command reads.
     pub fn overrides(self, set: &[String]) -> Next {
-        let command = self.words[1].clone();
+        let command = self.line.command().to_owned();
         let is_read = |setting: &&String| {
             common_inputs::is_read(&command, setting.split('=').next().unwrap_or_default())
         };
@@ -114,10 +110,10 @@ impl Next {
             }
             other => other.map(|(path, _)| path.to_owned()),
         };
-        let paths = Vec::from_iter(self.words.windows(2).map(path));
+        let paths = Vec::from_iter(self.line.words.windows(2).map(path));
         for (index, path) in paths.iter().enumerate().rev() {
             if path.is_some() && paths[index + 1..].contains(path) {
-                self.words.drain(index..index + 2);
+                self.line.words.drain(index..index + 2);
             }
         }
         self
@@ -135,8 +131,7 @@ impl Next {
 
 impl fmt::Display for Next {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let words: Vec<_> = self.words.iter().map(|word| shell_word(word)).collect();
-        f.write_str(&words.join(" "))?;
+        self.line.fmt(f)?;
         match self.current.typed_text("lang") {
             Some(code) if self.repeats_language => write!(f, " --lang {code}"),
             _ => Ok(()),

@@ -1,10 +1,10 @@
 //! The assumed defaults that decide between two sizes of a template. They are on record, and take no simulation.
 
 use super::candidates::Entrant;
-use super::command_line::CommandLine;
 use super::{CompareOptions, is_one_scenario};
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::analysis::decision::reversal::DecisiveDefault;
+use quorate_analysis::report::command_line::CommandLine;
 use quorate_core::data::decisive::{self, PRICE_PREFIX, ReversingValue};
 use quorate_core::scenario::question::NODES;
 use quorate_core::scenario::template;
@@ -19,7 +19,8 @@ pub(super) fn defaults(
     let is_one_template =
         source.is_template() && is_one_scenario(entrants.iter().map(|entrant| &entrant.design));
     let name = template::spelling(source.name().trim_start_matches('@'));
-    let Some(record) = is_one_template.then(|| decisive::of(&name)).flatten() else {
+    let record = is_one_template.then(|| decisive::of(&name)).flatten();
+    let Some(record) = record.filter(|record| !record.reversed_by.is_empty()) else {
         return Vec::new();
     };
     let of_size = |size: &String| {
@@ -41,7 +42,9 @@ pub(super) fn defaults(
     let is_price = |one: &ReversingValue| one.input.starts_with(PRICE_PREFIX);
     let is_in_force = |one: &&ReversingValue| {
         if is_price(one) {
-            return options.cost.is_none();
+            // The price of a server scales the other built-in prices.
+            let server_cost = choice.scenario.criteria.server_cost_per_year;
+            return options.cost.is_none() && server_cost.is_none();
         }
         let mut settings = settings.iter();
         settings.any(|setting| setting.path == one.input && setting.value == one.assumed)

@@ -262,6 +262,9 @@ fn the_details_name_the_assumptions_that_decide_until_the_user_states_them() {
     let left = stated["decisive_defaults"].as_array().unwrap();
     assert!(left.iter().any(|one| one["input"] == "node.db.boot"));
     assert!(left.iter().all(|one| one["input"] != "galera.sst.rate"));
+    let priced = place.decision(&format!("{line} --server-cost 3600/y"));
+    let left = priced["decisive_defaults"].as_array().unwrap();
+    assert!(left.iter().all(|one| one["input"] != "item.small_machine"));
 }
 
 #[derive(Default)]

@@ -5,6 +5,7 @@
 
 pub mod causes;
 pub mod changes;
+pub mod command_line;
 pub mod document;
 pub mod escape;
 pub mod failovers;

@@ -3,12 +3,12 @@
 //! `.ci/long defaults` writes these files. See docs/explanation/methods.md#assumed-defaults.
 
 use super::{FILES, File};
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 
 /// The `input` of a price is this, and the name of its item in the price list.
 pub const PRICE_PREFIX: &str = "item.";
 
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct DecisiveDefaults {
     pub template: String,
@@ -16,12 +16,12 @@ pub struct DecisiveDefaults {
     pub choice: String,
     /// The size with the next lowest total.
     pub rival: String,
-    #[serde(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reversed_by: Vec<ReversingValue>,
 }
 
 /// A plausible value of one default, at which the rival wins.
-#[derive(Debug, Deserialize)]
+#[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ReversingValue {
     /// The path of its override, or a price.
@@ -33,12 +33,16 @@ pub struct ReversingValue {
 
 /// The record of the template with this name.
 pub fn of(template: &str) -> Option<DecisiveDefaults> {
-    all().find(|record| record.template == template)
+    // Most files need no parsing to be ruled out.
+    let candidates = files().filter(|file| file.text.contains(template));
+    let mut records = candidates.map(File::parse::<DecisiveDefaults>);
+    records.find(|record| record.template == template)
 }
 
-fn all() -> impl Iterator<Item = DecisiveDefaults> {
-    let is_record = |file: &&File| file.name.ends_with("decisive.toml");
-    FILES.iter().filter(is_record).map(File::parse)
+fn files() -> impl Iterator<Item = &'static File> {
+    FILES
+        .iter()
+        .filter(|file| file.name.ends_with("decisive.toml"))
 }
 
 #[cfg(test)]
@@ -48,7 +52,7 @@ mod tests {
 
     #[test]
     fn every_record_belongs_to_a_template() {
-        let records = Vec::from_iter(all());
+        let records = Vec::from_iter(files().map(File::parse));
         assert!(!records.is_empty());
         for DecisiveDefaults { template, .. } in records {
             assert!(Template::named(&template).is_some(), "{template}");

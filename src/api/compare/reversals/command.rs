@@ -2,10 +2,10 @@
 
 use super::ReversalSearch;
 use crate::api::compare::candidates::Entrant;
-use crate::api::compare::command_line::CommandLine;
 use crate::api::settings;
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::analysis::decision::reversal::Found;
+use quorate_analysis::report::command_line::CommandLine;
 use quorate_core::grouping::distinct;
 use quorate_core::scenario::advice::Overrides;
 use quorate_core::scenario::overrides::WITNESS;

@@ -15,10 +15,13 @@ const VM: &str = "vm";
 const DAY_PER_YEAR: &str = "day_per_year";
 
 const SERVER: &str = "node";
-const WITNESS: &str = "small_machine";
+/// The item of a machine that only votes.
+pub const WITNESS: &str = "small_machine";
 const DOWNTIME_HOUR: &str = "downtime_hour";
-const LOST_WRITES_HOUR: &str = "lost_writes_hour";
-const DATA_LOSS: &str = "data_loss";
+/// The item of an hour of acknowledged writes that are lost.
+pub const LOST_WRITES_HOUR: &str = "lost_writes_hour";
+/// The item of losing all data.
+pub const DATA_LOSS: &str = "data_loss";
 /// The items that price what goes wrong. Each is paid `once` every time, and is not amortised.
 pub const OUTAGE_ITEMS: [&str; 3] = [DOWNTIME_HOUR, LOST_WRITES_HOUR, DATA_LOSS];
 

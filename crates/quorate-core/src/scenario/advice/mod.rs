@@ -8,7 +8,7 @@ mod surroundings;
 mod tuning;
 mod variant;
 
-pub use cost::{Costs, OUTAGE_ITEMS, OutagePrices, Price};
+pub use cost::{Costs, DATA_LOSS, LOST_WRITES_HOUR, OUTAGE_ITEMS, OutagePrices, Price, WITNESS};
 pub use overload::{OverloadedDemand, TierFacts};
 pub use tuning::{Timer, Tuning};
 pub use variant::{Overrides, Variant, overrides_between};

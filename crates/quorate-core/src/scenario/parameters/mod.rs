@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 pub use super::defaults::Parameter;
 
 /// The parameter that says which release of the software is meant.
-const RELEASE: &str = "release";
+pub(crate) const RELEASE: &str = "release";
 
 /// The key of the time between random failures of a part, such as a disk.
 const FAILURE: &str = "failure";

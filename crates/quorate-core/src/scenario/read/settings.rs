@@ -8,6 +8,7 @@ use super::{Merged, ReadContext, environment, merged, vm_tables};
 use crate::scenario::Scenario;
 use crate::scenario::document::{Entry, Item, Value};
 use crate::scenario::error::Result;
+use crate::scenario::parameters::RELEASE;
 use crate::scenario::reader::Reader;
 use crate::scenario::{CLIENTS, path::instance_name};
 use crate::scenario::{Files, delay, document, range, units};
@@ -127,10 +128,14 @@ impl Setting {
             .map(|item| ranges::scaled(item, factor))
     }
 
-    /// Its value, if that may be a probability above a half.
+    /// Its value, if that may be a probability: a plain number or a percentage, below 1.
+    #[doc(hidden)]
+    pub fn probability(&self) -> Option<f64> {
+        share(&self.value).filter(|share| self.kind == Kind::Quantity && *share < 1.0)
+    }
+
     fn high_probability(&self) -> Option<f64> {
-        let share = share(&self.value).filter(|_| self.kind == Kind::Quantity);
-        share.filter(|share| *share > 0.5 && *share < 1.0)
+        self.probability().filter(|share| *share > 0.5)
     }
 
     /// The factor for a finite difference. Downtime follows the complement of a probability near 1,
@@ -330,6 +335,12 @@ pub fn settings(
                 path
             };
             collected.walk(&path, value, Some(&protocol.name), files);
+            // A version such as 10.11 only looks like a number.
+            if key == RELEASE
+                && let Some(version) = collected.list.last_mut().filter(|last| last.path == path)
+            {
+                version.kind = Kind::Text;
+            }
         }
     }
     for part in OF_PROFILE {

@@ -60,8 +60,6 @@ pub fn of(entrant: &Entrant, searched: &[Knowable]) -> Vec<AssumedDefault> {
     };
     let mut settings = variant.settings(scenario).unwrap();
     settings.retain(|one| one.is_continuous() && is_assumed(one, scenario) && !is_searched(one));
-    // A version such as 10.11 only looks like a number.
-    settings.retain(|setting| !setting.path.ends_with(".release"));
     let with_ends = |setting: Setting| {
         let mut ranges = scenario.ranges().iter();
         let range = ranges.find(|range| setting.has_range(&range.label()));
@@ -116,11 +114,7 @@ fn end_of_range(setting: &Setting, range: &Range, end: Extreme) -> Option<String
 
 /// A probability changes its odds by the factor, and so stays below 1.
 fn scaled(setting: &Setting, factor: f64) -> Option<String> {
-    let number = match setting.value.strip_suffix('%') {
-        Some(percent) => percent.parse().map(|percent: f64| percent / 100.0),
-        None => setting.value.parse(),
-    };
-    let Some(probability) = number.ok().filter(|number| *number < 1.0) else {
+    let Some(probability) = setting.probability() else {
         return setting.written(factor);
     };
     let odds = factor * probability / (1.0 - probability);

@@ -8,8 +8,8 @@ use crate::api::compare::{CompareOptions, compare_before_search};
 use crate::api::{Design, Error, NoProgress};
 use quorate_analysis::analysis::decision::Prices;
 use quorate_analysis::analysis::decision::reversal::Trial;
-use quorate_core::data::decisive::PRICE_PREFIX;
-use quorate_core::scenario::advice::{Costs, Price};
+use quorate_core::data::decisive::{PRICE_PREFIX, ReversingValue};
+use quorate_core::scenario::advice::{Costs, DATA_LOSS, LOST_WRITES_HOUR, Price, WITNESS};
 use quorate_core::scenario::question::NODES;
 use quorate_core::scenario::question::knowable::Knowable;
 use quorate_core::scenario::template::Template;
@@ -22,13 +22,6 @@ const INFLUENTIAL_SHARE: f64 = 0.01;
 const GROUP_SIZE: usize = 16;
 /// A group is harmless if it moves both totals together by less than this share of the gap between them.
 const HARMLESS_SHARE: f64 = 0.75;
-
-/// A default, and a value of it at which the winner is not chosen.
-pub struct Reversing {
-    pub input: String,
-    pub assumed: String,
-    pub value: String,
-}
 
 pub struct Duel {
     /// It has only the winner and the rival.
@@ -80,7 +73,7 @@ impl Duel {
         })
     }
 
-    pub fn reversing_defaults(&self) -> Vec<Reversing> {
+    pub fn reversing_defaults(&self) -> Vec<ReversingValue> {
         let mut unchanged = self.changed(&[], Extreme::Low).unwrap();
         let before = self.trial(&mut unchanged).unwrap();
         let [of_winner, of_rival] = &self.defaults;
@@ -98,7 +91,7 @@ impl Duel {
     }
 
     /// Halves a group until it is harmless, or a single default.
-    fn reversing_among(&self, group: &[&AssumedDefault], before: &Trial) -> Vec<Reversing> {
+    fn reversing_among(&self, group: &[&AssumedDefault], before: &Trial) -> Vec<ReversingValue> {
         if let [default] = group {
             let ends = Extreme::BOTH.into_iter();
             return ends
@@ -135,42 +128,47 @@ impl Duel {
         moves.is_some_and(|(winner, rival)| winner + rival < HARMLESS_SHARE * gap)
     }
 
-    fn reversing_at(&self, default: &AssumedDefault, end: Extreme) -> Option<Reversing> {
+    fn reversing_at(&self, default: &AssumedDefault, end: Extreme) -> Option<ReversingValue> {
         let value = default.at(end)?;
         let mut designs = self.changed(&[default], end).unwrap();
         let trial = self.trial(&mut designs).unwrap();
         let totals = [WINNER, RIVAL].map(|design| trial.total(design));
         println!("{}={value}: {totals:.0?}", default.path);
-        let is_reversed = trial.choice() != Some(WINNER) && !self.is_upheld(&designs.entrants);
-        is_reversed.then(|| Reversing {
+        if trial.choice() == Some(WINNER) {
+            return None;
+        }
+        let is_reversed = self.is_rival_chosen(&designs.entrants, &default.path);
+        is_reversed.then(|| ReversingValue {
             input: default.path.clone(),
             assumed: default.assumed.clone(),
             value: value.clone(),
         })
     }
 
-    /// Whether `compare`, which refines a close call, chooses the winner.
-    fn is_upheld(&self, entrants: &[Entrant]) -> bool {
+    /// Asks `compare`, which refines a close call.
+    fn is_rival_chosen(&self, entrants: &[Entrant], changed: &str) -> bool {
         let designs = Vec::from_iter(entrants.iter().map(|entrant| entrant.design.clone()));
         let (compared, _) =
             compare_before_search(&designs, &self.search.options, &self.progress).unwrap();
-        compared.decision.unwrap().reversible_choice() == Some(WINNER)
+        // A record can only say that the rival wins.
+        let choice = compared.decision.unwrap().reversible_choice();
+        choice.unwrap_or_else(|| panic!("neither design will do at another {changed}")) == RIVAL
     }
 
     /// Prices take no simulation. That of a server only scales the price of downtime, which `compare` searches.
-    fn reversing_prices(&self, unchanged: &mut ChangedDesigns<'_>) -> Vec<Reversing> {
+    fn reversing_prices(&self, unchanged: &mut ChangedDesigns<'_>) -> Vec<ReversingValue> {
         let costs = &self.search.costs;
         let items = [
-            ("small_machine", costs.of_witness().unwrap()),
-            ("lost_writes_hour", self.prices.lost_writes_per_hour),
-            ("data_loss", self.prices.data_loss),
+            (WITNESS, costs.of_witness().unwrap()),
+            (LOST_WRITES_HOUR, self.prices.lost_writes_per_hour),
+            (DATA_LOSS, self.prices.data_loss),
         ];
         let mut found = Vec::new();
         for (item, assumed) in items {
             for price in Extreme::BOTH.map(|end| assumed * end.factor(FACTORS[0])) {
                 let trial = unchanged.trial(&[WINNER, RIVAL], WINNER, &priced(costs, item, price));
-                if trial.unwrap().choice() != Some(WINNER) {
-                    found.push(Reversing {
+                if trial.unwrap().choice() == Some(RIVAL) {
+                    found.push(ReversingValue {
                         input: format!("{PRICE_PREFIX}{item}"),
                         assumed: format!("{assumed:.0}"),
                         value: format!("{price:.0}"),

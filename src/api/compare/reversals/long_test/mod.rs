@@ -8,9 +8,9 @@ mod duel;
 #[path = "../../../../../tests/support/shards.rs"]
 mod shards;
 
-use duel::{Duel, Reversing};
+use duel::Duel;
+use quorate_core::data::decisive::DecisiveDefaults;
 use quorate_core::scenario::template::{TEMPLATES, Template};
-use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -34,19 +34,14 @@ fn every_default_that_reverses_a_choice_is_recorded() {
 }
 
 fn record(template: &Template, duel: &Duel) -> String {
-    let ([choice, rival], name) = (duel.sizes(), template.name);
-    let mut text =
-        format!("{HEADER}\ntemplate = {name:?}\nchoice = {choice:?}\nrival = {rival:?}\n");
-    for reversing in duel.reversing_defaults() {
-        let Reversing {
-            input,
-            assumed,
-            value,
-        } = reversing;
-        let keys = format!("input = {input:?}\nassumed = {assumed:?}\nvalue = {value:?}");
-        writeln!(text, "\n[[reversed_by]]\n{keys}").unwrap();
-    }
-    text
+    let [choice, rival] = duel.sizes().map(str::to_owned);
+    let record = DecisiveDefaults {
+        template: template.name.to_owned(),
+        choice,
+        rival,
+        reversed_by: duel.reversing_defaults(),
+    };
+    format!("{HEADER}\n{}", toml::to_string(&record).unwrap())
 }
 
 /// The record lies beside the file of the template.

@@ -8,6 +8,7 @@ use crate::report::settings;
 use crate::report::text::numbers;
 use quorate_core::data::decisive::PRICE_PREFIX;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::scenario::advice::{DATA_LOSS, LOST_WRITES_HOUR, WITNESS};
 use quorate_core::scenario::question::DOWNTIME_COST;
 use quorate_core::scenario::range::rounded;
 use quorate_core::scenario::units;
@@ -112,9 +113,9 @@ fn add_decisive_defaults(decision: &Decision, document: &mut Document) {
 
 fn default_name(input: &str, language: Language) -> Diagnostic {
     match Vec::from_iter(input.split('.'))[..] {
-        ["item", "small_machine"] => message("reversal-witness-price"),
-        ["item", "lost_writes_hour"] => message("reversal-lost-writes-price"),
-        ["item", "data_loss"] => message("reversal-data-loss-price"),
+        ["item", WITNESS] => message("reversal-witness-price"),
+        ["item", LOST_WRITES_HOUR] => message("reversal-lost-writes-price"),
+        ["item", DATA_LOSS] => message("reversal-data-loss-price"),
         ["data", name, "destroyed"] => message("reversal-destroyed").value("name", name),
         _ => message("decision-named").value("name", settings::name(input, language)),
     }
