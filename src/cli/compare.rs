@@ -5,12 +5,11 @@ use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, Serv
 use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::run::ending_of;
-use super::{Invocation, Outcome, common_inputs, designs, downtime_cost, report, say};
+use super::{Invocation, Outcome, common_inputs, decision_record, designs, downtime_cost, say};
 use crate::api::{self, CompareOptions, Compared, Comparison, Design};
 use clap::Args;
 use quorate_analysis::report::document::Details;
 use quorate_analysis::report::files::{csv, json};
-use quorate_analysis::report::pictures;
 use quorate_analysis::report::text::decision::reversals;
 use quorate_analysis::report::text::summary::compare as summary;
 use std::path::PathBuf;
@@ -145,19 +144,17 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         // The table of replications has no place for reversals.
         add_reversals(&mut compared);
     }
-    let decision = compared.decision.as_ref();
     presenter.json("compare.json", &compared)?;
     presenter.csv("replications.csv", || {
         csv::replications(&compared.comparison.designs)
     })?;
     if let Some(output) = presenter.save()? {
-        let chart =
-            decision.and_then(|choice| pictures::decision::chart(choice, invocation.language));
-        output.figure(pictures::decision::NAME, chart.as_ref())?;
-        output.plots_of(&comparison.designs, decision)?;
-        let folder = output.written_folder()?;
-        let report = report::of_comparison(presenter.saved_json(), folder, invocation.language)?;
-        output.text("report.html", &report)?;
+        let saved = decision_record::Saved {
+            compared: &compared,
+            shown: &comparison.designs,
+            json: presenter.saved_json(),
+        };
+        saved.write_to(output, invocation)?;
     }
     Ok(ending_of(
         compared.is_interrupted(),

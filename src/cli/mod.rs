@@ -11,6 +11,7 @@ pub mod claims;
 mod cluster_facts;
 mod common_inputs;
 pub mod compare;
+mod decision_record;
 mod designs;
 mod downtime_cost;
 pub mod exercise;
