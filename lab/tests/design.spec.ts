@@ -48,8 +48,8 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   });
   const decision = page.locator(".decision");
   await expect(decision.locator(".sentence")).toContainText("Choose", { timeout: 120_000 });
-  await expect(decision.getByRole("row", { name: /^Cost per year/ })).toContainText("27,300 EUR");
-  await expect(decision.getByRole("row", { name: /^Lost writes/ })).toBeVisible();
+  await expect(decision.getByRole("row", { name: /^Example cost/ })).toContainText("27,300");
+  await expect(decision).toContainText("Data: ");
   const names = ["redis-sentinel (3 nodes, 1 site)", "redis-sentinel (4 nodes + witness, 3 sites)"];
   await expect(decision.getByRole("columnheader")).toContainText([
     "(3 nodes, 1 site)",
@@ -57,7 +57,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   ]);
   await expect(page.locator(".comparison h3")).toHaveText(names);
   await expect(estimate(page)).toContainText("Cost: 27,300 EUR");
-  await expect(estimate(page)).toContainText("Main cause: ");
+  await expect(estimate(page)).toContainText("Cause: ");
 
   const file = await saved(page, "Save");
   const run = JSON.parse(

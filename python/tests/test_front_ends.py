@@ -162,7 +162,7 @@ def test_all_three_give_the_same_decision(tmp_path, executable, text, rate, says
     lab = json.loads(run("lab", "--ask", json.dumps({"ask": "compare", "designs": designs})))
 
     assert says in str(decision)
-    assert str(decision) == lab["says"]
+    assert str(decision).startswith(lab["says"])
     assert terminal.startswith(lab["says"])
     assert list(decision.designs) == lab["names"]
     cautions = [f"Caution: {caution}." for caution in decision.cautions]
@@ -170,5 +170,5 @@ def test_all_three_give_the_same_decision(tmp_path, executable, text, rate, says
     assert all(caution in terminal for caution in cautions)
     rows = {row[0]: row[1:] for row in lab["summary"]["table"]["rows"]}
     assert all(" ".join(" ".join([title, *row]).split()) in terminal for title, row in rows.items())
-    prices = [f"{one.cost_per_year:,.0f} EUR" for one in decision.designs.values()]
-    assert rows["Cost per year (example prices)"] == prices
+    prices = [f"{one.cost_per_year:,.0f}" for one in decision.designs.values()]
+    assert rows["Example cost a year, EUR"] == prices

@@ -7,6 +7,7 @@ mod json;
 mod judge;
 mod names;
 mod needed;
+mod preview;
 mod reversals;
 mod sizes;
 #[cfg(feature = "studies")]
@@ -23,6 +24,7 @@ use super::{
 use candidates::Entrant;
 use judge::Judge;
 pub(super) use names::named_scenarios;
+use preview::{Preview, Viewer};
 use quorate_analysis::analysis::assumptions::{Assumed, Basis};
 use quorate_analysis::analysis::decision::{self, Decision};
 use quorate_analysis::report::document::{Details, plain_text};
@@ -93,8 +95,6 @@ pub struct Compared {
     pub(crate) designs: Vec<Design>,
     /// The services that count; empty for all.
     services: Vec<String>,
-    /// Whether all designs are built in, so that the summary is an overview for a small screen.
-    is_brief: bool,
 }
 
 impl Compared {
@@ -110,25 +110,11 @@ impl Compared {
 
     /// The verdict, the table and the cautions that every front end shows.
     pub(crate) fn summary(&self, wording: Wording) -> Summary {
-        let summarise = if self.is_brief {
-            summary::brief
-        } else {
-            summary::of
-        };
-        self.summarised(|compared| summarise(compared, wording))
-    }
-
-    /// The summary with a table that is not cut to the width of a terminal.
-    pub(crate) fn summary_for_page(&self, wording: Wording) -> Summary {
-        self.summarised(|compared| summary::for_page(compared, wording))
-    }
-
-    fn summarised(&self, summarise: impl Fn(&summary::Compared<'_>) -> Summary) -> Summary {
         let compared = summary::Compared {
             designs: &summary::shown(&self.comparison.designs, &self.services),
             decision: self.decision.as_ref(),
         };
-        summarise(&compared)
+        summary::of(&compared, wording)
     }
 
     /// The diagnostics of all designs, in their order.
@@ -168,18 +154,21 @@ pub fn compare(
     options: &CompareOptions,
     progress: &dyn Progress,
 ) -> Result<Compared, Error> {
-    let (mut compared, search) = compare_before_search(designs, options, progress)?;
+    let (mut compared, search) = compare_before_search(designs, options, progress, None)?;
     // The progress of the comparison is complete, and must not fall back.
-    let complete = SplitProgress::new(progress, designs.len(), designs.len());
+    let shares = designs.len() + 1;
+    let complete = SplitProgress::new(progress, shares, shares);
     search.run(&mut compared, &complete.aside("reversals"));
     Ok(compared)
 }
 
-/// The comparison with its verdict, and the search for reversals that may follow.
+/// The comparison with its verdict, and the search for reversals that may follow. A `viewer` gets rough
+/// figures of all designs first, and then each refined one.
 pub(crate) fn compare_before_search(
     designs: &[Design],
     options: &CompareOptions,
     progress: &dyn Progress,
+    viewer: Option<Viewer<'_>>,
 ) -> Result<(Compared, ReversalSearch), Error> {
     options.validate()?;
     let Some(first) = designs.first() else {
@@ -204,8 +193,14 @@ pub(crate) fn compare_before_search(
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
     let named = Vec::from_iter(entrants.iter().map(Entrant::for_runner));
     let evaluator = Evaluator::new(&request, &named, Purpose::Compared)?;
-    let shares = SplitProgress::new(progress, 0, designs.len());
-    let mut outcomes = evaluate_all(&evaluator, &entrants, &shares)?;
+    let mut preview =
+        viewer.map(|viewer| Preview::new(viewer, &entrants, &options.service, &costs));
+    if let Some(preview) = &mut preview {
+        preview.sample_all(&evaluator, progress)?;
+    }
+    // The decision and its remedy take about as long as one more design.
+    let shares = SplitProgress::new(progress, 0, designs.len() + 1);
+    let mut outcomes = evaluate_all(&evaluator, &entrants, &shares, preview)?;
     for (entrant, outcome) in entrants.iter_mut().zip(&mut outcomes) {
         let share = shares.aside("with a setting for the RPO");
         if let Some(changed) = needed::with_change(entrant, outcome, &costs, &evaluator, &share)? {
@@ -258,6 +253,9 @@ pub(crate) fn compare_before_search(
         }
         Ok::<_, Error>(judged.decision)
     })?;
+    if outcomes.iter().all(|outcome| !outcome.interrupted) {
+        shares.begin("decision").end();
+    }
     if let Some(decision) = &mut decision {
         decision.set_decisive_defaults(decisive::defaults(&entrants, decision, options));
     }
@@ -267,7 +265,6 @@ pub(crate) fn compare_before_search(
         assumed: Assumed::merged(&assumed_by_design),
         assumed_by_design,
         services: options.service.clone(),
-        is_brief: designs.iter().all(|design| design.source().is_template()),
         designs: Vec::from_iter(entrants.iter().map(|entrant| entrant.design.clone())),
         comparison: Comparison::new(outcomes),
         descriptions,
@@ -286,7 +283,8 @@ fn evaluate_all(
     evaluator: &Evaluator,
     entrants: &[Entrant],
     shares: &SplitProgress<'_>,
-) -> Result<Vec<RunOutcome>, RunError> {
+    mut preview: Option<Preview<'_>>,
+) -> Result<Vec<RunOutcome>, Error> {
     let mut outcomes: Vec<RunOutcome> = Vec::new();
     for entrant in entrants {
         let scenario = &entrant.scenario;
@@ -305,6 +303,9 @@ fn evaluate_all(
                     outcome => outcome?,
                 },
             };
+        if let Some(preview) = &mut preview {
+            preview.show(outcomes.len(), &outcome, true)?;
+        }
         let is_interrupted = outcome.interrupted;
         outcomes.push(outcome);
         if is_interrupted {

@@ -174,6 +174,8 @@ pub(super) fn is_read(command: &str, path: &str) -> bool {
     readers.contains(&command)
 }
 
+const HEADING: &str = "Common inputs (compare, load and sweep take lists)";
+
 /// Adds the flags to a command that takes overrides, except those that it has with a meaning of its own.
 pub(super) fn add(command: Command) -> Command {
     let has = |name| {
@@ -191,10 +193,27 @@ pub(super) fn add(command: Command) -> Command {
             .long(flag.name)
             .value_name(flag.value)
             .help(flag.help)
-            .help_heading("Common inputs (compare, load and sweep take lists)")
+            .help_heading(HEADING)
             .value_parser(move |text: &str| input.read_all(text).map(|values| values.join(",")))
     }));
-    command.args(arguments)
+    if arguments.is_empty() {
+        return command;
+    }
+    // clap lists options without a heading first, and other headings in the order in which they appear.
+    let others = Vec::from_iter(
+        command
+            .get_arguments()
+            .filter(|one| !one.is_positional())
+            .cloned(),
+    );
+    let below = |command: Command, other: &Arg| {
+        // This also moves the option to the end.
+        command.mut_arg(other.get_id(), |option| match option.get_help_heading() {
+            Some(_) => option,
+            None => option.help_heading("Other options"),
+        })
+    };
+    others.iter().fold(command.args(arguments), below)
 }
 
 /// The overrides of the flags that were given.

@@ -5,13 +5,18 @@ use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, Serv
 use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::run::ending_of;
-use super::{Invocation, Outcome, common_inputs, decision_record, designs, downtime_cost, say};
+use super::{
+    Invocation, Outcome, common_inputs, decision_record, designs, downtime_cost, output, say,
+    terminal,
+};
 use crate::api::{self, CompareOptions, Compared, Comparison, Design};
 use clap::Args;
+use quorate_analysis::analysis::decision::ComparedDesign;
 use quorate_analysis::report::document::Details;
 use quorate_analysis::report::files::{csv, json};
 use quorate_analysis::report::text::decision::reversals;
 use quorate_analysis::report::text::summary::compare as summary;
+use quorate_analysis::report::text::summary::compare::rough::{self, Sampled};
 use std::path::PathBuf;
 
 #[cfg(not(test))]
@@ -99,7 +104,12 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         no_reversals: arguments.no_reversals,
         simulation: arguments.effort.simulation(),
     };
-    let compared = api::compare_before_search(&designs, &options, &progress);
+    let show = |designs: &[ComparedDesign<'_>], sampled: &[Sampled]| {
+        let table = rough::of(designs, sampled, invocation.wording());
+        progress.show_above(&table.render(None, terminal::stderr()));
+    };
+    let viewer = progress.is_visible().then_some(&show as _);
+    let compared = api::compare_before_search(&designs, &options, &progress, viewer);
     progress.finish(arguments.effort.level_in_force());
     let (mut compared, search) = compared?;
     arguments.record(&mut compared.settings, invocation);
@@ -129,11 +139,14 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         let summary = compared.summary(invocation.wording());
         if format == Format::Human && !invocation.wants_details {
             // The search takes longer than the comparison, so the table does not wait for it.
-            let foot = presenter.all_but_next(summary, &compared.assumed, next)?;
+            let summary = summary.awaiting_search(search.winner(&compared).is_some());
+            let summary = invocation.completed(summary, &compared.assumed);
+            output::print(&summary.opening(terminal::stdout()))?;
             add_reversals(&mut compared);
             let decisions = compared.decision.iter();
             let found = decisions.flat_map(|one| reversals::brief(one, invocation.language));
-            foot.print_after(&Vec::from_iter(found))?;
+            let (found, next) = (Vec::from_iter(found), next.map(|next| next.to_string()));
+            output::print(&summary.closing(&found, next.as_deref(), terminal::stdout()))?;
         } else {
             add_reversals(&mut compared);
             let cautions = summary.parts().cautions;

@@ -12,6 +12,7 @@ mod source_map;
 
 use super::interrupted::marked_json;
 use super::progress::{self, Progress};
+use super::terminal;
 use super::threads::ThreadOptions;
 use super::{Ending, Failure, Outcome, output};
 use crate::cli::say;
@@ -25,7 +26,6 @@ use collect::{CollectArguments, collect};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::page::LANGUAGES;
-use quorate_core::diagnostic::wrap::WIDTH;
 use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use serde::Serialize;
@@ -255,7 +255,7 @@ fn list(language: Language, is_json: bool) -> Outcome {
     output::print(&if is_json {
         json::indented(&json!({ "schema": SCHEMA, "exercises": all }))
     } else {
-        list.terminal_at(WIDTH)
+        list.terminal_at(terminal::stdout().width)
     })?;
     Ok(Ending::Ok)
 }

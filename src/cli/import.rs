@@ -4,6 +4,7 @@ use super::cluster_facts::FactOptions;
 use super::interrupted::marked_json;
 use super::next::Next;
 use super::progress::Progress;
+use super::terminal;
 use super::{Ending, Failure, Invocation, Outcome, output, presentation, say};
 use crate::api::import::sources::DEFAULT_PROFILE;
 use crate::api::{self, ClusterFacts, ConfigurationFiles, Import, ImportOptions};
@@ -11,7 +12,6 @@ use crate::render::import_summary::{self as summary, Imported};
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::escape::terminal;
 use quorate_analysis::report::text::numbers::counted;
-use quorate_core::diagnostic::wrap::WIDTH;
 use std::path::{Path, PathBuf};
 
 /// Where configuration files are.
@@ -170,14 +170,10 @@ fn print_summary(
     let next = arguments.next(can_run, invocation).to_string();
     let summary = summary::of(&imported, invocation.wording());
     if arguments.file().is_none() {
-        let has_colour = presentation::has_colour(&std::io::stderr());
-        say::note(&format!(
-            "\n{}",
-            summary.render(Some(&next), WIDTH, has_colour).trim_end()
-        ));
+        let text = summary.render(Some(&next), terminal::stderr());
+        say::note(&format!("\n{}", text.trim_end()));
     } else if !say::is_quiet() {
-        let has_colour = presentation::has_colour(&std::io::stdout());
-        output::print(&summary.render(Some(&next), WIDTH, has_colour))?;
+        output::print(&summary.render(Some(&next), terminal::stdout()))?;
     }
     Ok(())
 }

@@ -31,7 +31,7 @@ impl LevelOptions {
             Preset::Thorough => return,
         };
         say::note(&format!(
-            "(--effort {next} would take about {} and make the confidence intervals a third as wide)",
+            "(--effort {next}: about {}, for a third of the error)",
             about(took * STEP as u32)
         ));
     }

@@ -54,10 +54,12 @@ mod submit;
 pub mod sweep;
 mod sweep_json;
 mod targets;
+mod terminal;
 mod threads;
 pub mod verify;
 
 use crate::api;
+use clap::error::ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand;
 use clap::{Parser, Subcommand};
 use invocation::Invocation;
 pub use quorate_runner::execution::Failure;
@@ -228,6 +230,12 @@ pub fn main(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
 fn parse_and_run(words: Vec<OsString>, launcher: Option<Vec<OsString>>) -> u8 {
     let (arguments, mut invocation) = match Invocation::parse(words.clone()) {
         Ok(parsed) => parsed,
+        Err(error)
+            if error.kind() == DisplayHelpOnMissingArgumentOrSubcommand && words.len() == 1 =>
+        {
+            say::unterminated(help::first_screen(terminal::stderr()));
+            return 2;
+        }
         // Help and the version also come this way, with the code 0.
         Err(error) => {
             match invocation::translated(&error, &words) {
@@ -323,13 +331,14 @@ fn print_failure(failure: Failure) {
     match failure {
         Failure::Scenario(error) => {
             let error = error.worded(say::FLAGS);
-            let color = presentation::has_colour(&std::io::stderr());
-            let theme = if color {
+            let screen = terminal::stderr();
+            let theme = if screen.has_colour {
                 miette::GraphicalTheme::unicode()
             } else {
                 miette::GraphicalTheme::unicode_nocolor()
             };
-            let handler = miette::GraphicalReportHandler::new_themed(theme).with_width(100);
+            let handler =
+                miette::GraphicalReportHandler::new_themed(theme).with_width(screen.width.into());
             let mut text = String::new();
             match handler.render_report(&mut text, error.as_ref()) {
                 Ok(()) => say::unterminated(text),

@@ -4,15 +4,11 @@ use super::interrupted::marked_json;
 use super::next::Next;
 use super::options::{Format, OutputOptions};
 use super::output::{self, Output};
-use super::{Failure, Invocation, say};
+use super::{Failure, Invocation, say, terminal};
 use crate::api::Assumed;
-use anstream::stream::RawStream;
-use anstream::{AutoStream, ColorChoice};
 use clap::{Arg, ArgAction};
 use quorate_analysis::report::document::{Details, Document};
-use quorate_analysis::report::text::decision::sentences;
 use quorate_analysis::report::text::summary::Summary;
-use quorate_core::diagnostic::wrap::WIDTH;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording};
 use serde::Serialize;
 use std::path::Path;
@@ -31,11 +27,6 @@ pub(super) fn options() -> [Arg; 2] {
             .value_parser(["en", "ko"])
             .help("Language of text, figures and warnings [default: en]"),
     ]
-}
-
-/// Whether a stream gets colour: a terminal does, unless `NO_COLOR` is set.
-pub(super) fn has_colour(stream: &impl RawStream) -> bool {
-    AutoStream::choice(stream) != ColorChoice::Never
 }
 
 /// Prints a result in the chosen format, and saves it in the folder of `--out`.
@@ -88,25 +79,6 @@ impl<'a> Presenter<'a> {
                 .invocation
                 .text(format, details, assumed, summary, next()),
         )
-    }
-
-    /// Prints a summary without its closing line, so that slower findings can still go before that.
-    pub fn all_but_next(
-        &self,
-        summary: Summary,
-        assumed: &Assumed,
-        next: Option<Next>,
-    ) -> Result<ClosingLine, Failure> {
-        let has_next = next.is_some();
-        let mut text = (self.invocation).text(Format::Human, &[], assumed, |_| summary, next);
-        // The next command is the last line, and is never wrapped.
-        let last_line = text.trim_end().rfind('\n').filter(|_| has_next);
-        let line = text.split_off(last_line.map_or(text.len(), |newline| newline + 1));
-        output::print(&text)?;
-        Ok(ClosingLine {
-            line,
-            wording: self.invocation.wording(),
-        })
     }
 
     /// Offers the result as JSON, which is saved as `file`.
@@ -163,21 +135,6 @@ impl<'a> Presenter<'a> {
     }
 }
 
-/// The end of a summary that is not printed yet.
-#[must_use]
-pub(super) struct ClosingLine {
-    line: String,
-    wording: Wording,
-}
-
-impl ClosingLine {
-    pub fn print_after(self, findings: &[Diagnostic]) -> Result<(), Failure> {
-        let mut document = Document::new(self.wording);
-        document.line(sentences(findings, self.wording));
-        output::print(&(document.terminal_at(WIDTH) + &self.line))
-    }
-}
-
 impl Invocation {
     /// The text for people. Markdown and `--details` give the `details` in full; otherwise it is the
     /// summary and the next command. Each ends with what the result assumes.
@@ -193,10 +150,13 @@ impl Invocation {
             return self.in_full(format, &[details, &[assumed]].concat());
         }
         let next = next.map(|next| next.to_string());
-        summary(self.wording())
-            .with_inputs(self.inputs_as_read())
-            .assuming(assumed)
-            .render(next.as_deref(), WIDTH, has_colour(&std::io::stdout()))
+        self.completed(summary(self.wording()), assumed)
+            .render(next.as_deref(), terminal::stdout())
+    }
+
+    /// A summary with the inputs as they were read, and with what the result assumes.
+    pub(super) fn completed(&self, summary: Summary, assumed: &Assumed) -> Summary {
+        summary.with_inputs(self.inputs_as_read()).assuming(assumed)
     }
 
     /// Lays out the sections as Markdown if that is the format, and otherwise for a terminal.
@@ -205,7 +165,7 @@ impl Invocation {
         if format == Format::Md {
             document.markdown()
         } else {
-            document.terminal_at(WIDTH)
+            document.terminal_at(terminal::stdout().width)
         }
     }
 

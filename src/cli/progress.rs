@@ -7,7 +7,7 @@
 use super::level::LevelOptions;
 use super::say;
 use crate::api::{Diagnostic, Language};
-use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use indicatif::{MultiProgress, ProgressBar, ProgressDrawTarget, ProgressStyle};
 use quorate_analysis::report::escape;
 use quorate_core::automaton::Nanos;
 use quorate_runner::execution::{ProgressObserver, RunError};
@@ -34,6 +34,9 @@ const GRACE: Duration = Duration::from_millis(500);
 /// A bar with the time left, if stderr is a terminal.
 pub struct Progress {
     began: Instant,
+    what: String,
+    /// A bar without a bar: the text that stands above the real one.
+    above: ProgressBar,
     bar: ProgressBar,
     stop: Arc<AtomicBool>,
     reads_rows: bool,
@@ -44,20 +47,23 @@ pub struct Progress {
 impl Progress {
     /// A bar for one run; `quiet` hides it.
     pub(super) fn start(what: &str, quiet: bool) -> Progress {
-        let bar = if quiet || say::is_quiet() || !std::io::stderr().is_terminal() {
-            ProgressBar::hidden()
+        let target = if quiet || say::is_quiet() || !std::io::stderr().is_terminal() {
+            ProgressDrawTarget::hidden()
         } else {
-            ProgressBar::with_draw_target(Some(1), ProgressDrawTarget::stderr())
+            ProgressDrawTarget::stderr()
         };
-        if let Ok(style) = ProgressStyle::with_template(
-            "{prefix}{msg} [{bar:30}] {percent}%, {eta} left (Ctrl-C keeps partial results)",
-        ) {
-            bar.set_style(style.progress_chars("=> "));
-        }
-        bar.set_prefix(what.to_owned());
+        let lines = MultiProgress::with_draw_target(target);
+        let line = |template| {
+            let style = ProgressStyle::with_template(template).expect("a constant");
+            lines.add(ProgressBar::new(1).with_style(style.progress_chars("=> ")))
+        };
         Progress {
             began: Instant::now(),
-            bar,
+            what: what.to_owned(),
+            above: line("{msg}"),
+            // The message is cut at the edge of the terminal, so it comes last.
+            bar: line("[{bar:12}] {percent}%, {eta} left (Ctrl-C keeps results) {wide_msg}")
+                .with_message(what.to_owned()),
             stop: catch_interrupt(),
             reads_rows: true,
             reads_load: true,
@@ -89,15 +95,32 @@ impl Progress {
         self
     }
 
-    /// Removes the bar.
+    pub(super) fn is_visible(&self) -> bool {
+        !self.bar.is_hidden()
+    }
+
+    /// Shows a text above the bar, in place of the last.
+    pub(super) fn show_above(&self, text: &str) {
+        self.above.set_message(text.to_owned());
+        // Frequent updates of the bar may have used up the rate of redraws.
+        self.above.force_draw();
+    }
+
+    /// Removes the bar, and the text above it. After an interruption that text stays, because it may say
+    /// more than the partial result.
     pub fn clear(&self) {
         self.bar.finish_and_clear();
+        let text = self.above.message();
+        self.above.finish_and_clear();
+        if is_stopped() && !text.is_empty() {
+            say::always(text);
+        }
     }
 
     /// Removes the bar. If it was visible and `--effort` determined the run time, prints what more
     /// effort would gain.
     pub fn finish(&self, level: Option<LevelOptions>) {
-        let is_visible = !self.bar.is_hidden();
+        let is_visible = self.is_visible();
         self.clear();
         if let Some(level) = level.filter(|_| is_visible && !is_stopped()) {
             level.tell(self.began.elapsed());
@@ -116,7 +139,7 @@ impl ProgressObserver for Progress {
 
     fn about(&self, what: &str) {
         let what = escape::terminal(what);
-        self.bar.set_message(format!(": {what}"));
+        self.bar.set_message(format!("{}: {what}", self.what));
         if say::is_verbose() {
             let seconds = self.began.elapsed().as_secs_f64();
             self.bar

@@ -4,11 +4,10 @@ use super::import_summary as import;
 use crate::render::audit::{AuditReport, FindingReport, grouped, severity_counts};
 use quorate_analysis::report::document::{Table, Tone};
 use quorate_analysis::report::text::numbers;
-use quorate_analysis::report::text::summary::Summary;
+use quorate_analysis::report::text::summary::{Summary, Topic};
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_import::configuration::audit::model_rules::AVAILABILITY;
 
-const MAX_LINES: usize = 30;
 /// The table leaves out shared folders until no path is longer than this.
 const LONGEST_PATH: usize = 40;
 
@@ -21,7 +20,7 @@ pub(crate) fn first_finding(report: &AuditReport) -> Option<&FindingReport> {
 }
 
 pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording);
     let groups = grouped(report);
     let [errors, warnings, notes] = severity_counts(&groups);
     let is_partial = diagnostics.iter().any(import::is_about_unread_file);
@@ -52,7 +51,7 @@ pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Word
     {
         let fix = message("summary-audit-fix").value("code", &first.code);
         let [_, write] = first.texts(wording.language());
-        summary.finding(&fix.value("fix", write));
+        summary.fact(Topic::Improve.always(fix.value("fix", write)));
     }
     summary.add_verdicts(tone, import::guess_count(diagnostics));
     summary.add_cautions(import::unread_files(diagnostics));

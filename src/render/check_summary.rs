@@ -3,15 +3,14 @@
 use crate::render::check::Check;
 use quorate_analysis::report::document::{Table, Tone};
 use quorate_analysis::report::text::numbers;
-use quorate_analysis::report::text::summary::Summary;
+use quorate_analysis::report::text::summary::{Summary, Topic};
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 
-const MAX_LINES: usize = 30;
 /// Further findings are counted.
 const MAX_FINDINGS: usize = 7;
 
 pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording);
     let is_warning = |note: &&Diagnostic| note.severity == Severity::Warning;
     let warnings = check.diagnostics.iter().filter(is_warning).count();
     let (tone, verdict) = match warnings {
@@ -62,12 +61,12 @@ pub(crate) fn of(check: &Check, wording: Wording) -> Summary {
         .chain(notes)
         .collect();
     for note in findings.iter().take(MAX_FINDINGS) {
-        let finding = if is_warning(note) {
-            message("summary-check-warning")
+        let topic = if is_warning(note) {
+            Topic::Caution
         } else {
-            message("summary-check-note")
+            Topic::Note
         };
-        summary.finding(&finding.value("text", note));
+        summary.fact(topic.always(Diagnostic::clone(note)));
     }
     if findings.len() > MAX_FINDINGS {
         let more = findings.len() - MAX_FINDINGS;

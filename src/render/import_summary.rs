@@ -3,7 +3,7 @@
 use crate::render::audit::ImportReport;
 use quorate_analysis::report::document::{Table, Tone};
 use quorate_analysis::report::text::layout::if_any;
-use quorate_analysis::report::text::summary::Summary;
+use quorate_analysis::report::text::summary::{Shown, Summary, Topic};
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 use quorate_core::scenario::Scenario;
 use quorate_import::configuration::draft::guesses::Guesses;
@@ -11,7 +11,6 @@ use quorate_import::configuration::draft::overview::{ImportedMachine, ImportedSy
 use serde_json::Value;
 use std::collections::BTreeSet;
 
-const MAX_LINES: usize = 30;
 /// Further assumptions are counted. The scenario lists all of them.
 const MAX_ASSUMPTIONS: usize = 4;
 /// Further names in a list are left out.
@@ -30,7 +29,7 @@ pub(crate) struct Imported<'a> {
 }
 
 pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording);
     let (guesses, diagnostics) = (import.guesses, import.diagnostics);
     match import.scenario {
         Some(scenario) => summary.verdict(Tone::Neutral, &contents(scenario)),
@@ -46,10 +45,11 @@ pub(crate) fn of(import: &Imported<'_>, wording: Wording) -> Summary {
     summary.table(table(import, wording));
     for assumption in guesses.assumptions.iter().take(MAX_ASSUMPTIONS) {
         let text = assumption.text(wording.language());
-        summary.finding(&message("summary-import-assumed").value("text", text));
+        summary.fact(Topic::Assumed.always(message("summary-import-assumed").value("text", text)));
     }
     let hidden = count.saturating_sub(MAX_ASSUMPTIONS);
-    summary.add_findings(if_any(message("summary-import-more"), hidden));
+    let more = if_any(message("summary-import-more"), hidden);
+    summary.add_facts(Topic::Assumed, Shown::Always, more);
     summary.add_findings(if_any(message("summary-import-values"), guesses.values));
     summary.add_cautions(unread_files(diagnostics));
     let is_caution = |note: &&Diagnostic| {

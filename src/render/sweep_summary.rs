@@ -21,7 +21,6 @@ use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::is_static_model;
 use std::collections::BTreeSet;
 
-const MAX_LINES: usize = 30;
 /// Rows that fit beside the other parts of the summary.
 const MAX_ROWS: usize = 14;
 
@@ -35,7 +34,7 @@ const MAX_GENERIC_BYTES: usize = 6;
 type Selection = (Vec<usize>, Option<Diagnostic>);
 
 pub(crate) fn of(scores: &Scores<'_>, sizes: Option<&Survey>, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording).with_max_rows(MAX_ROWS);
     if !scores.is_complete() {
         let partial = message("sweep-partial").value("finished", scores.finished);
         summary.verdict(
@@ -534,7 +533,7 @@ pub(crate) fn reproduced(
     labels: Labels<'_>,
     wording: Wording,
 ) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording).with_max_rows(MAX_ROWS);
     let (tone, verdict) = match agrees {
         Some(true) => (Tone::Good, message("reproduced-same")),
         Some(false) => (Tone::Bad, message("reproduced-different")),

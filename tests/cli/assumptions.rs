@@ -196,7 +196,7 @@ fn a_swept_rate_is_one_entry_however_many_values_it_has() {
     assert!(!codes(&all).contains(&"assumed-node"), "{all}");
     let text = entry(&all, "assumed-varies")["text"].to_string();
     assert!(text.contains("10.0 d") && text.contains("60.0 d"), "{text}");
-    assert!(succeeds(&arguments).contains("Assumes exact failure rates from the scenario"));
+    assert!(succeeds(&arguments).contains("Exact failure rates from the scenario"));
 }
 
 #[test]

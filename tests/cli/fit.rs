@@ -339,7 +339,7 @@ fn the_command_writes_a_profile_once_and_suggests_a_valid_design() {
     let summary = with(&["-o", &profile]).stdout;
     assert!(summary.lines().count() <= 30, "{summary}");
     let design = "@patroni/three-nodes";
-    assert!(summary.contains(&format!("Next: quorate run {design}")));
+    assert!(summary.contains(&format!("Next:    quorate run {design}")));
     succeeds(&["check", design, "--profile", &profile]);
     let again = with(&["-o", &profile]);
     assert!(again.code == Some(2) && again.stderr.contains("already exists"));

@@ -29,7 +29,7 @@ fn explore_does_not_call_an_overloaded_design_safe() {
     for part in [
         "No single point of failure was found, if overload is ignored",
         "Not modelled: overload",
-        "Next: quorate load",
+        "Next:    quorate load",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }
@@ -37,7 +37,7 @@ fn explore_does_not_call_an_overloaded_design_safe() {
     assert!(succeeds(&["check", &storm]).contains("overload of api is not checked"));
     let script = "until = '10min'\nfault = [{ at = '1min', do = 'power_off', nodes = ['web1'] }]";
     let text = succeeds(&["replay", &storm, &file("script", script)]);
-    assert!(text.contains("Next: quorate load"), "{text}");
+    assert!(text.contains("Next:    quorate load"), "{text}");
 
     let plain = file("plain", &format!("{API}rate = '3200/s'"));
     let text = succeeds(&["explore", &plain]);

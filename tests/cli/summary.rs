@@ -1,6 +1,7 @@
 //! The one-screen answers of the commands, and the checks that all of them must pass.
 
 mod advise;
+mod answer;
 mod audit;
 mod capacity;
 mod check;
@@ -21,6 +22,7 @@ mod replay;
 mod run;
 mod slo;
 mod sweep;
+mod terminal;
 mod tiers;
 mod timeline;
 
@@ -29,7 +31,11 @@ use std::path::Path;
 use unicode_width::UnicodeWidthStr;
 
 /// What precedes the suggested command, in each language.
-const NEXT: [&str; 2] = ["Next: quorate ", "다음 단계: quorate "];
+const NEXT: [&str; 2] = ["Next:    quorate ", "다음:    quorate "];
+
+fn is_next_command(line: &str) -> bool {
+    NEXT.iter().any(|next| line.starts_with(next))
+}
 
 /// Runs a command and returns its summary, after checking what every summary must satisfy.
 fn summary(arguments: &[&str], max_lines: usize) -> String {
@@ -39,8 +45,7 @@ fn summary(arguments: &[&str], max_lines: usize) -> String {
         "{stderr}"
     );
     assert!(stdout.lines().count() <= max_lines, "{stdout}");
-    let is_command = |line: &&str| NEXT.iter().any(|next| line.starts_with(next));
-    let mut prose = stdout.lines().filter(|line| !is_command(line));
+    let mut prose = stdout.lines().filter(|line| !is_next_command(line));
     assert!(prose.all(|line| line.width() <= 100), "{stdout}");
     assert!(stdout.matches("Caution:").count() <= 3, "{stdout}");
     for unwanted in ["\u{1b}", "NaN", " summary-", " 1 nodes"] {

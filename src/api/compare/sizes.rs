@@ -38,6 +38,7 @@ impl Design {
         let is_open = |design: &Design| {
             let mut varied = design.varied().iter();
             design.source().is_template()
+                && design.scenario().has_nodes
                 && !design.is_sized()
                 && varied.all(|(path, _)| question::role(path) != Role::Choice)
         };

@@ -101,7 +101,7 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
     let mut compared = api::compare(&designs, &options, context.progress)?;
     compared.settings.insert(FILES.to_owned(), files.into());
     let summary = compared
-        .summary_for_page(Wording::neutral(language.of_texts()))
+        .summary(Wording::neutral(language.of_texts()))
         .parts();
     let names = Vec::from_iter(compared.comparison.designs.iter().map(|run| &run.scenario));
     let recommended = compared

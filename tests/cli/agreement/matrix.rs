@@ -325,7 +325,7 @@ impl Row {
             let text = self.text(&format!("{command} d.toml")).unwrap_or_default();
             for line in text
                 .lines()
-                .filter(|line| line.starts_with("Next: quorate "))
+                .filter(|line| line.starts_with("Next:    quorate "))
             {
                 assert!(self.run(next_command(line)).is_some(), "{command}: {line}");
             }

@@ -121,8 +121,8 @@ fn a_result_names_the_data_size_unless_the_user_gave_it() {
             "run {line} --replications 2 --horizon 30d --engine simulate"
         ))
     };
-    assert!(summary("galera").contains("Assumed data: 5GB to 500GB, written at 2kB/s to 200kB/s"));
-    assert!(!summary("galera --data-size 1TB --write-rate 1MB/s").contains("Assumed data"));
+    assert!(summary("galera").contains("5GB to 500GB of data, written at 2kB/s to 200kB/s"));
+    assert!(!summary("galera --data-size 1TB --write-rate 1MB/s").contains("of data, written at"));
     let stored = "@galera-3/with-operator --nodes 2+witness";
     assert!(summary(stored).contains("283 MB of test data"));
     assert!(!summary(&format!("{stored} --data-size 1TB")).contains("283"));

@@ -31,7 +31,7 @@ fn the_reference_designs_fit_on_one_screen() {
     for part in [
         "None of these designs will do",
         "so it is not ranked",
-        "Main cause in 4-node: ",
+        "In 4-node: ",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }
@@ -55,7 +55,7 @@ fn the_least_available_service_decides() {
         "{text}"
     );
     assert!(
-        row(&text, "Cost per year (example prices)").ends_with("7,000 EUR"),
+        row(&text, "Example cost a year, EUR").ends_with("7,000"),
         "{text}"
     );
     follow(&text, &["--effort", "quick"]);
@@ -88,7 +88,9 @@ fn equal_designs_have_no_winner() {
         ],
         40,
     );
-    let expected = "Choose twin (1).\nThat holds at any price of downtime.\nThe price and the downtime of twin (2) are the same.";
+    let expected = "Choose twin (1).\nIt is the best buy at any price of downtime.";
+    let reason = "Why:     The price and the downtime of twin (2) are the same.";
+    assert!(text.contains(reason), "{text}");
     assert!(text.starts_with(expected), "{text}");
     follow(&text, &[]);
 }
@@ -101,7 +103,7 @@ fn designs_without_a_common_service_are_ranked_by_their_main_services() {
     );
     assert!(text.starts_with("Choose only-web."), "{text}");
     assert!(
-        text.replace("\n ", "")
+        text.replace("\n        ", "")
             .contains("The main service is web in only-web, cache in only-cache."),
         "{text}"
     );
@@ -112,10 +114,7 @@ fn failed_requests_decide_where_downtime_hides_them() {
     let designs = ["capacity", "overloaded"].map(|name| format!("tests/data/overload/{name}.toml"));
     let text = compared(&designs, &["--set", "arithmetic=false", "--lost", "0"]);
     assert!(text.starts_with("Choose capacity."), "{text}");
-    assert!(
-        row(&text, "Failed requests (count as downtime)").ends_with("25%"),
-        "{text}"
-    );
+    assert!(row(&text, "Failed requests").ends_with("25%"), "{text}");
 }
 
 #[test]
@@ -134,9 +133,9 @@ fn thirty_two_designs_with_long_names_fit() {
     let text = summary(&arguments, 40);
     let first_row = text
         .lines()
-        .skip_while(|line| !line.starts_with("service_0"))
+        .skip_while(|line| !line.starts_with("Service: service_0"))
         .nth(1);
     assert!(first_row.is_some_and(|row| row.contains(" 1번")), "{text}");
-    assert!(text.contains("more figures"), "{text}");
+    assert!(text.contains("more rows"), "{text}");
     assert!(compared(&designs[..1], &[]).starts_with("The least available service"));
 }

@@ -9,7 +9,7 @@ const PRIMARY_OFF: &str = "scenarios/patroni/faults/primary-off.toml";
 
 /// Checks that a Korean text has no English words other than these.
 pub(super) fn assert_no_english(text: &str, names: &[&str]) {
-    let prose = text.lines().filter(|line| !line.starts_with("다음 단계"));
+    let prose = text.lines().filter(|line| !line.starts_with("다음:"));
     let words = prose.flat_map(|line| line.split(|c: char| !c.is_ascii_alphabetic()));
     let allowed = ["", "s", "ms", "min", "h", "d", "details"];
     let mut english = words.filter(|word| !allowed.contains(word) && !names.contains(word));

@@ -31,7 +31,7 @@ fn the_reference_design_gets_its_verdict_first() {
         "{text}"
     );
     for part in [
-        "Main cause: ",
+        "Cause: ",
         "Redis Cluster",
         "textbook-99",
         "sampling error only",
@@ -121,7 +121,7 @@ fn lost_writes_are_reported() {
     );
     assert!(
         text.lines()
-            .any(|line| line.starts_with("Data loss: ") && line.contains("gluster")),
+            .any(|line| line.starts_with("Data: ") && line.contains("gluster")),
         "{text}"
     );
 }

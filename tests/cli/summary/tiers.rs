@@ -112,10 +112,7 @@ fn other_failed_requests_are_not_called_overload() {
     let errors = shop("tiers-errors", 2.1, PLACED, "success = '0.999'");
     for design in [full_queue, errors] {
         let text = simulated(&["run", &design]);
-        assert!(
-            text.contains("Main cause: Downtime does not explain"),
-            "{text}"
-        );
+        assert!(text.contains("Downtime does not explain"), "{text}");
     }
 }
 

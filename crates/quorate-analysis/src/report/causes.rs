@@ -18,6 +18,11 @@ pub fn main_cause(causes: &Causes, language: Language) -> Option<String> {
     Some(causes.main_cause.as_ref()?.get(language).to_owned())
 }
 
+/// [`main_cause`] for a summary.
+pub(crate) fn sentence_of_main_cause(causes: &Causes, language: Language) -> Option<Diagnostic> {
+    Some(message("explain-main-cause").value("sentence", main_cause(causes, language)?))
+}
+
 /// A root cause in a few words.
 pub(crate) fn root(root: &RootCause, language: Language) -> String {
     root.text().get(language).to_owned()

@@ -56,9 +56,15 @@ impl<'a> Downtimes<'a> {
         let results = || outcomes.iter().map(|run| run.service(service));
         let expected = |by_requests: bool| {
             let is_known = |share: &Estimate| !share.estimate.is_nan();
-            Vec::from_iter(
-                results().map(|result| Some(result?.expected_share(by_requests)).filter(is_known)),
-            )
+            let of = |run: &RunOutcome| {
+                let result = run.service(service)?;
+                // Without its forecast, it has only the figure at the central values, which is no mean.
+                let is_unfinished =
+                    run.interrupted && result.has_ranges && result.forecast.is_none();
+                Some(result.expected_share(by_requests))
+                    .filter(|share| !is_unfinished && is_known(share))
+            };
+            Vec::from_iter(outcomes.iter().map(of))
         };
         let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
         let is_by_requests =

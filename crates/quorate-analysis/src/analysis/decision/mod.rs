@@ -33,6 +33,7 @@ use downtime::Paired;
 pub(crate) use prices::downtime_cost;
 pub use prices::{DataLoss, Prices, loses_clearly_more};
 use quorate_core::diagnostic::Diagnostic;
+use quorate_core::grouping::distinct;
 use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::OutagePrices;
 use quorate_engine::estimate::Estimate;
@@ -123,9 +124,9 @@ pub fn decide(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<Decisi
     let mut decision = contenders.standings(query, &paired)?.choose(&tolerated);
     for (index, figures) in decision.designs.iter_mut().enumerate() {
         let candidate = &candidates[index];
-        figures.size = candidate.size;
-        figures.has_witness = candidate.has_witness;
-        figures.group_size.clone_from(&candidate.group_size);
+        figures.set_size(candidate);
+        let groups = candidate.description.nodes.iter();
+        figures.systems = distinct(groups.flat_map(|group| group.systems.clone()));
         if figures.is_ranked {
             let service = &decision.service;
             figures.add_failover(candidate, &outcomes[index], service);
@@ -155,6 +156,13 @@ fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> 
 }
 
 impl DesignFigures {
+    /// What its name is made of.
+    pub(crate) fn set_size(&mut self, candidate: &ComparedDesign<'_>) {
+        self.size = candidate.size;
+        self.has_witness = candidate.has_witness;
+        self.group_size.clone_from(&candidate.group_size);
+    }
+
     /// What speaks for or against its settings, and only the data of the `services` that count.
     fn add_settings(&mut self, candidate: &ComparedDesign<'_>, services: &[String]) {
         self.is_default = candidate.is_default;

@@ -185,6 +185,9 @@ pub struct DesignFigures {
     /// Whether that size was asked for with a witness, which it does not count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_witness: bool,
+    /// The names of the systems that it runs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(crate) systems: Vec<String>,
     /// False for an ideal k-of-n model beside real designs, and without the deciding service.
     pub is_ranked: bool,
     /// The cost of its machines, further sites and priced parts. None if it has an unpriced part that
@@ -430,6 +433,21 @@ impl Decision {
             .iter()
             .enumerate()
             .find(|(_, design)| design.name == *name)
+    }
+
+    /// The same decision with the figures of only some designs, by their indices.
+    pub(crate) fn restricted_to(&self, indices: &[usize]) -> Decision {
+        fn picked<T: Clone>(all: &[T], indices: &[usize]) -> Vec<T> {
+            let items = indices.iter().filter_map(|index| all.get(*index));
+            items.cloned().collect()
+        }
+        let mut part = self.clone();
+        part.designs = picked(&self.designs, indices);
+        for other in &mut part.other_services {
+            other.downtime_s_per_year = picked(&other.downtime_s_per_year, indices);
+            other.failover_s = picked(&other.failover_s, indices);
+        }
+        part
     }
 
     /// The design with this name.

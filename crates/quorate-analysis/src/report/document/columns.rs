@@ -1,10 +1,14 @@
 //! Fits the columns of a table to the width of a terminal.
 //!
 //! Each column starts at its full width. The widest is then wrapped, one step at a time, until the
-//! table fits, so that short columns such as numbers stay on one line.
+//! table fits, so that short columns such as numbers stay on one line. A table that still does not
+//! fit continues below, with its first column repeated.
 
 use comfy_table::{CellAlignment, ColumnConstraint, LineStyle, TableStyle, Width};
 use quorate_core::diagnostic::wrap::display_width;
+
+/// A cell of at most this width, such as `99.9 to 100 h`, is a figure, and is not wrapped in a summary.
+const FIGURE_WIDTH: usize = 13;
 
 /// How the cells of a table are set apart.
 #[derive(Clone, Copy, Debug)]
@@ -31,15 +35,16 @@ impl Grid {
         }
     }
 
-    /// Counts one more space in each gap, which a style with rules draws.
     fn fits(self, column_widths: impl ExactSizeIterator<Item = usize>, width: u16) -> bool {
-        let gaps = usize::from(self.gap() + 1) * column_widths.len().saturating_sub(1);
+        // A style with rules counts one more space in each gap.
+        let gap = self.gap() + u16::from(matches!(self, Grid::Ruled));
+        let gaps = usize::from(gap) * column_widths.len().saturating_sub(1);
         column_widths.sum::<usize>() + gaps <= width.into()
     }
 
     /// Whether all columns of escaped `rows` fit without wrapping.
     pub(super) fn fits_unwrapped(self, rows: &[Vec<String>], width: u16) -> bool {
-        self.fits(columns(rows).iter().map(|column| column.width), width)
+        self.fits(self.columns(rows).iter().map(|column| column.width), width)
     }
 
     /// How many leading columns fit with each cell on one line.
@@ -56,7 +61,35 @@ impl Grid {
     /// Lays out escaped `rows`, of which the first is the header. No column gets narrower than its
     /// longest word, so a table of long names may stay too wide.
     pub(super) fn lines(self, rows: &[Vec<String>], numeric: &[usize], width: u16) -> Vec<String> {
-        let mut columns = columns(rows);
+        let columns = self.columns(rows);
+        let fits = |part: &[usize]| {
+            let min_widths = part.iter().map(|index| columns[*index].min_width);
+            self.fits(min_widths, width)
+        };
+        let mut parts = vec![vec![0]];
+        for index in 1..columns.len() {
+            let last = parts.len() - 1;
+            let longer = [&parts[last][..], &[index]].concat();
+            // A new part is of no use if the column does not fit there either.
+            if fits(&longer) || !fits(&[0, index]) {
+                parts[last] = longer;
+            } else {
+                parts.push(vec![0, index]);
+            }
+        }
+        let lines_of = |part: &Vec<usize>| {
+            let cells = |row: &Vec<String>| {
+                Vec::from_iter(part.iter().filter_map(|index| row.get(*index).cloned()))
+            };
+            let numeric = (0..part.len()).filter(|position| numeric.contains(&part[*position]));
+            let rows = Vec::from_iter(rows.iter().map(cells));
+            self.lines_of_part(&rows, &Vec::from_iter(numeric), width)
+        };
+        Vec::from_iter(parts.iter().map(lines_of)).join(&String::new())
+    }
+
+    fn lines_of_part(self, rows: &[Vec<String>], numeric: &[usize], width: u16) -> Vec<String> {
+        let mut columns = self.columns(rows);
         while !self.fits(columns.iter().map(|column| column.width), width) {
             let shrinkable = columns
                 .iter_mut()
@@ -89,6 +122,27 @@ impl Grid {
             .map(|line| line.trim_end().to_owned())
             .collect()
     }
+
+    /// The columns at their full widths.
+    fn columns(self, rows: &[Vec<String>]) -> Vec<Column> {
+        let column = |index: usize| {
+            let cells = || rows.iter().filter_map(|row| row.get(index));
+            let lines = Vec::from_iter(cells().flat_map(|cell| cell.lines()).map(word_widths));
+            let figures = cells().map(|cell| display_width(cell));
+            let figures =
+                figures.filter(|width| matches!(self, Grid::Open) && *width <= FIGURE_WIDTH);
+            let unbroken = lines.iter().flatten().copied().chain(figures);
+            let mut column = Column {
+                min_width: unbroken.fold(1, usize::max),
+                lines,
+                width: 0,
+            };
+            column.wrap_at(usize::MAX);
+            column
+        };
+        let count = rows.iter().map(Vec::len).max().unwrap_or(0);
+        (0..count).map(column).collect()
+    }
 }
 
 /// A column while its width is chosen.
@@ -97,28 +151,6 @@ struct Column {
     lines: Vec<Vec<usize>>,
     min_width: usize,
     width: usize,
-}
-
-/// The columns at their full widths.
-fn columns(rows: &[Vec<String>]) -> Vec<Column> {
-    let column = |index: usize| {
-        let cells = rows.iter().filter_map(|row| row.get(index));
-        let lines: Vec<_> = cells
-            .flat_map(|cell| cell.lines())
-            .map(word_widths)
-            .collect();
-        let min_width = lines.iter().flatten().copied().fold(1, usize::max);
-        let mut column = Column {
-            lines,
-            min_width,
-            width: 0,
-        };
-        column.wrap_at(usize::MAX);
-        column
-    };
-    (0..rows.iter().map(Vec::len).max().unwrap_or(0))
-        .map(column)
-        .collect()
 }
 
 impl Column {
@@ -148,6 +180,19 @@ fn word_widths(line: &str) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_table_that_is_too_wide_continues_below_with_its_first_column() {
+        let row = |title: &str, cell: &str| {
+            let cells = (0..8).map(|number| format!("{number} {cell}"));
+            Vec::from_iter([title.to_owned()].into_iter().chain(cells))
+        };
+        let rows = [row("write", "nodes"), row("Downtime", "minutes")];
+        let lines = Grid::Open.lines(&rows, &[], 60);
+        assert!(lines.iter().all(|line| display_width(line) <= 60));
+        assert_eq!(lines.len(), 5, "{lines:?}");
+        assert!(lines[4].starts_with("Downtime   4 minutes") && lines[4].ends_with("7 minutes"));
+    }
 
     #[test]
     fn words_stay_whole_at_every_width() {

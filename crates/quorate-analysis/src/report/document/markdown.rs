@@ -9,7 +9,6 @@ impl Document {
             Block::Heading(text) => format!("### {}\n", markdown_cell(text)),
             Block::Paragraph(text)
             | Block::Verdict { text, .. }
-            | Block::Caution(text)
             | Block::Aside(text)
             | Block::Note(text) => paragraph(text),
             Block::ListItem(text) => format!("- {}", paragraph(text)),
@@ -19,7 +18,8 @@ impl Document {
             }
             Block::Table(table) | Block::Records(table) => self.markdown_table(table),
             Block::Gap => String::new(),
-            Block::Verbatim(text) | Block::NextStep(text) => code_block(&without_controls(text)),
+            Block::Fact { label, text, .. } => paragraph(&format!("{label}{text}")),
+            Block::Verbatim(text) => code_block(&without_controls(text)),
         };
         let is_item = |block: &Block| matches!(block, Block::ListItem(_) | Block::Indented { .. });
         let groups = self.blocks.chunk_by(|a, b| is_item(a) && is_item(b));

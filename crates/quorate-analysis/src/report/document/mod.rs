@@ -58,17 +58,19 @@ pub struct Document {
 pub(in crate::report) enum Block {
     Heading(String),
     Paragraph(String),
-    /// The answer of a command, or a sentence of it.
+    /// A sentence of the answer of a command. It stands out if it has a tone.
     Verdict {
-        tone: Tone,
+        tone: Option<Tone>,
         text: String,
     },
-    /// A reason to distrust the answer.
-    Caution(String),
+    /// A line of a summary. A terminal wraps the text beside the label, which is padded already.
+    Fact {
+        label: String,
+        text: String,
+        role: Role,
+    },
     /// A paragraph that few need to read, such as a legend.
     Aside(String),
-    /// One line with the command to run next, which is never wrapped.
-    NextStep(String),
     /// A report collects these on its last page.
     Note(String),
     ListItem(String),
@@ -86,6 +88,18 @@ pub(in crate::report) enum Block {
     Verbatim(String),
     /// An empty line in a terminal, where paragraphs have none between them.
     Gap,
+}
+
+/// How a terminal shows a [`Block::Fact`].
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(in crate::report) enum Role {
+    Plain,
+    /// A reason to distrust the answer.
+    Caution,
+    /// What few need to read.
+    Aside,
+    /// A command to copy, which is never wrapped.
+    Command,
 }
 
 /// The parts of a result as English text for a terminal, which is what `Display` gives.

@@ -10,13 +10,12 @@ impl Document {
             Block::Heading(text) => Some(json!({ "heading": text })),
             Block::Paragraph(text)
             | Block::Verdict { text, .. }
-            | Block::Caution(text)
             | Block::Aside(text)
             | Block::ListItem(text) => Some(json!({ "paragraph": text })),
-            Block::Indented { label, text, .. } => {
+            Block::Indented { label, text, .. } | Block::Fact { label, text, .. } => {
                 Some(json!({ "paragraph": format!("{label}{text}") }))
             }
-            Block::Verbatim(text) | Block::NextStep(text) => Some(json!({ "verbatim": text })),
+            Block::Verbatim(text) => Some(json!({ "verbatim": text })),
             Block::Note(_) | Block::Gap => None,
             Block::Table(table) | Block::Records(table) => Some(json!({
                 "header": row(&table.header),

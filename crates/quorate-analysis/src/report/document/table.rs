@@ -75,6 +75,18 @@ impl Table {
         }
     }
 
+    /// With its rows as columns. All rows must be as long as the header.
+    pub(crate) fn transposed(self) -> Table {
+        let line = |column: usize| {
+            let lines = [&self.header].into_iter().chain(&self.rows);
+            Vec::from_iter(lines.map(|cells| cells[column].clone()))
+        };
+        Table {
+            legend: self.legend.clone(),
+            ..Table::new(line(0), (1..self.header.len()).map(line).collect())
+        }
+    }
+
     /// The rows, and then the foot.
     pub(super) fn body(&self) -> impl Iterator<Item = &Vec<Cell>> {
         self.rows.iter().chain(&self.foot)

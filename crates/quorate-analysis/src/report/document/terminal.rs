@@ -3,7 +3,7 @@
 //! A text is escaped, then wrapped, and coloured last: escaping changes its width, and the only
 //! control sequences that reach the terminal must be the colours.
 
-use super::{Block, Cell, Document, Grid, Table, Tone};
+use super::{Block, Cell, Document, Grid, Role, Table, Tone};
 use crate::report::escape;
 use anstyle::{AnsiColor, Style};
 use quorate_core::diagnostic::Wording;
@@ -11,6 +11,13 @@ use quorate_core::diagnostic::wrap::{WIDTH, display_width, wrapped_to};
 
 /// The indentation of the long cells of a record.
 const RECORD_INDENT: usize = 4;
+/// Precedes the name of the chosen design, so that it can be found without colour.
+const CHOSEN_MARK: &str = "> ";
+/// Stands for a space at which no line may break.
+const GLUE: char = '\u{a0}';
+const UNITS: [&str; 12] = [
+    "ms", "s", "min", "h", "d", "y", "year", "years", "node", "nodes", "MB", "GB",
+];
 
 impl Document {
     /// The text at the standard [`WIDTH`], for a reader whose terminal is unknown.
@@ -82,16 +89,15 @@ impl Layout {
         match block {
             Block::Heading(text)
             | Block::Paragraph(text)
-            | Block::Verdict { text, .. }
-            | Block::Caution(text)
             | Block::Aside(text)
             | Block::Note(text) => self.paragraph("", text, 0),
+            Block::Verdict { text, .. } => self.sentence(&escape::terminal(text), 0),
+            Block::Fact { label, text, role } => self.fact(label, text, *role),
             Block::ListItem(text) => self.paragraph("- ", text, 0),
             Block::Indented { depth, label, text } => self.paragraph(label, text, 2 * depth),
             Block::Table(table) => self.table(table),
             Block::Records(table) => self.records(table),
             Block::Verbatim(text) => escape::without_controls(text.trim_end()).into_owned(),
-            Block::NextStep(text) => escape::terminal(text).into_owned(),
             Block::Gap => String::new(),
         }
     }
@@ -102,6 +108,31 @@ impl Layout {
         let hanging = indent + display_width(label).max(2);
         let lines = wrapped_to(self.width.into(), &escape::terminal(&line), indent, hanging);
         format!("{:indent$}{lines}", "")
+    }
+
+    fn fact(self, label: &str, text: &str, role: Role) -> String {
+        let (text, indent) = (escape::terminal(text), display_width(label));
+        if role == Role::Command {
+            return format!("{label}{text}");
+        }
+        label.to_owned() + &self.sentence(&text, indent)
+    }
+
+    /// Wraps an escaped text that begins and continues at `indent`. A number stays with its unit.
+    fn sentence(self, text: &str, indent: usize) -> String {
+        let (mut joined, mut before) = (String::new(), None);
+        for word in text.split(' ') {
+            joined.extend(before.map(|before| {
+                if belong_together(before, word) {
+                    GLUE
+                } else {
+                    ' '
+                }
+            }));
+            joined.push_str(word);
+            before = Some(word);
+        }
+        wrapped_to(self.width.into(), &joined, indent, indent).replace(GLUE, " ")
     }
 
     fn records(self, table: &Table) -> String {
@@ -121,9 +152,15 @@ impl Layout {
     /// In a table that is too wide, intervals move below their values before any words are wrapped.
     fn table(self, table: &Table) -> String {
         let texts = |lines_of: &dyn Fn(&Cell) -> Vec<String>| -> Vec<Vec<String>> {
-            let text = |cell| {
+            let text = |cell: &Cell| {
                 let lines = lines_of(cell);
-                Vec::from_iter(lines.iter().map(|line| escape::terminal(line))).join("\n")
+                let text = Vec::from_iter(lines.iter().map(|line| escape::terminal(line)));
+                let mark = if cell.tone == Tone::Chosen {
+                    CHOSEN_MARK
+                } else {
+                    ""
+                };
+                mark.to_owned() + &text.join("\n")
             };
             let rows = [&table.header].into_iter().chain(table.body());
             rows.map(|row| row.iter().map(text).collect()).collect()
@@ -138,14 +175,29 @@ impl Layout {
     }
 }
 
+/// Whether two words are a figure with its unit or currency, or part of a size such as `2 + witness`.
+fn belong_together(first: &str, second: &str) -> bool {
+    let unit = second.split(|c: char| !c.is_ascii_alphabetic()).next();
+    let unit = unit.unwrap_or_default();
+    let is_currency = unit.len() == 3 && unit.chars().all(|c| c.is_ascii_uppercase());
+    let is_unit = is_currency || second == "+" || UNITS.contains(&unit);
+    first == "+" || is_unit && first.ends_with(|c: char| c.is_ascii_digit())
+}
+
 /// The style of the line of a block with this index.
 fn style(block: &Block, line: usize) -> Style {
     match block {
-        Block::Verdict { tone, .. } => Style::new().bold().fg_color(colour(*tone).map(Into::into)),
+        Block::Verdict {
+            tone: Some(tone), ..
+        } => Style::new().bold().fg_color(colour(*tone).map(Into::into)),
         Block::Table(_) if line == 0 => Style::new().bold(),
-        Block::Caution(_) => AnsiColor::Yellow.on_default(),
         Block::Aside(_) => Style::new().dimmed(),
-        Block::NextStep(_) => AnsiColor::Cyan.on_default(),
+        Block::Fact { role, .. } => match role {
+            Role::Plain => Style::new(),
+            Role::Caution => AnsiColor::Yellow.on_default(),
+            Role::Aside => Style::new().dimmed(),
+            Role::Command => AnsiColor::Cyan.on_default(),
+        },
         _ => Style::new(),
     }
 }

@@ -138,7 +138,7 @@ pub fn add_details(sheet: &mut Sheet, assumed: &Assumed, words: Words) {
             remark: words.sentence(message("report-omitted-remark")),
             ..list(message("report-term-excluded"), &assumed.not_modelled)
         },
-        list(message("report-model-limits"), &effects(assumed)),
+        list(message("report-model-limits"), &effects(assumed, None)),
     ];
     sheet.all_assumptions.retain(|list| !list.items.is_empty());
     if !ranges.is_empty() {

@@ -5,7 +5,10 @@ use crate::analysis::assumptions::software::{
 };
 use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::report::document::{Details, Document};
-use crate::report::escape;
+use crate::report::text::layout::display_width;
+use crate::report::text::summary::{FACT_WIDTH, Fact, Shown, Topic};
+use crate::report::text::{forecast, numbers};
+use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_core::grouping::{distinct, group_entry};
 use serde_json::Value;
@@ -33,21 +36,31 @@ impl Details for Assumed {
         if !self.not_modelled.is_empty() {
             let causes = Vec::from_iter(self.not_modelled.iter().map(readable));
             document.sentence(message("assumptions-all-omitted").value("causes", causes));
-            document.sentences(effects(self));
+            document.sentences(effects(self, None));
         }
     }
 }
 
-/// What each omission that can change the answer does to it.
-pub(crate) fn effects(assumed: &Assumed) -> Vec<Diagnostic> {
-    distinct(assumed.decisive_omissions().map(|omission| {
-        let mut effect = message("assumptions-effect").value("effect", &omission.values["effect"]);
-        let designs = omission.values.get_key_value(DESIGNS);
-        effect
-            .values
-            .extend(designs.map(|(key, names)| (key.clone(), names.clone())));
-        readable(&effect)
-    }))
+/// What each omission that can change the answer does to it, in one `design` or in any.
+pub(crate) fn effects(assumed: &Assumed, design: Option<&str>) -> Vec<Diagnostic> {
+    let applies = |omission: &&Diagnostic| {
+        let names = omission.values.get(DESIGNS).and_then(Value::as_array);
+        (names.zip(design)).is_none_or(|(names, design)| names.iter().any(|name| name == design))
+    };
+    distinct(
+        assumed
+            .decisive_omissions()
+            .filter(applies)
+            .map(|omission| {
+                let mut effect =
+                    message("assumptions-effect").value("effect", &omission.values["effect"]);
+                let designs = omission.values.get_key_value(DESIGNS);
+                effect
+                    .values
+                    .extend(designs.map(|(key, names)| (key.clone(), names.clone())));
+                readable(&effect)
+            }),
+    )
 }
 
 /// The entries, with those that differ only in their name as one.
@@ -68,47 +81,60 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     groups.into_iter().map(named).collect()
 }
 
-/// One line each for the date of the demand, the clients, the data and the failure rates, if they matter, and
-/// one for the causes that are left out.
-pub(crate) fn brief(assumed: &Assumed, wording: Wording) -> Vec<String> {
-    let lines = dates_of_demand(assumed)
-        .chain(clients(assumed))
-        .chain(workload(assumed))
-        .chain(rates(assumed));
-    let lines = lines.map(|text| line(&text, wording));
-    lines.chain(omitted(assumed, "", wording)).collect()
-}
-
-/// Like [`brief`], with the number of settings, the source of the rates and the omitted causes on one line.
-pub(crate) fn one_line(assumed: &Assumed, wording: Wording) -> Vec<String> {
-    let Some(source) = source_of_rates(assumed) else {
-        return brief(assumed, wording);
-    };
-    let rates = line(
-        &message("assumptions-rates").value("source", source),
-        wording,
-    );
-    let rates = match settings(assumed) {
-        Some(settings) => format!("{} {rates}", line(&settings, wording)),
-        None => rates,
-    };
-    let both = omitted(assumed, &format!("{rates} "), wording);
-    let lines = dates_of_demand(assumed)
-        .chain(clients(assumed))
-        .chain(workload(assumed));
-    lines
-        .map(|text| line(&text, wording))
-        .chain(both.or(Some(rates)))
+/// A line each for the date of the demand, the failure rates and the causes that are left out. Those on
+/// the clients, the data and costly defaults are `minor`.
+pub(crate) fn brief(assumed: &Assumed, minor: Shown, wording: Wording) -> Vec<Fact> {
+    let required = dates_of_demand(assumed)
+        .chain(rates(assumed))
+        .chain(omitted(assumed, wording));
+    let others = workload(assumed).into_iter().chain(clients(assumed));
+    (required.map(|text| Topic::Assumed.always(text)))
+        .chain(costly_defaults(assumed).map(|text| Topic::Improve.with(minor, text)))
+        .chain(others.map(|text| Topic::Assumed.with(minor, text)))
         .collect()
 }
 
-fn line(text: &Diagnostic, wording: Wording) -> String {
-    format!("{}.", escape::terminal(&text.text(wording)))
+/// Like [`brief`], where only one line is sure of its room: how often a server fails, and the assumed
+/// `price` of an hour of downtime.
+pub(crate) fn one_line(assumed: &Assumed, price: Option<&str>, wording: Wording) -> Vec<Fact> {
+    let rates = match (mtbf_of_servers(assumed), source_of_rates(assumed)) {
+        (Some(mtbf_s), _) => {
+            let time = match mtbf_s / Nanos::SECONDS_PER_YEAR {
+                years @ 1.0.. => {
+                    message("horizon-years").value("years", numbers::rounded(years, 2))
+                }
+                _ => message("horizon-short").value("time", forecast::duration(mtbf_s)),
+            };
+            Some(message("assumptions-server-fails").value("time", time))
+        }
+        (None, source) => source.map(|source| message("assumptions-rates").value("source", source)),
+    };
+    let price = price.map(|price| message("assumptions-price").value("price", price));
+    let main = Vec::from_iter(rates.into_iter().chain(price));
+    let main = (!main.is_empty()).then(|| message("assumptions-main").value("list", main));
+    let required = main.into_iter().chain(dates_of_demand(assumed));
+    let optional = (omitted(assumed, wording).into_iter())
+        .chain(workload(assumed))
+        .chain(clients(assumed))
+        .chain(settings(assumed));
+    let facts = required.map(|text| Topic::Assumed.always(text));
+    facts
+        .chain(costly_defaults(assumed).map(|text| Topic::Improve.if_room(text)))
+        .chain(optional.map(|text| Topic::Assumed.if_room(text)))
+        .collect()
 }
 
-/// As many of the causes that are left out as fit on a line after `start`.
-fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
-    use super::layout::{WIDTH, display_width};
+/// The central MTBF, if all servers of all designs have the same.
+fn mtbf_of_servers(assumed: &Assumed) -> Option<f64> {
+    let all = with_code(assumed, "assumed-node").map(|entry| entry.values.get("mtbf_s"));
+    match distinct(all)[..] {
+        [only] => only?.as_f64(),
+        _ => None,
+    }
+}
+
+/// As many of the causes that are left out as fit on a line, and at least one.
+fn omitted(assumed: &Assumed, wording: Wording) -> Option<Diagnostic> {
     // Causes that only some designs lack come last.
     let is_partial = |entry: &&Diagnostic| entry.values.contains_key(DESIGNS);
     let (partial, common): (Vec<_>, Vec<_>) = assumed.not_modelled.iter().partition(is_partial);
@@ -116,18 +142,14 @@ fn omitted(assumed: &Assumed, start: &str, wording: Wording) -> Option<String> {
     let first = |count: usize| {
         let text = match causes.len() - count {
             0 => message("assumptions-omitted"),
-            more if count == 0 => message("assumptions-omitted-count").value("count", more),
             more => message("assumptions-omitted-and-more").value("count", more),
         };
-        format!(
-            "{start}{}",
-            line(&text.value("causes", &causes[..count]), wording)
-        )
+        text.value("causes", &causes[..count])
     };
-    let fits = |line: &String| display_width(line) <= usize::from(WIDTH);
-    let min_count = usize::from(start.is_empty());
+    // The full stop takes a column too.
+    let fits = |line: &Diagnostic| display_width(&line.text(wording)) < FACT_WIDTH;
     let fitting = (1..=causes.len()).rev().map(first).find(fits);
-    fitting.or_else(|| (!causes.is_empty()).then(|| first(min_count)))
+    fitting.or_else(|| (!causes.is_empty()).then(|| first(1)))
 }
 
 /// The date of a growing demand, and a peak beyond the planning year, if all designs share them.
@@ -172,7 +194,7 @@ pub(crate) fn workload(assumed: &Assumed) -> Option<Diagnostic> {
 }
 
 /// The packaged defaults that cost downtime.
-pub(crate) fn costly_defaults(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
+fn costly_defaults(assumed: &Assumed) -> impl Iterator<Item = Diagnostic> {
     let caveats = with_code(assumed, AS_PACKAGED).map(|entry| entry.values.get("caveat"));
     caveats.map(|caveat| message("assumptions-as-packaged").value("caveat", caveat))
 }

@@ -6,12 +6,15 @@ mod capacity;
 mod cases;
 pub mod reversals;
 mod safety;
+mod steps;
 pub(crate) mod table;
 mod verdict;
 
+pub(crate) use safety::loses_writes_often;
+
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::document::{Details, Document};
-use crate::report::text::layout::NONE;
+use crate::report::text::summary::Fact;
 use quorate_core::data::words::Text;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 
@@ -29,60 +32,81 @@ pub enum Standing {
     Missed,
 }
 
-/// How much a row matters where not all fit, the most first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// Which tables have a row.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Weight {
-    /// The choice follows from it.
+    /// The summary and the details.
     Decisive,
-    /// It rules a design out, which the verdict also says.
-    Safety,
+    /// Only the summary: the details have the figures behind it.
+    Digest,
+    /// Only the details.
     Plain,
-    /// A summary can omit it.
-    Minor,
-    /// It says more about the row above.
+    /// Only the details, where it says more about the row above.
     Detail,
+}
+
+impl Weight {
+    fn decisive_if(is_decisive: bool) -> Weight {
+        if is_decisive {
+            Weight::Decisive
+        } else {
+            Weight::Plain
+        }
+    }
+}
+
+/// What a decision says.
+#[derive(Clone, Debug)]
+pub struct Verdict {
+    pub standing: Standing,
+    /// The answer, and what qualifies it.
+    pub lead: Vec<Diagnostic>,
+    pub facts: Vec<Fact>,
+}
+
+impl Verdict {
+    pub fn of(decision: &Decision, wording: Wording) -> Verdict {
+        if decision.cases.is_empty() {
+            verdict::of(decision, wording)
+        } else {
+            cases::verdict(decision, wording)
+        }
+    }
+
+    /// One that chooses nothing, and needs no reasons.
+    fn open(lead: Vec<Diagnostic>) -> Verdict {
+        Verdict {
+            standing: Standing::Open,
+            lead,
+            facts: Vec::new(),
+        }
+    }
+
+    /// All of it, the answer first.
+    fn into_sentences(self) -> Vec<Diagnostic> {
+        let facts = self.facts.into_iter().map(|fact| fact.sentence);
+        self.lead.into_iter().chain(facts).collect()
+    }
 }
 
 /// One figure of all designs.
 #[derive(Clone, Debug)]
 pub struct Row {
     pub title: String,
-    /// A shorter title.
+    /// Its title in a summary.
     pub brief: String,
     pub weight: Weight,
     /// Whether its cells are amounts of money.
     pub is_cost: bool,
     pub cells: Vec<String>,
-    /// The cells for narrow columns, if they differ.
+    /// Its cells in a summary, if they differ.
     pub narrow: Vec<String>,
     /// The length of its bars, if it is a panel of the figure in a report.
     pub length: Option<fn(&DesignFigures) -> Option<f64>>,
 }
 
-impl Row {
-    /// With its narrow cells, and the currency in its title.
-    pub fn narrowed(&self, currency: &str) -> Row {
-        let mut row = self.clone();
-        if !self.narrow.is_empty() {
-            row.cells.clone_from(&self.narrow);
-        }
-        if self.is_cost {
-            row.cells = self
-                .cells
-                .iter()
-                .map(|cell| cell.trim_end_matches(currency).trim_end().to_owned())
-                .collect();
-            if !self.brief.contains(currency) {
-                row.brief = format!("{}, {currency}", self.brief);
-            }
-        }
-        row
-    }
-}
-
 #[derive(Clone, Debug)]
 pub struct DecisionText {
-    pub standing: Standing,
     /// Sentences, the recommendation first.
     pub verdict: Vec<Diagnostic>,
     /// The deciding service, and the names of the designs.
@@ -91,7 +115,6 @@ pub struct DecisionText {
     /// The index of the recommended design.
     pub chosen: Option<usize>,
     pub rows: Vec<Row>,
-    pub currency: String,
     /// Sentences on the rule and on the figures.
     pub legend: Vec<Diagnostic>,
 }
@@ -100,55 +123,25 @@ impl DecisionText {
     pub fn of(decision: &Decision, wording: Wording) -> DecisionText {
         let is_chosen =
             |design: &DesignFigures| Some(&design.name) == decision.recommended.as_ref();
-        let (standing, verdict) = if decision.cases.is_empty() {
-            verdict::of(decision, wording)
-        } else {
-            cases::verdict(decision, wording)
-        };
+        let mut rows = table::rows(decision, wording);
+        rows.retain(|row| row.weight != Weight::Digest);
         let names = decision
             .designs
             .iter()
             .map(|design| name(design).text(wording));
         DecisionText {
-            standing,
-            verdict,
+            verdict: Verdict::of(decision, wording).into_sentences(),
             service: label(&decision.service, &decision.label, wording.language()),
             designs: names.collect(),
             chosen: decision.designs.iter().position(is_chosen),
-            rows: table::rows(decision, wording),
-            currency: decision.currency.clone(),
-            legend: table::legend(decision),
+            rows,
+            legend: [
+                table::rules(decision),
+                table::limits(decision),
+                table::scope(decision),
+            ]
+            .concat(),
         }
-    }
-}
-
-impl DecisionText {
-    /// With cases: only the columns of the designs that their verdicts name, if they name any.
-    #[must_use]
-    pub fn with_featured_designs(mut self, decision: &Decision) -> DecisionText {
-        let featured = decision
-            .cases
-            .iter()
-            .filter_map(|case| case.decision.featured());
-        let names = Vec::from_iter(featured.map(|(_, design)| &design.name));
-        let keep = |cells: &mut Vec<String>| {
-            let mut designs = decision.designs.iter();
-            cells.retain(|_| {
-                designs
-                    .next()
-                    .is_some_and(|design| names.contains(&&design.name))
-            });
-        };
-        if !names.is_empty() {
-            keep(&mut self.designs);
-            for row in &mut self.rows {
-                keep(&mut row.cells);
-                keep(&mut row.narrow);
-            }
-            self.rows
-                .retain(|row| row.cells.iter().any(|cell| cell != NONE));
-        }
-        self
     }
 }
 
@@ -205,7 +198,7 @@ pub(crate) fn name(design: &DesignFigures) -> Diagnostic {
     }
 }
 
-fn label(service: &str, label: &Option<Text>, language: Language) -> String {
+pub(crate) fn label(service: &str, label: &Option<Text>, language: Language) -> String {
     let label = label.as_ref().map(|label| label.get(language));
     label.unwrap_or(service).to_owned()
 }

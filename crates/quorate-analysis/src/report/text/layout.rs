@@ -1,6 +1,6 @@
 //! Lists and line wrapping that all text reports share.
 
-pub use quorate_core::diagnostic::wrap::{WIDTH, display_width, wrapped};
+pub use quorate_core::diagnostic::wrap::{WIDTH, display_width, wrapped, wrapped_to};
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::grouping::distinct;
 use quorate_runner::record::RunOutcome;

@@ -11,6 +11,10 @@ use quorate_runner::record::risks::Risk;
 #[cfg(feature = "terminal")]
 pub(crate) const NUMERIC: [usize; 4] = [0, 2, 3, 4];
 
+/// The column of the confidence intervals.
+#[cfg(feature = "terminal")]
+pub(crate) const INTERVAL: usize = 5;
+
 pub(crate) fn header(wording: Wording) -> Vec<String> {
     let labels = [
         "risk-column-cause",

@@ -39,7 +39,7 @@ impl Duel {
         let designs = Design::to_compare(vec![Design::from_path(template.name).unwrap()]);
         let progress = NoProgress::default();
         let (compared, search) =
-            compare_before_search(&designs, &CompareOptions::default(), &progress).unwrap();
+            compare_before_search(&designs, &CompareOptions::default(), &progress, None).unwrap();
         let decision = compared.decision.unwrap();
         let winner = decision.reversible_choice().unwrap();
         let pair = [winner, decision.nearest_rival(winner).unwrap()];
@@ -149,7 +149,7 @@ impl Duel {
     fn is_rival_chosen(&self, entrants: &[Entrant], changed: &str) -> bool {
         let designs = Vec::from_iter(entrants.iter().map(|entrant| entrant.design.clone()));
         let (compared, _) =
-            compare_before_search(&designs, &self.search.options, &self.progress).unwrap();
+            compare_before_search(&designs, &self.search.options, &self.progress, None).unwrap();
         // A record can only say that the rival wins.
         let choice = compared.decision.unwrap().reversible_choice();
         choice.unwrap_or_else(|| panic!("neither design will do at another {changed}")) == RIVAL

@@ -36,7 +36,7 @@ pub fn add_verdict(sheet: &mut Sheet, page: &Composer<'_>, designs: &Designs<'_>
         words.0,
     );
     sheet.answers.extend(summaries::verdict(&summary, words));
-    let findings = summary.findings.iter().cloned();
+    let findings = summary.findings().into_iter();
     sheet
         .answers
         .extend(findings.map(|text| words.answer(Tone::Neutral, text)));

@@ -89,10 +89,8 @@ fn table(summary: &Summary, title: String, words: Words) -> Table {
         table.rows[row][0].tone = Tone::Best;
     }
     let stop = |line: &String| format!("{}.", line.trim_end_matches('.'));
-    let findings = summary
-        .findings
-        .iter()
-        .map(|text| words.sentence(text.clone()));
+    let findings = summary.findings().into_iter();
+    let findings = findings.map(|text| words.sentence(text));
     table.legend = findings.chain(table.legend.iter().map(stop)).collect();
     Table { title, ..table }.with_text_columns(1)
 }

@@ -10,7 +10,7 @@ use quorate_core::scenario::question::Lost;
 use quorate_runner::experiments::load::state::exceeds;
 
 /// The designs that the peak rules out, and what the `subject` lacks.
-pub(super) fn sentences(decision: &Decision, subject: Option<&DesignFigures>) -> Vec<Diagnostic> {
+pub(super) fn sentences(decision: &Decision, subject: &DesignFigures) -> Vec<Diagnostic> {
     let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
     let overloaded = Vec::from_iter(ranked().filter(|design| design.is_overloaded()).map(name));
     let mut sentences = Vec::from_iter(match overloaded.len() {
@@ -18,9 +18,6 @@ pub(super) fn sentences(decision: &Decision, subject: Option<&DesignFigures>) ->
         count if count == ranked().count() => Some(message("decision-all-overloaded")),
         _ => Some(message("decision-overloaded").value("designs", listed(&overloaded))),
     });
-    let Some(subject) = subject else {
-        return sentences;
-    };
     if subject.lacks_capacity() {
         sentences.extend(shortfall(subject).filter(|_| !subject.is_overloaded()));
         sentences.extend(cure(decision, subject));

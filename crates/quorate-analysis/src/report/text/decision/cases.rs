@@ -1,6 +1,6 @@
 //! The verdict of a comparison with a list of conditions or goals: one for each value.
 
-use super::{Standing, sentences, verdict};
+use super::{Standing, Verdict, sentences, verdict};
 use crate::analysis::decision::{Decision, DecisionCase};
 use crate::report::text::inputs;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
@@ -23,31 +23,35 @@ const KEPT: [&str; 14] = [
     "decision-unsafe",
 ];
 
-pub(super) fn verdict(decision: &Decision, wording: Wording) -> (Standing, Vec<Diagnostic>) {
+pub(super) fn verdict(decision: &Decision, wording: Wording) -> Verdict {
     if decision.interrupted {
-        return (Standing::Open, vec![message("compare-partial")]);
+        return Verdict::open(vec![message("compare-partial")]);
     }
     if decision
         .cases
         .iter()
         .all(|case| case.decision.designs.len() < 2)
     {
-        return (Standing::Open, vec![message("decision-only-conditions")]);
+        return Verdict::open(vec![message("decision-only-conditions")]);
     }
     let mut standing = Standing::Clear;
     let mut all = Vec::new();
     for case in &decision.cases {
-        let (own, mut text) = verdict::of(&case.decision, wording);
-        if own != Standing::Clear {
+        let own = verdict::of(&case.decision, wording);
+        if own.standing != Standing::Clear {
             standing = Standing::Open;
         }
+        let mut text = own.into_sentences();
         let first = text.remove(0);
         text.retain(|sentence| KEPT.iter().any(|code| sentence.is(code)));
         text.insert(0, first);
         let sentence = message("decision-case").value("conditions", title(case, wording));
         all.push(sentence.value("verdict", sentences(&text, wording)));
     }
-    (standing, all)
+    Verdict {
+        standing,
+        ..Verdict::open(all)
+    }
 }
 
 pub(super) fn title(case: &DecisionCase, wording: Wording) -> Vec<Diagnostic> {

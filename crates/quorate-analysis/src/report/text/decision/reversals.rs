@@ -6,6 +6,7 @@ use crate::analysis::decision::reversal::{Reversal, SearchedInput};
 use crate::report::document::Document;
 use crate::report::settings;
 use crate::report::text::numbers;
+use crate::report::text::summary::{Fact, Topic};
 use quorate_core::data::decisive::PRICE_PREFIX;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::advice::{DATA_LOSS, LOST_WRITES_HOUR, WITNESS};
@@ -14,14 +15,16 @@ use quorate_core::scenario::range::rounded;
 use quorate_core::scenario::units;
 
 /// The likeliest reversal, or that there is none. The verdict has the prices already.
-pub fn brief(decision: &Decision, language: Language) -> Vec<Diagnostic> {
+pub fn brief(decision: &Decision, language: Language) -> Vec<Fact> {
     let mut reversals = decision.reversals.iter().flatten();
     let likeliest = reversals.find(|reversal| reversal.condition.input != DOWNTIME_COST);
     let finding = match likeliest {
-        Some(reversal) => Some(sentence(decision, reversal, language)),
-        None => holds(decision, language, |input| input != DOWNTIME_COST),
+        Some(reversal) => Some(Topic::Revisit.always(sentence(decision, reversal, language))),
+        None => holds(decision, language, |input| input != DOWNTIME_COST)
+            .map(|text| Topic::Checked.always(text)),
     };
-    finding.into_iter().chain(interruption(decision)).collect()
+    let gap = interruption(decision).map(|text| Topic::Checked.always(text));
+    finding.into_iter().chain(gap).collect()
 }
 
 /// Up to `count` reversals, and the inputs that have none.

@@ -6,6 +6,7 @@ use crate::analysis::decision::{
 };
 use crate::report::changes;
 use crate::report::text::layout::listed;
+use crate::report::text::summary::{Fact, Shown, Topic};
 use crate::report::text::{disaster, forecast, lost_writes, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;
@@ -19,8 +20,8 @@ const AVOIDS: f64 = 4.0;
 const REMOTE_PER_YEAR: f64 = 1e-5;
 
 /// The risks of the subject with their fixes, and what the riskier designs would save.
-pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Diagnostic> {
-    let mut sentences = Vec::new();
+pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Fact> {
+    let mut facts = Vec::new();
     for risk in subject.data_risks.iter().take(NAMED) {
         let designs = decision
             .designs
@@ -28,7 +29,8 @@ pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Diagnos
             .filter(|design| design.data_risks.contains(risk));
         let sentence =
             message("decision-unsafe").value("designs", listed(&Vec::from_iter(designs.map(name))));
-        sentences.extend([sentence.value("risk", risk.consequence()), risk.fix()]);
+        let sentences = [sentence.value("risk", risk.consequence()), risk.fix()];
+        facts.extend(sentences.map(|text| Topic::Data.always(text)));
     }
     let mut riskier = Vec::from_iter(decision.designs.iter().filter_map(|design| {
         Some((
@@ -50,11 +52,21 @@ pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Diagnos
     riskier.dedup_by_key(|(_, risk)| risk.code.clone());
     for (design, risk) in riskier.iter().take(NAMED) {
         let sentence = with_savings(message("decision-ruled-out"), decision, design, subject);
-        sentences.push(sentence.value("risk", risk.consequence()));
+        let shown = Shown::always_if(is_tempting(design, subject), Shown::IfRoom);
+        facts.push(Topic::Why.with(shown, sentence.value("risk", risk.consequence())));
         // With its fix, a larger design may well be the better one.
-        sentences.extend((design.cost_per_year > subject.cost_per_year).then(|| risk.fix()));
+        if design.cost_per_year > subject.cost_per_year {
+            let shown = Shown::always_if(is_tempting(design, subject), Shown::InDetails);
+            facts.push(Topic::Why.with(shown, risk.fix()));
+        }
     }
-    sentences
+    facts
+}
+
+/// Whether the figures of a design would lead a reader to prefer it to the `subject`.
+pub(super) fn is_tempting(design: &DesignFigures, subject: &DesignFigures) -> bool {
+    let totals = design.total_cost_per_year.zip(subject.total_cost_per_year);
+    design.judged_s() <= subject.judged_s() || totals.is_none_or(|(own, other)| own <= other)
 }
 
 /// Adds the name of a design, and what it saves beside another.
@@ -88,15 +100,18 @@ pub(super) fn lost_writes(
     decision: &Decision,
     subject: &DesignFigures,
     language: Language,
-) -> Vec<Diagnostic> {
-    let mut sentences = Vec::new();
+) -> Vec<Fact> {
+    let mut facts = Vec::new();
     let mut candidates = Vec::from_iter(&decision.designs);
     candidates.order_by(|a, b| a.judged_s().total_cmp(&b.judged_s()));
     if let Some(tempting) = candidates.iter().find(|design| design.loses_by_lost_writes) {
-        sentences.extend(less_safe(decision, tempting, subject));
+        facts.extend(less_safe(decision, tempting, subject).map(|text| Topic::Why.always(text)));
     }
     if decision.adds_commit_latency {
-        sentences.push(message("decision-latency-not-modelled").value("design", name(subject)));
+        let limit = message("decision-latency-not-modelled").value("design", name(subject));
+        // The verdict has the side effects of a setting that the RPO needs.
+        let shown = Shown::always_if(subject.needed_change.is_none(), Shown::InDetails);
+        facts.push(Topic::Note.with(shown, limit));
     }
     let safer = candidates.iter().find(|design| {
         design.is_sound()
@@ -113,17 +128,25 @@ pub(super) fn lost_writes(
         None => message("decision-loses-writes"),
     };
     if let Some(sentence) = with_loss(sentence, subject) {
-        sentences.push(sentence);
-        sentences.extend(decision.lost_writes_remedy.as_ref().map(|remedy| {
-            match changes::risk(&remedy.id, language) {
+        // The summary gives a rare loss a shorter sentence.
+        let is_needed = safer.is_some() || loses_writes_often(subject);
+        facts.push(Topic::Data.with(Shown::always_if(is_needed, Shown::InDetails), sentence));
+        facts.extend(decision.lost_writes_remedy.as_ref().map(|remedy| {
+            let sentence = match changes::risk(&remedy.id, language) {
                 Some(effect) => message("decision-limit-losses-with").value("effect", effect),
                 None => message("decision-limit-losses"),
-            }
-            .value("set", settings(remedy))
+            };
+            Topic::Data.if_room(sentence.value("set", settings(remedy)))
         }));
     }
-    sentences.extend(avoided_losses(decision, subject));
-    sentences
+    facts.extend(avoided_losses(decision, subject).map(|text| Topic::Data.if_room(text)));
+    facts
+}
+
+/// Whether a design is known to lose writes more than once a century.
+pub(crate) fn loses_writes_often(design: &DesignFigures) -> bool {
+    let events = design.lost_writes_per_year;
+    events.is_some_and(|events| events.estimate > RARE_PER_YEAR && !numbers::is_bound(&events))
 }
 
 /// The overrides of a change, as users write them.

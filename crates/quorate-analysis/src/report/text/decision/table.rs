@@ -1,33 +1,36 @@
 //! The table of a decision: a row for each figure that any design has.
 
+mod costs;
 mod failovers;
+mod load;
 mod lost_writes;
 mod recovery;
 
-use super::Weight::{self, Decisive, Detail, Minor, Plain, Safety};
-use super::{Row, label, name};
+use super::Weight::{self, Decisive, Detail, Digest, Plain};
+use super::{Row, label, name, safety};
 use crate::analysis::decision::{
     Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Prices, Step, TargetStatus,
-    downtime_cost,
 };
 use crate::analysis::spread::Spread;
 use crate::report::text::forecast;
 use crate::report::text::layout::{NONE, listed};
 use crate::report::text::numbers::{self, trimmed_percent};
-pub(crate) use failovers::clients_s;
+pub(crate) use costs::{price_of_downtime, total_cost};
 #[cfg(feature = "pictures")]
 pub(crate) use failovers::failover;
+pub(crate) use failovers::{clients_s, manual_share};
+pub(crate) use load::surviving_load_factor;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::figures::{self, Figure, RowFormat, Unit};
 use quorate_core::grouping::distinct;
 use quorate_engine::estimate::Estimate;
+pub(crate) use recovery::partial_loss;
+pub(super) use recovery::scope;
 use std::collections::BTreeSet;
 
 /// The steps that get a sentence each. More get a row.
 const MAX_STEP_SENTENCES: usize = 3;
-/// Load factors that differ by less are equal.
-const SAME_LOAD: f64 = 1e-6;
 /// A price with a larger relative error is shown as a range.
 const PRECISE_PRICE: f64 = 0.1;
 
@@ -60,7 +63,7 @@ fn imprecise_interval(step: &Step) -> Option<[f64; 2]> {
     (error > PRECISE_PRICE).then_some([low, high])
 }
 
-pub(super) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
+pub(crate) fn rows(decision: &Decision, wording: Wording) -> Vec<Row> {
     let mut table = FigureRows {
         decision,
         wording,
@@ -110,7 +113,7 @@ pub(crate) fn rule(
     }
 }
 
-fn rules(decision: &Decision) -> Vec<Diagnostic> {
+pub(super) fn rules(decision: &Decision) -> Vec<Diagnostic> {
     let has_targets = decision
         .designs
         .iter()
@@ -148,9 +151,10 @@ fn has_data_costs(decision: &Decision) -> bool {
     })
 }
 
-pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
+/// What a reader must know so as not to misread the figures.
+pub(crate) fn limits(decision: &Decision) -> Vec<Diagnostic> {
     let designs = || decision.designs.iter();
-    let mut legend = rules(decision);
+    let mut legend = Vec::new();
     let names_where = |test: &dyn Fn(&DesignFigures) -> bool| -> Vec<Diagnostic> {
         designs().filter(|design| test(design)).map(name).collect()
     };
@@ -164,7 +168,7 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
     if !crash_only.is_empty() {
         legend.push(message("decision-only-crashes").value("designs", listed(&crash_only)));
     }
-    legend.extend(recovery::legend(decision));
+    legend.extend(recovery::missing_backups(decision));
     let unpriced = BTreeSet::from_iter(designs().flat_map(|design| &design.unpriced));
     if !unpriced.is_empty() {
         legend.push(message("decision-unpriced").value("parts", unpriced));
@@ -182,6 +186,12 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
 /// One text as the full and the brief title.
 fn both(title: Diagnostic) -> [Diagnostic; 2] {
     [title.clone(), title]
+}
+
+/// "yes" or "no".
+fn flag(is_set: bool, wording: Wording) -> String {
+    let text = message("decision-flag").value("is_set", is_set);
+    text.text(wording)
 }
 
 /// Collects a row for each figure that any design has.
@@ -204,8 +214,8 @@ impl FigureRows<'_> {
             RowFormat::DataRisks => self.add_data_risks(),
             RowFormat::LostWrites => self.add_lost_writes(),
             RowFormat::Targets => self.add_targets(),
-            RowFormat::Plain => listed.for_each(|figure| self.add_listed(Plain, figure)),
-            RowFormat::Minor => listed.for_each(|figure| self.add_listed(Minor, figure)),
+            RowFormat::Plain => listed.for_each(|figure| self.add_listed(Decisive, figure)),
+            RowFormat::Minor => listed.for_each(|figure| self.add_listed(Plain, figure)),
             RowFormat::Costs => {
                 let first = self.rows.len();
                 self.add_costs();
@@ -232,9 +242,7 @@ impl FigureRows<'_> {
                 Unit::Seconds => numbers::duration(&value),
                 Unit::Share | Unit::Nines => numbers::percentage(&value),
                 Unit::Money => numbers::money_in(value.estimate, &decision.currency),
-                Unit::Flag => message("decision-flag")
-                    .value("is_set", value.estimate != 0.0)
-                    .text(wording),
+                Unit::Flag => flag(value.estimate != 0.0, wording),
                 Unit::Number | Unit::Count | Unit::List => numbers::number(&value),
             })
         });
@@ -266,7 +274,7 @@ impl FigureRows<'_> {
 
     fn row_titled(&mut self, brief: &Diagnostic) -> Option<&mut Row> {
         let brief = brief.text(self.wording);
-        self.rows.iter_mut().find(|row| row.brief == brief)
+        self.rows.iter_mut().rfind(|row| row.brief == brief)
     }
 
     /// Gives the row with this brief title shorter cells.
@@ -314,10 +322,9 @@ impl FigureRows<'_> {
         let downtime = if self.decision.is_by_requests {
             message("column-failed-requests")
         } else {
-            message("decision-downtime-brief").value("expected", self.has_ranges)
+            message("decision-downtime-brief")
         };
-        let cost =
-            message("decision-cost-brief").value("example", self.decision.has_example_prices);
+        let cost = costs::brief_title(self.decision);
         let mut mark = |brief: Diagnostic, length| {
             if let Some(row) = self.row_titled(&brief) {
                 row.length = Some(length);
@@ -336,7 +343,7 @@ impl FigureRows<'_> {
 
     fn add_downtime(&mut self) {
         let language = self.wording.language();
-        let brief = message("decision-downtime-brief").value("expected", self.has_ranges);
+        let brief = message("decision-downtime-brief");
         let title = message("decision-downtime").value("expected", self.has_ranges);
         let designs = || self.decision.designs.iter();
         let times = Vec::from_iter(designs().filter_map(|design| design.downtime_s_per_year));
@@ -407,10 +414,10 @@ impl FigureRows<'_> {
             message("decision-in-sequence"),
             message("decision-in-sequence-brief"),
         ];
-        self.add(Minor, titles, |design| {
+        self.add(Plain, titles, |design| {
             count(design, design.failures_tolerated_in_sequence).filter(|_| differs)
         });
-        self.add(Plain, both(message("decision-site-loss")), |design| {
+        self.add(Decisive, both(message("decision-site-loss")), |design| {
             let cell = match &design.others_stopped_by_site_loss[..] {
                 [] => message("decision-survives").value("survives", design.survives_site_loss?),
                 others => message("decision-others-down").value("others", others.to_vec()),
@@ -420,64 +427,21 @@ impl FigureRows<'_> {
         self.add_failovers(has_counts);
     }
 
-    fn add_load(&mut self) {
-        let (wording, brief) = (self.wording, message("decision-load-brief"));
-        self.add_by_tier(
-            [message("decision-utilisation"), brief],
-            |design| &design.busiest_tier,
-            |design| {
-                design.utilisation?;
-                let share = design
-                    .utilisation_one_lost
-                    .map(|share| with_resource(share, design).text(wording));
-                Some(share.unwrap_or_else(|| message("decision-down").text(wording)))
-            },
-        );
-        let decides = |design: &DesignFigures| {
-            let is_in_doubt = design.is_overloaded() || design.targets > Some(TargetStatus::Met);
-            is_in_doubt && design.utilisation_in_planning_year > design.utilisation
-        };
-        let is_shown = self.decision.designs.iter().any(decides);
-        let titles = [
-            message("decision-year-utilisation"),
-            message("decision-year-brief"),
-        ];
-        self.add(Plain, titles, |design| {
-            design
-                .utilisation_in_planning_year
-                .filter(|_| is_shown)
-                .map(numbers::utilisation)
-        });
-        // Where one node carries everything in every design, the row tells them no more apart.
-        let mut factors = self
-            .decision
-            .designs
-            .iter()
-            .filter_map(surviving_load_factor);
-        let is_shared = factors.any(|factor| factor > 1.0 + SAME_LOAD);
-        self.add(
-            if is_shared { Plain } else { Minor },
-            [
-                message("decision-load-factor"),
-                message("decision-load-factor-brief"),
-            ],
-            |design| surviving_load_factor(design).map(numbers::factor),
-        );
-    }
-
     fn add_data_risks(&mut self) {
-        self.add(
-            Safety,
-            [
-                message("decision-data-risk-rules"),
-                message("decision-data-risks"),
-            ],
-            |design| {
-                let codes =
-                    BTreeSet::from_iter(design.data_risks.iter().map(|risk| risk.code.as_str()));
-                (!codes.is_empty()).then(|| Vec::from_iter(codes).join(" "))
-            },
-        );
+        let (decision, wording) = (self.decision, self.wording);
+        let subject = decision.featured().map(|(_, design)| design);
+        let decides = decision.designs.iter().any(|design| {
+            let is_tempting = subject.is_none_or(|subject| safety::is_tempting(design, subject));
+            !design.data_risks.is_empty() && is_tempting
+        });
+        self.add(Digest, both(message("decision-data-risks")), |design| {
+            decides.then(|| flag(!design.data_risks.is_empty(), wording))
+        });
+        self.add(Plain, both(message("decision-data-risk-rules")), |design| {
+            let codes =
+                BTreeSet::from_iter(design.data_risks.iter().map(|risk| risk.code.as_str()));
+            (!codes.is_empty()).then(|| Vec::from_iter(codes).join(" "))
+        });
     }
 
     fn add_targets(&mut self) {
@@ -490,65 +454,6 @@ impl FigureRows<'_> {
                 TargetStatus::Missed => message("decision-missed"),
             };
             Some(status.text(wording))
-        });
-    }
-
-    fn add_costs(&mut self) {
-        let (decision, wording) = (self.decision, self.wording);
-        let money = |amount: f64| numbers::money_in(amount, &decision.currency);
-        let brief = message("decision-cost-brief").value("example", decision.has_example_prices);
-        let title = message("decision-cost").value("example", decision.has_example_prices);
-        self.add(Decisive, [title, brief], |design| {
-            match design.cost_at_least_per_year {
-                None => design.cost_per_year.map(money),
-                Some(0.0) => Some(message("decision-unknown").text(wording)),
-                Some(min) => Some(format!("> {}", money(min))),
-            }
-        });
-        // Totals do not matter between designs that cannot serve their demand.
-        let mut ranked = decision.designs.iter().filter(|design| design.is_ranked);
-        if decision.closest.is_some() && ranked.all(DesignFigures::is_overloaded) {
-            return;
-        }
-        self.add(Minor, both(message("decision-data-cost")), |design| {
-            let cost = design
-                .data_cost_per_year
-                .filter(|_| has_data_costs(decision))?;
-            Some(money(numbers::rounded(cost.estimate.round(), 2)))
-        });
-        let titles = match price_of_downtime(decision) {
-            Some(price) => ["decision-total", "decision-total-brief"]
-                .map(|code| message(code).value("price", money(numbers::rounded(price, 3)))),
-            None => both(message("decision-total-of-cases")),
-        };
-        // Beside a target, and without data, the total is the cost of the machines.
-        let adds_to_cost = decision.rule != DecisionRule::Targets || has_data_costs(decision);
-        self.add(Decisive, titles, |design| {
-            total_cost(decision, design)
-                .filter(|_| adds_to_cost)
-                .map(money)
-        });
-        let titles = [
-            message("decision-break-even"),
-            message("decision-break-even-brief"),
-        ];
-        self.add(Minor, titles, |design| {
-            let is_shown = has_step_row(decision) || decision.price_band.is_some();
-            let step = design.step.as_ref().filter(|_| is_shown)?;
-            // A cell has no room for a range.
-            let price = step.break_even_per_hour.map(|price| {
-                if imprecise_interval(step).is_some() {
-                    format!("~{}", money(numbers::rounded(price, 1)))
-                } else {
-                    money(numbers::rounded(price, 2))
-                }
-            });
-            let otherwise = if step.saved_s_per_year.estimate > 0.0 {
-                message("decision-unknown")
-            } else {
-                message("frequency-never")
-            };
-            Some(price.unwrap_or_else(|| otherwise.text(wording)))
         });
     }
 
@@ -569,13 +474,14 @@ impl FigureRows<'_> {
             message("decision-other-service")
         };
         let service = label(&other.service, &other.label, language);
+        let title = title.value("service", &service).text(self.wording);
         self.rows.push(Row {
             is_cost: false,
             narrow: Vec::new(),
             length: None,
-            title: title.value("service", &service).text(self.wording),
-            brief: service,
-            weight: Minor,
+            title: title.clone(),
+            brief: title,
+            weight: Weight::decisive_if(other.prefers.is_some()),
             cells: other.downtime_s_per_year.iter().map(cell).collect(),
         });
         self.add_service_failover(other);
@@ -601,50 +507,6 @@ impl FigureRows<'_> {
                 Some(failover_time(other.failover_s[index], wording))
             });
         }
-    }
-}
-
-/// The price of an hour of downtime in the totals, if they share one.
-pub(crate) fn price_of_downtime(decision: &Decision) -> Option<f64> {
-    Prices::in_force(decision.downtime_cost_per_hour, decision.prices)
-}
-
-/// The cost of machines, downtime and lost data, rounded to the digits that its interval supports.
-pub(crate) fn total_cost(decision: &Decision, design: &DesignFigures) -> Option<f64> {
-    let mut cases = decision.cases.iter().map(|case| &case.decision);
-    let decision = cases
-        .find(|case| case.design(&design.name).is_some())
-        .unwrap_or(decision);
-    let unavailability = design
-        .downtime_s_per_year
-        .map(|time| time.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
-    let of_downtime = downtime_cost(
-        price_of_downtime(decision).unwrap_or_default(),
-        design.failed_share.or(unavailability)?.half_width(),
-    );
-    // The high end of a loss that was hardly seen would hide even the cost of the machines.
-    let of_data = design
-        .data_cost_per_year
-        .map_or(0.0, |cost| cost.estimate - cost.low);
-    Some(numbers::supported(
-        design.total_cost_per_year?,
-        libm::hypot(of_downtime, of_data),
-    ))
-}
-
-/// The load factor of the survivors, unless the loss of a node stops the service.
-pub(crate) fn surviving_load_factor(design: &DesignFigures) -> Option<f64> {
-    let is_down = design.failures_tolerated == Some(0) && design.failover_s.p50.is_none();
-    design.load_factor_one_lost.filter(|_| !is_down)
-}
-
-/// A utilisation with its resource, where a design has more than its processors to run out of.
-pub(super) fn with_resource(share: f64, design: &DesignFigures) -> Diagnostic {
-    match design.busiest_resource.as_deref() {
-        Some(resource) => message("decision-of-resource")
-            .value("memory", resource == "memory")
-            .value("share", numbers::utilisation(share)),
-        None => message("decision-named").value("name", numbers::utilisation(share)),
     }
 }
 

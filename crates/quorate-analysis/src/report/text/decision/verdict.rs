@@ -1,102 +1,104 @@
 //! The sentences of a decision: the choice, the prices at which it holds, and the remedy.
 
-use super::table::{break_even, has_step_row};
-use super::{Standing, band, capacity, label, name, safety};
-use crate::analysis::decision::loses_clearly_more;
-use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
+use super::{Standing, Verdict, band, capacity, label, name, safety, steps};
+use crate::analysis::decision::{Decision, DecisionRule, DesignFigures, TargetStatus};
 use crate::report::changes;
+use crate::report::text::summary::{Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
-use quorate_core::sort::Sort;
 use quorate_runner::record::crash_outages::FailoverObstacle;
 
-/// A design adds capacity if it lowers the utilisation below this share of the other's.
-const ADDS_CAPACITY: f64 = 0.99;
-/// Downtimes that differ by less than this fraction count as equal.
-const EQUAL_WITHIN: f64 = 1e-6;
-/// From this factor on the downtime, a step is called worse and not just useless.
-const WORSE: f64 = 1.5;
-
-pub(super) fn of(decision: &Decision, wording: Wording) -> (Standing, Vec<Diagnostic>) {
+pub(super) fn of(decision: &Decision, wording: Wording) -> Verdict {
     let language = wording.language();
-    let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
-    let chosen = decision
-        .recommended
-        .as_ref()
-        .and_then(|name| decision.design(name));
-    let disagreement = disagreement(decision, language);
-    // The later sentences are about the subject: the chosen design, or the one in its place.
-    let (standing, mut sentences, subject) = match chosen {
-        Some(chosen) => {
-            let (standing, sentences) = recommendation(decision, chosen, disagreement, language);
-            (standing, sentences, Some(chosen))
-        }
-        None if decision.interrupted => return (Standing::Open, vec![message("compare-partial")]),
-        None if decision.needs_price.is_some() => {
-            let open = decision
-                .needs_price
-                .as_ref()
-                .and_then(|name| decision.design(name));
-            let sentence = |design: &DesignFigures| {
-                message("decision-needs-price")
-                    .value("design", name(design))
-                    .value("parts", &design.unpriced)
-            };
-            (Standing::Open, Vec::from_iter(open.map(sentence)), open)
-        }
-        None if ranked().count() < 2 => {
-            let names = Vec::from_iter(ranked().map(name));
-            let alone = if names.is_empty() {
-                message("compare-incomparable")
-            } else {
-                message("compare-alone").value("designs", names)
-            };
-            (Standing::Open, vec![alone], ranked().next())
-        }
-        None => {
-            // Earlier releases stored no closest design.
-            let closest = decision
-                .featured()
-                .map(|(_, design)| design)
-                .or(ranked().min_by_key(|design| (design.targets, design.judged_s().to_bits())));
-            let has_unsafe =
-                ranked().any(|design| !design.data_risks.is_empty() && design.meets_targets());
-            let (standing, sentence) = match closest.and_then(|design| design.targets) {
-                Some(TargetStatus::Undecided) => (Standing::Open, message("decision-none-proven")),
-                Some(TargetStatus::Missed) if has_unsafe => {
-                    (Standing::Missed, message("decision-no-safe-one-meets"))
-                }
-                Some(TargetStatus::Missed) => (Standing::Missed, message("decision-none-meets")),
-                _ if decision.closest.is_none() => {
-                    let mut sentences = Vec::from_iter(disagreement);
-                    sentences.push(message("decision-name-service"));
-                    return (Standing::Open, sentences);
-                }
-                _ => (Standing::Missed, message("decision-none-will-do")),
-            };
-            let sentence = sentence.value("design", closest.map(name));
-            (standing, vec![sentence], closest)
-        }
+    let (mut verdict, subject) = answer(decision, language);
+    let Some(subject) = subject else {
+        return verdict;
     };
-    if let Some(design) = subject {
-        sentences.extend(needed_change(decision, design, language));
-        sentences.extend(others_stopped_by_site_loss(design));
-        sentences.extend(missed_goals(design));
-        sentences.extend(safety::risks(decision, design));
-    }
-    sentences.extend(overridden(decision));
-    sentences.extend(band::sentence(decision));
+    let is_chosen = decision.recommended.is_some();
+    verdict.lead.extend(needed_change(subject, language));
+    let others = designs_with_change(decision, subject);
+    verdict
+        .facts
+        .extend(others.map(|text| Topic::Note.always(text)));
+    let band = band::sentence(decision);
+    verdict
+        .lead
+        .extend(band.or_else(|| is_chosen.then(|| rule(decision))));
+
+    let facts = &mut verdict.facts;
+    let reasons = missed_goals(subject).chain(overridden(decision));
+    facts.extend(reasons.map(|text| Topic::Why.always(text)));
+    facts.extend(others_stopped_by_site_loss(subject).map(|text| Topic::Outage.always(text)));
+    facts.extend(safety::risks(decision, subject));
     // Prices do not matter between designs that cannot serve their demand.
-    if !subject.is_some_and(DesignFigures::lacks_capacity) {
-        sentences.extend(steps(decision, subject, language));
+    if !subject.lacks_capacity() {
+        facts.extend(steps::facts(decision, subject, language));
     }
-    sentences.extend(chosen.and_then(|chosen| same_price(decision, chosen)));
-    sentences.extend(capacity::sentences(decision, subject));
-    sentences.extend(remedy(decision, language));
-    if let Some(design) = subject {
-        sentences.extend(safety::lost_writes(decision, design, language));
+    let peer = steps::same_price(decision, subject).filter(|_| is_chosen);
+    facts.extend(peer.map(|text| Topic::Why.always(text)));
+    let load = capacity::sentences(decision, subject).into_iter();
+    facts.extend(load.map(|text| Topic::Load.always(text)));
+    facts.extend(remedy(decision, language));
+    facts.extend(safety::lost_writes(decision, subject, language));
+    verdict
+}
+
+/// The first sentences, and the design that the others are about: the chosen one, or the one in its place.
+fn answer(decision: &Decision, language: Language) -> (Verdict, Option<&DesignFigures>) {
+    let ranked = || decision.designs.iter().filter(|design| design.is_ranked);
+    let named = |name: &Option<String>| decision.design(name.as_ref()?);
+    let disagreement = disagreement(decision, language);
+    if let Some(chosen) = named(&decision.recommended) {
+        let verdict = recommendation(decision, chosen, disagreement, language);
+        return (verdict, Some(chosen));
     }
-    (standing, sentences)
+    if decision.interrupted {
+        return (Verdict::open(vec![message("compare-partial")]), None);
+    }
+    if let Some(open) = named(&decision.needs_price) {
+        let sentence = message("decision-needs-price")
+            .value("design", name(open))
+            .value("parts", &open.unpriced);
+        return (Verdict::open(vec![sentence]), Some(open));
+    }
+    if ranked().count() < 2 {
+        let alone = match ranked().next() {
+            Some(only) => message("compare-alone").value("designs", [name(only)]),
+            None => message("compare-incomparable"),
+        };
+        return (Verdict::open(vec![alone]), ranked().next());
+    }
+    // Earlier releases stored no closest design.
+    let closest = named(&decision.closest)
+        .or(ranked().min_by_key(|design| (design.targets, design.judged_s().to_bits())));
+    let has_unsafe = ranked().any(|design| !design.data_risks.is_empty() && design.meets_targets());
+    let (standing, sentence) = match closest.and_then(|design| design.targets) {
+        Some(TargetStatus::Undecided) => (Standing::Open, message("decision-none-proven")),
+        Some(TargetStatus::Missed) if has_unsafe => {
+            (Standing::Missed, message("decision-no-safe-one-meets"))
+        }
+        Some(TargetStatus::Missed) => (Standing::Missed, message("decision-none-meets")),
+        _ if decision.closest.is_none() => {
+            let sentences = disagreement.into_iter();
+            let sentences = sentences.chain([message("decision-name-service")]);
+            return (Verdict::open(sentences.collect()), None);
+        }
+        _ => (Standing::Missed, message("decision-none-will-do")),
+    };
+    let verdict = Verdict {
+        standing,
+        ..Verdict::open(vec![sentence.value("design", closest.map(name))])
+    };
+    (verdict, closest)
+}
+
+/// What makes the choice the best, where no band of prices says so.
+fn rule(decision: &Decision) -> Diagnostic {
+    match decision.rule {
+        DecisionRule::TotalCost => message("decision-by-total"),
+        DecisionRule::Targets => message("decision-by-targets"),
+        DecisionRule::Value => message("decision-rule-value"),
+    }
 }
 
 /// Names the chosen design, and the reasons to doubt the choice.
@@ -105,7 +107,7 @@ fn recommendation(
     chosen: &DesignFigures,
     disagreement: Option<Diagnostic>,
     language: Language,
-) -> (Standing, Vec<Diagnostic>) {
+) -> Verdict {
     let choice = match disagreement {
         Some(_) => {
             let service = label(&decision.service, &decision.label, language);
@@ -119,32 +121,41 @@ fn recommendation(
     } else {
         Standing::Open
     };
-    let choice = choice.value("design", name(chosen));
-    (standing, [vec![choice], doubts].concat())
+    // A column has no room to say what a witness is.
+    let design = match chosen.size.filter(|_| chosen.has_witness) {
+        Some(count) => message("decision-witness-explained").value("count", count),
+        None => name(chosen),
+    };
+    Verdict {
+        standing,
+        lead: [vec![choice.value("design", design)], doubts].concat(),
+        facts: Vec::new(),
+    }
 }
 
-/// The setting that a design was given to meet its RPO, and which designs have it if not all do.
-fn needed_change(
-    decision: &Decision,
-    design: &DesignFigures,
-    language: Language,
-) -> Option<Diagnostic> {
+/// The setting that a design was given to meet its RPO.
+fn needed_change(design: &DesignFigures, language: Language) -> Option<Diagnostic> {
     let change = design.needed_change.as_ref()?;
     let sentence = match changes::risk(&change.id, language) {
         Some(effect) => message("decision-with-effect").value("effect", effect),
         None => message("decision-named"),
     };
     let set = sentence.value("name", safety::settings(change));
+    Some(message("decision-needs-change").value("set", set))
+}
+
+/// The designs that have that setting too, if not all do.
+fn designs_with_change(decision: &Decision, design: &DesignFigures) -> Option<Diagnostic> {
+    let change = design.needed_change.as_ref()?;
     let has_it = |other: &&DesignFigures| {
         (other.needed_change.as_ref()).is_some_and(|own| own.set == change.set)
     };
     let with_it = Vec::from_iter(decision.designs.iter().filter(has_it).map(name));
-    let sentence = if with_it.len() == decision.designs.len() {
-        message("decision-needs-change")
-    } else {
-        message("decision-some-need-change").value("designs", with_it)
-    };
-    Some(sentence.value("set", set))
+    (with_it.len() < decision.designs.len()).then(|| {
+        message("decision-some-need-change")
+            .value("set", safety::settings(change))
+            .value("designs", with_it)
+    })
 }
 
 fn others_stopped_by_site_loss(design: &DesignFigures) -> Option<Diagnostic> {
@@ -198,25 +209,24 @@ fn overridden(decision: &Decision) -> Option<Diagnostic> {
     Some(sentence.value("designs", Vec::from_iter(all.into_iter().map(name))))
 }
 
-fn remedy(decision: &Decision, language: Language) -> Option<Diagnostic> {
+fn remedy(decision: &Decision, language: Language) -> Option<Fact> {
     let Some(remedy) = &decision.remedy else {
         let (_, design) = decision.featured()?;
         return (design.targets == Some(TargetStatus::Missed) && !design.is_overloaded())
-            .then(|| message("decision-try-plan"));
+            .then(|| Topic::Improve.always(message("decision-try-plan")));
     };
-    let sentence = match decision.recommended {
-        Some(_) => message("decision-better-than-node"),
-        None => message("decision-would-help"),
+    let (sentence, shown) = match decision.recommended {
+        Some(_) => (message("decision-better-than-node"), Shown::IfRoom),
+        None => (message("decision-would-help"), Shown::Always),
     };
-    Some(
-        sentence
-            .value("change", changes::title(&remedy.id, &remedy.set, language)?)
-            .value("saved", numbers::duration(&remedy.saved_s_per_year?))
-            .value(
-                "cost",
-                numbers::money_in(remedy.cost_per_year, &decision.currency),
-            ),
-    )
+    let sentence = sentence
+        .value("change", changes::title(&remedy.id, &remedy.set, language)?)
+        .value("saved", numbers::duration(&remedy.saved_s_per_year?))
+        .value(
+            "cost",
+            numbers::money_in(remedy.cost_per_year, &decision.currency),
+        );
+    Some(Topic::Improve.with(shown, sentence))
 }
 
 /// Two services that prefer different designs.
@@ -253,79 +263,4 @@ fn doubts(decision: &Decision) -> impl Iterator<Item = Diagnostic> {
         .find(may_do)
         .map(|design| message("decision-cheaper-undecided").value("design", name(design)));
     rival.map(close).into_iter().chain(undecided)
-}
-
-/// Every step, or with many designs the steps to and from the `subject`.
-fn steps(
-    decision: &Decision,
-    subject: Option<&DesignFigures>,
-    language: Language,
-) -> Vec<Diagnostic> {
-    let mut designs = Vec::from_iter(&decision.designs);
-    let cost = |design: &DesignFigures| design.cost_per_year.unwrap_or_default();
-    designs.order_by(|a, b| {
-        cost(a)
-            .total_cmp(&cost(b))
-            .then(a.judged_s().total_cmp(&b.judged_s()))
-    });
-    if has_step_row(decision) {
-        let next = designs
-            .iter()
-            .find(|design| subject.is_some_and(|base| cost(design) > cost(base)));
-        designs = subject.into_iter().chain(next.copied()).collect();
-    }
-    let sentence = |to: &DesignFigures| {
-        let step = to.step.as_ref().filter(|_| !to.lacks_capacity())?;
-        // A step from a design that is ruled out is no choice.
-        let from = decision
-            .design(&step.from)
-            .filter(|from| !from.lacks_capacity())?;
-        let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
-        let adds_capacity = loads.is_some_and(|(to, from)| to < ADDS_CAPACITY * from);
-        let factor = to.judged_s() / from.judged_s();
-        let sentence = match break_even(step, language) {
-            // The band has the prices that matter, and the table the others.
-            Some(_) if decision.price_band.is_some() => return None,
-            // Beside a target, it is the data that makes this step pay.
-            Some(_) if from.loses_by_lost_writes => return None,
-            Some(price) => message("decision-step-pays")
-                .value("price", price)
-                .value("currency", &decision.currency),
-            None if step.saved_s_per_year.estimate != 0.0 && step.saved_s_per_year.high > 0.0 => {
-                message("decision-step-unmeasured").value("capacity", adds_capacity)
-            }
-            None if step.saved_s_per_year.high < 0.0 && factor.is_finite() && factor >= WORSE => {
-                message("decision-step-worse")
-                    .value("capacity", adds_capacity)
-                    .value("factor", forecast::number(factor))
-            }
-            None => message("decision-step-useless").value("capacity", adds_capacity),
-        };
-        Some(sentence.value("from", name(from)).value("to", name(to)))
-    };
-    designs.into_iter().filter_map(sentence).collect()
-}
-
-/// The best other design of the same price.
-fn same_price(decision: &Decision, chosen: &DesignFigures) -> Option<Diagnostic> {
-    chosen.cost_per_year?;
-    let is_peer = |design: &&DesignFigures| {
-        design.cost_per_year == chosen.cost_per_year
-            && design.name != chosen.name
-            && design.is_sound()
-            && !loses_clearly_more(design.lost_writes(), chosen.lost_writes())
-    };
-    let peers = decision.designs.iter().filter(is_peer);
-    let peer = peers.min_by(|a, b| a.judged_s().total_cmp(&b.judged_s()))?;
-    let ratio = peer.judged_s() / chosen.judged_s();
-    let sentence = match ratio {
-        _ if decision.close_rival.is_some() => return None,
-        _ if ratio.is_nan() || (ratio - 1.0).abs() < EQUAL_WITHIN => message("decision-same"),
-        1.0..2.0 => message("decision-peer-share").value("share", forecast::percent(ratio - 1.0)),
-        2.0..f64::INFINITY => {
-            message("decision-peer-factor").value("factor", forecast::number(ratio))
-        }
-        _ => return None,
-    };
-    Some(sentence.value("design", name(peer)))
 }

@@ -1,8 +1,8 @@
 //! The summary of `advise`: the best change, and the others that help.
 
-use super::Summary;
 use super::design::{listed, request_cause};
-use super::targets::{self, LINES};
+use super::targets;
+use super::{AssumptionStyle, Shown, Summary, Topic};
 use crate::analysis::advise::over_ranges::Helps;
 use crate::analysis::advise::result::{AdviceReport, ChangeReport};
 use crate::analysis::decision::{TargetStatus, downtime_cost};
@@ -20,7 +20,7 @@ use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::Description;
 
 /// Changes in the table at most.
-const ROWS: usize = 8;
+const ROWS: usize = 5;
 /// Changes that get a sentence on the input that decides whether they help, at most.
 const CONDITIONAL: usize = 2;
 
@@ -48,23 +48,23 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
     advice
         .helpful
         .order_by_key(|change| !best.is_some_and(|best| std::ptr::eq(best, *change)));
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::ONE_LINE);
     targets::note_interruption(&mut summary, report.interrupted);
     advice.add_verdict(&mut summary);
     summary.table(advice.table(&summary));
     advice.add_conditional(&mut summary);
-    if let Some(excess) = report.excess_failures {
-        let cause = request_cause(excess, advice.service());
-        summary.cause(&message("advise-main-cause").value("cause", cause));
-    }
+    let of_requests =
+        (report.excess_failures).map(|excess| request_cause(excess, advice.service()));
+    summary.add_facts(Topic::Cause, Shown::Always, of_requests);
     let now = report
         .ranked_baseline()
         .filter(|_| report.ranked_by == Meaning::Time);
-    if let Some(cause) = now.and_then(|now| {
-        causes::main_cause(report.expected_causes().unwrap_or(&now.causes), language)
-    }) {
-        summary.cause(&message("advise-main-cause").value("cause", cause));
-    }
+    let of_downtime = now.and_then(|now| {
+        causes::sentence_of_main_cause(report.expected_causes().unwrap_or(&now.causes), language)
+    });
+    // Where no change helps, the cause is all that the reader can act on.
+    let shown = Shown::always_if(advice.helpful.is_empty(), Shown::IfRoom);
+    summary.add_facts(Topic::Cause, shown, of_downtime);
     summary.add_findings(advice.omitted());
     if report
         .diagnostics
@@ -132,26 +132,15 @@ impl Advice<'_> {
         .map(Option::unwrap_or_default)
     }
 
-    /// The range of what a change saves, and in which cases it helps.
-    fn effect_over_ranges(&self, change: &ChangeReport, summary: &Summary) -> [String; 2] {
+    /// The range of what a change saves.
+    fn saving_over_ranges(&self, change: &ChangeReport, summary: &Summary) -> String {
         let Some(effect) = &change.over_ranges else {
             let central =
                 message("value-at-central-values").value("value", &self.effect(change)[0]);
-            return [summary.text(&central), NONE.to_owned()];
+            return summary.text(&central);
         };
-        let probability = forecast::probability_cell(effect.probability_helps);
-        let label = match effect.helps {
-            Helps::Always => Some(message("advise-helps-always")),
-            Helps::Depends => Some(message("advise-helps-depends")),
-            Helps::Unclear => Some(message("advise-helps-unclear")),
-            Helps::Never => None,
-        };
-        let label = label.map(|label| summary.text(&label.value("probability", &probability)));
         let (saved, means) = (effect.saved_minutes_per_year, self.report.ranked_by);
-        [
-            over_ranges::saving(saved, means, self.language),
-            label.unwrap_or(probability),
-        ]
+        over_ranges::saving(saved, means, self.language)
     }
 
     /// Names the inputs that decide whether changes help. The verdict does so for the best one.
@@ -167,7 +156,8 @@ impl Advice<'_> {
         });
         for (change, effect) in conditional.take(CONDITIONAL) {
             let sentence = message("advise-depends").value("change", self.title(change));
-            summary.finding(&sentence.value("effect", when_it_helps(effect, self.language)));
+            let sentence = sentence.value("effect", when_it_helps(effect, self.language));
+            summary.fact(Topic::Range.if_room(sentence));
         }
     }
 
@@ -197,12 +187,7 @@ impl Advice<'_> {
         let lead = message("advise-forecast-lead")
             .value("service", self.service())
             .value("mean", mean);
-        let tone = if self.helpful.is_empty() {
-            Tone::Undecided
-        } else {
-            Tone::Neutral
-        };
-        summary.verdict(tone, &lead.value("is_time", is_time).value("range", range));
+        summary.fact(Topic::Range.always(lead.value("is_time", is_time).value("range", range)));
     }
 
     fn add_verdict(&self, summary: &mut Summary) {
@@ -325,19 +310,19 @@ impl Advice<'_> {
         let effect = match &best.over_ranges {
             Some(effect) => message("advise-saves-range")
                 .value("effect", when_it_helps(effect, self.language))
-                .value("saved", self.effect_over_ranges(best, summary)[0].clone())
+                .value("saved", self.saving_over_ranges(best, summary))
                 .value("is_time", is_time),
             None if is_time => message("advise-saves-downtime").value("saved", saved),
             None => message("advise-saves-requests"),
         };
         let effect = effect.value("before", self.before()).value("after", after);
         let price = price.value("currency", &report.currency);
-        summary.verdict(Tone::Neutral, &effect.value("cost", price));
+        summary.fact(Topic::Why.always(effect.value("cost", price)));
         if let Some(cost) = best.cost_per_year.filter(|cost| *cost > 0.0) {
             let per_hour = numbers::rounded(cost / downtime_cost(1.0, best.saved_share()), 2);
             let price = numbers::money_in(per_hour, &report.currency);
             let break_even = message("advise-break-even").value("price", price);
-            summary.verdict(Tone::Neutral, &break_even);
+            summary.fact(Topic::Why.always(break_even));
         }
     }
 
@@ -377,17 +362,14 @@ impl Advice<'_> {
         };
         let cost = message("target-column-cost").value("currency", &self.report.currency);
         let has_ranges = self.report.forecast.is_some();
-        let [saved, after] = if has_ranges {
-            [
-                message("advise-column-saved-range")
-                    .value("is_time", self.report.ranked_by == Meaning::Time),
-                message("advise-column-helps"),
-            ]
+        let effect = if has_ranges {
+            let is_time = self.report.ranked_by == Meaning::Time;
+            vec![message("advise-column-saved-range").value("is_time", is_time)]
         } else {
-            effect.map(message)
+            effect.map(message).into()
         };
         let is_priced = self.report.price_of_downtime().is_some();
-        let mut header = vec![message("advise-column-change"), saved, after, cost];
+        let mut header = [vec![message("advise-column-change")], effect, vec![cost]].concat();
         header.extend(is_priced.then(|| message("advise-column-net")));
         let mut notes: Vec<String> = Vec::new();
         let mut rows = Vec::new();
@@ -397,28 +379,24 @@ impl Advice<'_> {
                 let index = find_or_push(&mut notes, effect);
                 title += &format!(" [{}]", index + 1);
             }
-            let [saved, after] = if has_ranges {
-                self.effect_over_ranges(change, summary)
+            let effect = if has_ranges {
+                vec![self.saving_over_ranges(change, summary)]
             } else {
-                self.effect(change)
+                self.effect(change).into()
             };
             let cost = change.cost_per_year.map_or(NONE.to_owned(), money);
             let net = change
                 .net_saving_per_year
                 .map(|net| money(numbers::rounded(net, 2)));
             let net = is_priced.then(|| net.unwrap_or(NONE.to_owned()));
-            rows.push([title, saved, after, cost].into_iter().chain(net).collect());
+            rows.push([vec![title], effect, vec![cost], Vec::from_iter(net)].concat());
         }
         let notes = (1..)
             .zip(notes)
             .map(|(number, note)| format!("[{number}] {note}"));
         let notes = Vec::from_iter(notes).join("; ");
-        let cases = has_ranges.then(|| summary.text(&message("advise-legend-ranges")));
-        let legend = [
-            notes,
-            cases.unwrap_or_default(),
-            summary.text(&message("advise-legend")),
-        ];
+        let legend = message("advise-legend").value("has_ranges", has_ranges);
+        let legend = [notes, summary.text(&legend)];
         Table {
             numeric: (1..header.len()).collect(),
             legend: legend.into_iter().filter(|line| !line.is_empty()).collect(),

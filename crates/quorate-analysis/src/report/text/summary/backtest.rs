@@ -2,7 +2,7 @@
 
 use super::Summary;
 use super::design::shortened;
-use super::targets::{self, LINES};
+use super::targets;
 use crate::analysis::backtest::{Backtest, BacktestMethod, BacktestService, BacktestVerdict};
 use crate::analysis::spread::Spread;
 use crate::report::document::{Table, Tone};
@@ -21,7 +21,7 @@ const LISTED: usize = 5;
 
 pub fn of(result: &Backtest, scenario: &Scenario, wording: Wording) -> Summary {
     let services = result.ranked();
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     targets::note_interruption(&mut summary, result.interrupted);
     if let Some((name, worst)) = services.first() {
         if result.split.is_some() {

@@ -1,7 +1,7 @@
 //! The summary of `capacity`: when the capacity runs out, the purchases, and the headroom today.
 
 use super::Summary;
-use super::targets::{self, LINES};
+use super::targets;
 use crate::analysis::capacity::result::CapacityPlan;
 use crate::report::document::{Table, Tone};
 use crate::report::text::capacity as text;
@@ -10,7 +10,7 @@ use quorate_core::diagnostic::Wording;
 
 pub fn of(plan: &CapacityPlan, wording: Wording) -> Summary {
     let design = &plan.design.clone().unwrap_or_default();
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     let is_sampled = plan.planned_loss().is_some_and(|row| row.is_sampled);
     let is_late = plan.purchases.iter().any(|order| order.order_days < 0.0);
     let tone = match plan.first_shortfall_days {

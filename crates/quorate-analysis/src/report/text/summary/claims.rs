@@ -1,7 +1,7 @@
 //! The summary of `claims`: how many claims are refuted, which ones, and why.
 
-use super::Summary;
-use super::targets::{self, LINES};
+use super::targets;
+use super::{AssumptionStyle, Shown, Summary, Topic};
 use crate::analysis::claims::Verdict;
 use crate::analysis::claims::result::{ClaimReport, ClaimsReport};
 use crate::report::document::{Table, Tone};
@@ -19,9 +19,11 @@ const ORDER: [Verdict; 5] = [
 ];
 /// Ids in the verdict at most.
 const IDS: usize = 8;
-/// Reasons below the table at most, and the columns that they may take together.
+/// Reasons below the table at most.
 const REASONS: usize = 3;
-const REASONS_WIDTH: usize = 650;
+/// The table has the claims that are in doubt, within these limits.
+const MIN_ROWS: usize = 3;
+const MAX_ROWS: usize = 8;
 /// Columns of an id in the table at most.
 const ID_WIDTH: usize = 24;
 /// Columns of a row besides the id and the claim.
@@ -63,7 +65,11 @@ fn clipped(text: &str, width: usize) -> String {
 
 pub fn of(report: &ClaimsReport, wording: Wording) -> Summary {
     let claims = by_urgency(report);
-    let mut summary = Summary::new(wording, LINES);
+    let is_settled = |verdict| matches!(verdict, Verdict::Supported | Verdict::Unbound);
+    let in_doubt = claims.iter().filter(|claim| !is_settled(claim.verdict));
+    let mut summary = Summary::new(wording)
+        .with_max_rows(in_doubt.count().clamp(MIN_ROWS, MAX_ROWS))
+        .with_assumptions(AssumptionStyle::Short);
     targets::note_interruption(&mut summary, report.interrupted);
     add_verdict(&mut summary, &claims);
     let id_width = claims
@@ -109,24 +115,17 @@ fn id(claim: &ClaimReport) -> String {
     clipped(&claim.id, ID_WIDTH)
 }
 
-/// Adds the reasons of the first claims, as far as they fit. The first is clipped if it does not.
+/// Adds the reason of the most urgent claim, and of the next ones as far as they fit.
 fn add_reasons(summary: &mut Summary, claims: &[&ClaimReport]) {
-    let mut budget = REASONS_WIDTH;
     for (index, claim) in claims.iter().take(REASONS).enumerate() {
         let reason = match summary.language() {
             Language::Korean => &claim.reason.ko,
             _ => &claim.reason.en,
         };
-        if index > 0 && display_width(reason) > budget {
-            break;
-        }
-        let reason = clipped(reason, budget);
-        budget -= display_width(&reason);
-        summary.finding(
-            &message("claims-reason")
-                .value("id", id(claim))
-                .value("reason", reason),
-        );
+        let sentence = message("claims-reason")
+            .value("id", id(claim))
+            .value("reason", reason);
+        summary.fact(Topic::Why.with(Shown::always_if(index == 0, Shown::IfRoom), sentence));
     }
 }
 

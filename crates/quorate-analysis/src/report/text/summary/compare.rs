@@ -1,47 +1,22 @@
-//! The summary of `compare`: claims, the decision with its table, the main cause and cautions.
+//! The summary of `compare`: a claim and the choice, a small table, and the facts that a reader needs to act.
 
-use super::Summary;
+mod cautions;
+mod facts;
+pub mod rough;
+mod table;
+
 use super::claim::{Claim, to_explain};
-use super::design::{self, shortened};
+use super::{AssumptionStyle, Shown, Summary, Topic};
 use crate::analysis::decision::{Decision, DecisionRule, DesignFigures};
-use crate::report::causes;
-use crate::report::document::{Table, Tone};
+use crate::report::document::Tone;
 use crate::report::ranking::ClaimStatus;
-use crate::report::text::decision::table::has_step_row;
-use crate::report::text::decision::{DecisionText, Row, Standing, Weight, name, sentences};
-use crate::report::text::layout::{all_services, listed};
+use crate::report::text::decision::{Standing, Verdict, name};
+use crate::report::text::layout::listed;
+use crate::report::text::numbers;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
-use quorate_core::grouping::group_entry;
 use quorate_core::sort::Sort;
-use quorate_runner::record::main_service::MAIN;
 use quorate_runner::record::{RunOutcome, ServiceOutcome};
-
-const MAX_LINES: usize = 40;
-/// Delayed requests get a caution if, counted as failed, they would add this share of the downtime, and this
-/// many seconds a year.
-const DELAYED_SHARE: f64 = 0.25;
-const DELAYED_S: f64 = 60.0;
-/// Cautions that the designs do not answer the same question.
-const UNEQUAL: [&str; 9] = [
-    "compare-spared-causes",
-    "compare-availability-stated",
-    "compare-unpaid-on-call",
-    "compare-unpaid-staff",
-    "compare-missing-operator",
-    "compare-missing-rules",
-    "compare-without-client-path",
-    "compare-main-service-guessed",
-    "design-resized-differs",
-];
-
-/// Effects of a resize that involve no guess.
-const ROUTINE_EFFECTS: [&str; 4] = [
-    "design-resized-hosts-added",
-    "design-resized-hosts-removed",
-    "design-resized-has-all",
-    "design-resized-parameter",
-];
 
 /// The results of the designs, with the services that are shown, and the decision between them.
 pub struct Compared<'a> {
@@ -108,33 +83,6 @@ impl<'a> Compared<'a> {
         })
     }
 
-    /// Whether a caution about a design bears on the choice. `--details` has the others too.
-    fn could_change_choice(&self, design: usize, caution: &Diagnostic) -> bool {
-        match caution.code.as_str() {
-            // Its effect is in the figures.
-            "primary-keeps-moving" => false,
-            // The choice rests on the means, not on the ends of the ranges.
-            "forecast-imprecise" => false,
-            // The design that it suggests is in the table.
-            "design-resized-differs" => !self
-                .decision
-                .is_some_and(|decision| decision.designs.iter().any(|design| design.has_witness)),
-            "design-resized" if self.is_far_behind(design) => false,
-
-            "design-resized" => {
-                let list = caution.values.get("effects");
-                let mut effects = list.and_then(|list| list.as_array()).into_iter().flatten();
-                effects.any(|effect| !ROUTINE_EFFECTS.iter().any(|code| effect["code"] == *code))
-            }
-            "short-few-outages"
-            | "short-long-outage"
-            | "chain-unsolved"
-            | "refined-to-bounds"
-            | "forecast-mean-imprecise" => !self.is_far_behind(design),
-            _ => true,
-        }
-    }
-
     /// Whether a design costs more than the choice even at the ends of their intervals that favour it.
     fn is_far_behind(&self, design: usize) -> bool {
         let is_behind = || {
@@ -180,314 +128,60 @@ pub fn shown(designs: &[RunOutcome], requested: &[String]) -> Vec<RunOutcome> {
     shown
 }
 
+/// With the result of the search for reversals, if the decision has one.
 pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
-    with_table(compared, wording, fitted_table)
-}
-
-/// Like [`of`], but drops rows that do not decide until it fits a small screen.
-pub fn brief(compared: &Compared<'_>, wording: Wording) -> Summary {
-    let mut summary = of(compared, wording);
-    // Each case needs a line of its own.
-    let decision = compared
-        .decision
-        .filter(|decision| decision.cases.is_empty());
-    if let Some((decision, table)) = decision.zip(summary.table.as_ref()) {
-        let mut spare = DecisionText::of(decision, wording).rows;
-        // The verdict states the lost writes and the risks that decide.
-        spare.retain(|row| row.weight > Weight::Plain || row.weight == Weight::Safety);
-        spare.order_by_key(|row| (row.weight, !row.is_cost));
-        let index_of = |row: &Row| {
-            table.rows.iter().position(|cells| {
-                [&row.title, &row.brief]
-                    .iter()
-                    .any(|title| cells[0].text(wording).trim().starts_with(*title))
-            })
-        };
-        summary.droppable_rows = Some(spare.iter().rev().filter_map(index_of).collect());
-        // Keep only the last step, which leads to the next size.
-        let is_step =
-            |(_, sentence): &(Tone, Diagnostic)| sentence.code.starts_with("decision-step-");
-        let steps = summary.verdict.iter().filter(|sentence| is_step(sentence));
-        let has_several_steps = steps.count() > 1;
-        if has_step_row(decision)
-            && has_several_steps
-            && let Some(first) = summary.verdict.iter().position(is_step)
-        {
-            summary.verdict.remove(first);
-        }
-    }
-    summary
-}
-
-/// Like [`of`], for a page, which has room for all figures.
-pub fn for_page(compared: &Compared<'_>, wording: Wording) -> Summary {
-    with_table(compared, wording, |_, document| whole_table(document))
-}
-
-fn with_table(
-    compared: &Compared<'_>,
-    wording: Wording,
-    table: fn(&Summary, &DecisionText) -> Table,
-) -> Summary {
-    let (designs, language) = (compared.designs, wording.language());
+    let designs = compared.designs;
     let Some(decision) = compared.decision.filter(|_| designs.len() > 1) else {
         return super::run::of(&designs[0], wording);
     };
-    let document = DecisionText::of(decision, wording).with_featured_designs(decision);
-    let mut summary = Summary::new(wording, MAX_LINES).with_brief_assumptions();
+    let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::OneLine {
+        price: example_price(decision),
+        design: decision.featured().map(|(_, design)| design.name.clone()),
+    });
+    let verdict = Verdict::of(decision, wording);
+    add_verdict(&mut summary, compared, decision, &verdict);
+    let shown = table::shown_designs(compared, decision);
+    table::add(&mut summary, decision, &shown);
+    facts::add(&mut summary, compared, decision, verdict.facts);
+    cautions::add(&mut summary, compared, &decision.restricted_to(&shown));
+    summary
+}
+
+/// The verdict on the most important claim, and then the choice.
+fn add_verdict(
+    summary: &mut Summary,
+    compared: &Compared<'_>,
+    decision: &Decision,
+    verdict: &Verdict,
+) {
     let claims = compared.claims();
     if let Some((_, claim)) = claims.first().filter(|_| !decision.interrupted) {
-        summary.verdict(claim.tone(), &claim.sentence(language));
+        summary.verdict(claim.tone(), &claim.sentence(summary.language()));
     }
-    let tone = match document.standing {
+    let tone = match verdict.standing {
         Standing::Clear => Tone::Good,
         Standing::Open => Tone::Undecided,
         Standing::Missed => Tone::Bad,
     };
-    for sentence in &document.verdict {
-        // Beside a claim, the faults of the other designs are reasons and not the answer.
-        if !claims.is_empty()
-            && decision.recommended.is_some()
-            && ["decision-ruled-out", "data-risk-fix"].contains(&sentence.code.as_str())
-        {
-            summary.finding(sentence);
-        } else {
-            summary.verdict(tone, sentence);
-        }
-    }
-    let mut remarks = designs.iter().flat_map(RunOutcome::remarks);
+    summary.add_verdicts(tone, &verdict.lead);
+    let mut remarks = compared.designs.iter().flat_map(RunOutcome::remarks);
     if remarks.any(|note| note.is("compare-spared-causes")) {
         summary.verdict(tone, &message("compare-unequal-causes"));
     }
-    let mut table = table(&summary, &document);
-    let legend = document
-        .legend
-        .iter()
-        .cloned()
-        .chain(main_services(compared, decision));
-    table
-        .legend
-        .push(sentences(&Vec::from_iter(legend), wording));
-    summary.table(table);
-    main_cause(&mut summary, compared);
-    add_featured_findings(&mut summary, designs, decision);
     let others = claims.iter().skip(1).map(|(_, claim)| claim);
     let refuted = others.filter(|claim| claim.status == ClaimStatus::Fails);
-    let others: Vec<_> = refuted.map(Claim::brief).collect();
-    if !others.is_empty() {
-        summary.finding(&message("compare-other-claims").value("list", listed(&others)));
-    }
-    cautions(&mut summary, compared);
-    summary
+    let refuted = Vec::from_iter(refuted.map(Claim::brief));
+    let also = (!refuted.is_empty())
+        .then(|| message("compare-other-claims").value("list", listed(&refuted)));
+    summary.add_facts(Topic::Note, Shown::IfRoom, also);
 }
 
-/// The weaknesses of the recommended or closest design, and any witness that was added to it.
-fn add_featured_findings(summary: &mut Summary, designs: &[RunOutcome], decision: &Decision) {
-    let Some((index, design)) = decision.featured() else {
-        return;
-    };
-    if design.survives_site_loss == Some(false) {
-        summary.finding(&message("decision-site-stops").value("design", name(design)));
-    }
-    if design.size > Some(1) && design.failures_tolerated == Some(0) {
-        summary.finding(&message("decision-needs-operator").value("design", name(design)));
-    }
-    for note in &designs[index].diagnostics {
-        if note.is("board-witness-added") {
-            summary.finding(note);
-        }
-    }
-}
-
-fn line(title: String, cells: &[String]) -> Vec<String> {
-    [&[title], cells].concat()
-}
-
-fn indented(row: &Row, title: &str) -> Vec<String> {
-    let indent = if row.weight == Weight::Detail {
-        "  "
-    } else {
-        ""
-    };
-    line(format!("{indent}{title}"), &row.cells)
-}
-
-fn whole_table(document: &DecisionText) -> Table {
-    Table::of_texts(
-        line(document.service.clone(), &document.designs),
-        Vec::from_iter(document.rows.iter().map(|row| indented(row, &row.title))),
-    )
-}
-
-/// A column for each design, with ever shorter titles until they fit; or else a row for each.
-fn fitted_table(summary: &Summary, document: &DecisionText) -> Table {
-    let names = design::shortened_together(&document.designs);
-    let lines = |rows: &[&Row], is_brief: bool| {
-        let titled = |row: &&Row| {
-            let title = if is_brief { &row.brief } else { &row.title };
-            indented(row, &design::clipped(title, design::TITLE_WIDTH))
-        };
-        let header = [line(shortened(&document.service), &names)];
-        Vec::from_iter(header.into_iter().chain(rows.iter().map(titled)))
-    };
-    let all = Vec::from_iter(&document.rows);
-    let mut main = Vec::from_iter(
-        all.iter()
-            .copied()
-            .filter(|row| row.weight != Weight::Detail),
-    );
-    let narrow = Vec::from_iter(main.iter().map(|row| row.narrowed(&document.currency)));
-    let essential = Vec::from_iter(narrow.iter().filter(|row| row.weight < Weight::Minor));
-    let mut layouts = [
-        lines(&all, false),
-        lines(&all, true),
-        lines(&main, true),
-        lines(&Vec::from_iter(&narrow), true),
-        lines(&essential, true),
-    ]
-    .into_iter();
-    let fitting = layouts.find(|rows| design::fitting_columns(rows) > names.len());
-    let mut legend = Vec::new();
-    let mut rows = fitting.unwrap_or_else(|| {
-        // After the downtime, figures in which the designs do not differ come last.
-        main.get_mut(1..).unwrap_or_default().order_by_key(|row| {
-            (
-                row.cells.iter().all(|cell| *cell == row.cells[0]),
-                row.weight,
-            )
-        });
-        let columns = lines(&main, true);
-        // The end of a long table may be cut.
-        let mut order = Vec::from_iter(0..=names.len());
-        order[1..].order_by_key(|index| Some(index - 1) != document.chosen);
-        let row = |index: usize| Vec::from_iter(columns.iter().map(|cells| cells[index].clone()));
-        let mut rows = Vec::from_iter(order.into_iter().map(row));
-        let mut fitting = design::fitting_columns(&rows).max(2);
-        // How often writes are lost misleads without the amount.
-        if fitting > 2 && rows[0][fitting - 1] == summary.text(&message("decision-lost-writes")) {
-            fitting -= 1;
-        }
-        rows.iter_mut().for_each(|row| row.truncate(fitting));
-        let more = message("compare-more-figures").value("count", 1 + all.len() - fitting);
-        legend.extend((fitting <= all.len()).then(|| format!("{}.", summary.text(&more))));
-        rows
-    });
-    Table {
-        legend,
-        ..Table::of_texts(rows.remove(0), rows)
-    }
-}
-
-/// Which service `main` is in each design, if that decides.
-fn main_services(compared: &Compared<'_>, decision: &Decision) -> Option<Diagnostic> {
-    let repeated = compared.designs.iter().filter_map(|design| {
-        let main = message("compare-main-of").value("design", &design.scenario);
-        Some(main.value("service", design.repeated_service()?))
-    });
-    let repeated = Vec::from_iter(repeated);
-    (decision.service == MAIN && !repeated.is_empty())
-        .then(|| message("compare-legend-main").value("list", repeated))
-}
-
-fn main_cause(summary: &mut Summary, compared: &Compared<'_>) {
-    let language = summary.language();
-    let Some((index, (name, service))) = compared.focus() else {
-        return;
-    };
-    let focus = &compared.designs[index];
-    let mut finding = message("compare-main-cause").value("design", compared.name(index));
-    if let Some(cause) = super::run::cause_of_failed_requests(focus, name, language) {
-        summary.cause(&finding.value("cause", cause));
-        finding = message("run-main-cause-of-downtime");
-    }
-    if let Some(cause) = causes::main_cause(service.expected_causes(), language) {
-        summary.cause(&finding.value("cause", cause));
-    }
-}
-
-fn cautions(summary: &mut Summary, compared: &Compared<'_>) {
-    let designs = compared.designs;
-    let mut order = Vec::from_iter(0..designs.len());
-    let focus = compared.focus().map(|(index, _)| index);
-    order.order_by_key(|index| Some(*index) != focus);
-    let is_missing_designs = |note: &&Diagnostic| note.is("compare-interrupted");
-    let remarks = designs.iter().flat_map(RunOutcome::remarks);
-    summary.add_cautions(remarks.filter(is_missing_designs));
-    caution_if_ranges_differ(summary, compared);
-    // Designs with the same caution share a line.
-    let mut cautions: Vec<(Diagnostic, Vec<usize>)> = Vec::new();
-    for index in order {
-        let notes = design::cautions(&designs[index], summary.language()).into_iter();
-        for caution in notes
-            .filter(|note| !is_missing_designs(&note) && compared.could_change_choice(index, note))
-        {
-            group_entry(&mut cautions, caution).push(index);
-        }
-    }
-    let line = |(caution, concerned): &(Diagnostic, Vec<usize>)| {
-        let names = compared.names(concerned);
-        // A list that is cut short would hide that no design is exempt.
-        let line = if concerned.len() == designs.len() && names.is("list-cut") {
-            message("compare-caution-of-all")
-        } else {
-            message("compare-caution").value("designs", names)
-        };
-        line.value("text", caution)
-    };
-    // These say that the designs do not answer the same question.
-    let (unequal, others): (Vec<_>, Vec<_>) = cautions.into_iter().partition(|(note, _)| {
-        design::is_unplaced_demand(note) || UNEQUAL.iter().any(|code| note.is(code))
-    });
-    unequal
-        .iter()
-        .for_each(|note| summary.grave_caution(&line(note)));
-    caution_if_delayed(summary, compared);
-    others.iter().for_each(|note| summary.caution(&line(note)));
-    for service in all_services(designs) {
-        let demands = designs
-            .iter()
-            .filter_map(|run| run.service(service)?.load.as_ref());
-        let judged = demands.filter(|load| load.latency_objective.is_some());
-        summary.add_cautions(judged.flat_map(|load| &load.latency_cautions));
-    }
-    if designs.iter().all(RunOutcome::is_arithmetic) {
-        summary.caution(&message("run-static-model"));
-    }
-}
-
-/// Names the designs without uncertainty, if others have a forecast.
-fn caution_if_ranges_differ(summary: &mut Summary, compared: &Compared<'_>) {
-    let designs = compared.designs;
-    let real = (0..designs.len()).filter(|index| !designs[*index].is_claim_among(designs));
-    let is_certain = |index: &usize| {
-        let mut services = designs[*index].services.iter();
-        services.all(|(_, service)| {
-            service
-                .experienced_forecast()
-                .is_some_and(|range| range.low == range.high)
-        })
-    };
-    let (certain, uncertain): (Vec<_>, Vec<_>) = real.partition(is_certain);
-    if !certain.is_empty() && design::has_forecast(uncertain.iter().map(|index| &designs[*index])) {
-        summary
-            .caution(&message("compare-without-ranges").value("designs", compared.names(&certain)));
-    }
-}
-
-/// Names the designs that would be notably worse if delayed requests counted as failed.
-fn caution_if_delayed(summary: &mut Summary, compared: &Compared<'_>) {
-    let designs = compared.designs;
-    let is_delayed = |index: &usize| {
-        let figures = compared.decision.map(|decision| &decision.designs[*index]);
-        let downtime = figures.map_or(0.0, |figures| figures.judged_s() / Nanos::SECONDS_PER_YEAR);
-        let notable = (DELAYED_SHARE * downtime).max(DELAYED_S / Nanos::SECONDS_PER_YEAR);
-        // The verdict names an overloaded design, and a few delayed requests decide nothing.
-        !figures.is_some_and(|figures| figures.is_overloaded())
-            && design::delayed_without_limit(&designs[*index])
-                .is_some_and(|delayed| delayed.high > notable)
-    };
-    let delayed = Vec::from_iter((0..designs.len()).filter(is_delayed));
-    if !delayed.is_empty() {
-        summary.caution(&message("compare-delayed").value("designs", compared.names(&delayed)));
-    }
+/// The price of an hour of downtime, if the choice rests on one that the user has not stated.
+fn example_price(decision: &Decision) -> Option<String> {
+    let first = decision.cases.first();
+    let decision = first.map_or(decision, |case| &case.decision);
+    let price = decision.example_downtime_cost_per_hour?;
+    let is_used =
+        decision.downtime_cost_per_hour.is_none() && decision.rule == DecisionRule::TotalCost;
+    is_used.then(|| numbers::money_in(numbers::rounded(price, 3), &decision.currency))
 }

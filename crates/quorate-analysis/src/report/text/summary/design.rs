@@ -1,12 +1,13 @@
 //! What the summaries of simulated designs share: cells, the method line and cautions.
 
 use super::Summary;
+use super::fact::without_rule_code;
 use super::screen::GRID;
 use crate::analysis::spread::Spread;
 use crate::report::settings;
 use crate::report::text::forecast;
 pub(super) use crate::report::text::layout::listed;
-use crate::report::text::layout::{WIDTH, display_width};
+use crate::report::text::layout::{NONE, WIDTH, display_width};
 use crate::report::text::numbers::{self, trimmed_percent};
 use quorate_core::diagnostic::{Diagnostic, Language, Severity, message};
 use quorate_core::sort::Sort;
@@ -19,8 +20,6 @@ use quorate_runner::record::{EngineKind, RunOutcome, ServiceOutcome};
 
 /// Columns of the longest name in a table.
 const NAME_WIDTH: usize = 30;
-/// Columns of the longest row title, which may contain a name.
-pub(super) const TITLE_WIDTH: usize = 44;
 
 /// Notes without which the figures would be misread.
 pub(super) const IMPORTANT_NOTES: [&str; 4] = [
@@ -70,7 +69,7 @@ pub(super) fn shortened_together(names: &[String]) -> Vec<String> {
     names.iter().zip(&words).map(shorten).collect()
 }
 
-pub(super) fn clipped(name: &str, max_width: usize) -> String {
+fn clipped(name: &str, max_width: usize) -> String {
     if display_width(name) <= max_width {
         return name.to_owned();
     }
@@ -151,35 +150,30 @@ pub(super) fn has_forecast<'a>(designs: impl IntoIterator<Item = &'a RunOutcome>
 pub(super) fn forecast_headers(confidence: f64) -> Vec<Diagnostic> {
     vec![
         message("column-availability"),
-        message("column-nines"),
         message("column-downtime"),
-        message("column-expected"),
         interval_header(confidence),
+        message("decision-range"),
     ]
 }
 
-/// The range of a forecast, then its mean with an interval.
+/// The mean of a forecast with its interval, then its range.
 pub(super) fn forecast_figures(summary: &Summary, service: &ServiceOutcome) -> Vec<String> {
     let language = summary.language();
     let Some(forecast) = &service.forecast else {
         let central =
             message("cell-central").value("time", numbers::duration(&service.downtime_s_per_year));
-        let dash = || "-".to_owned();
         return vec![
-            dash(),
-            dash(),
-            summary.text(&message("cell-no-forecast")),
+            NONE.to_owned(),
             summary.text(&central),
-            dash(),
+            NONE.to_owned(),
+            summary.text(&message("cell-no-forecast")),
         ];
     };
-    let range = Spread::from(forecast);
     vec![
-        range.availability(language),
-        range.nines(language),
-        range.downtime(language),
+        numbers::availability(&service.expected_share(false)),
         forecast::mean_downtime(forecast),
         numbers::duration_interval(&service.expected_s_per_year(), language),
+        Spread::from(forecast).downtime(language),
     ]
 }
 
@@ -223,12 +217,8 @@ pub(super) fn largest_uncertainty(
 pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> {
     let is_sampled = |design: &&&RunOutcome| design.engine_kind() != EngineKind::Solve;
     let sampled = designs.iter().filter(is_sampled);
-    let services = designs.iter().flat_map(|design| &design.services);
-    let points = services
-        .filter_map(|(_, service)| Some(service.forecast_basis.as_ref()?.points))
-        .min();
     let how = match sampled.min_by_key(|design| design.replications) {
-        _ if points > Some(0) => message("method-forecast").value("points", points),
+        _ if has_forecast(designs.iter().copied()) => message("forecast-legend"),
         None => message("method-solved"),
         Some(design) if design.engine_kind() == EngineKind::Rare => message("method-rare"),
         Some(design) => {
@@ -241,11 +231,7 @@ pub(super) fn method(summary: &Summary, designs: &[&RunOutcome]) -> Vec<String> 
             }
         }
     };
-    let ranges = has_forecast(designs.iter().copied()).then(|| message("forecast-legend"));
-    let lines = ranges.into_iter().chain([how]);
-    lines
-        .map(|line| format!("{}.", summary.text(&line)))
-        .collect()
+    vec![format!("{}.", summary.text(&how))]
 }
 
 /// The size of a simulation.
@@ -298,7 +284,7 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
         };
         match short_form(&remark).filter(|_| !labels.is_empty()) {
             Some(short) => short.value("subject", subject),
-            None => remark,
+            None => without_rule_code(remark),
         }
     };
     merged.into_iter().map(shorten).collect()

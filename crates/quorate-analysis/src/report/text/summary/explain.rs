@@ -1,7 +1,7 @@
 //! The summary of `explain`: the downtime of one service, its root causes, what it is most
 //! sensitive to, and why writes are lost.
 
-use super::{Summary, design};
+use super::{AssumptionStyle, Shown, Summary, Topic, design};
 use crate::analysis::explain::Explanation;
 use crate::report::document::{Table, Tone};
 use crate::report::text::explain::{lost_writes, uncertainty};
@@ -16,11 +16,8 @@ use quorate_runner::record::breakdown::Breakdown;
 use quorate_runner::record::causes::RootCause;
 use quorate_runner::record::main_cause::whole_percent;
 
-const MAX_LINES: usize = 40;
-/// Each sentence about lost writes adds up to this many, so that the table keeps its rows.
-const LINES_PER_LOSS_SENTENCE: usize = 3;
 /// The risks that have a row of their own.
-const RISKS: usize = 7;
+const RISKS: usize = 5;
 /// A setting with a smaller elasticity is not worth a sentence.
 const NOTABLE_ELASTICITY: f64 = 0.05;
 
@@ -30,7 +27,7 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     let service = explanation.label(language);
     let stores = explanation.lost_writes_by_store.iter();
     let losses = Vec::from_iter(stores.flat_map(lost_writes::sentences));
-    let mut summary = Summary::new(wording, MAX_LINES + LINES_PER_LOSS_SENTENCE * losses.len());
+    let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::ONE_LINE);
     let about = |sentence: Diagnostic| {
         let sentence = sentence.value("service", service);
         sentence.value("design", &explanation.scenario)
@@ -43,7 +40,9 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
     }
     let lead = uncertainty::lead(explanation, service, language);
     summary.add_verdicts(Tone::Neutral, &lead);
-    summary.add_findings(uncertainty::sentences(explanation, language));
+    // The first says which input to measure.
+    let mut of_ranges = uncertainty::sentences(explanation, language).into_iter();
+    summary.add_facts(Topic::Range, Shown::Always, of_ranges.next());
     let (downtime, parts) = &explanation.expected();
     match downtime {
         Some(downtime) if downtime.estimate > 0.0 => {
@@ -63,12 +62,13 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
             if parts.risks.is_empty() {
                 summary.table(root_causes(&summary, parts, downtime));
             } else {
-                summary.verdict(Tone::Neutral, &risks::floor(&parts.risks));
+                summary.fact(Topic::Cause.always(risks::floor(&parts.risks)));
                 summary.table(risk_table(parts, downtime, wording));
             }
             // Importance is measured at the central values, so it may not explain a forecast.
             let component = component(explanation).filter(|_| lead.is_none());
-            summary.add_findings(strongest(explanation, language).chain(component));
+            let levers = strongest(explanation, language).chain(component);
+            summary.add_facts(Topic::Improve, Shown::IfRoom, levers);
         }
         Some(downtime) if downtime.high > 0.0 => {
             let verdict =
@@ -77,7 +77,8 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
         }
         _ => summary.verdict(Tone::Neutral, &about(message("explain-never-down"))),
     }
-    summary.add_findings(losses);
+    summary.add_facts(Topic::Data, Shown::Always, losses);
+    summary.add_facts(Topic::Range, Shown::IfRoom, of_ranges);
     let is_default = |note: &Diagnostic| note.is("first-service-explained");
     if explanation.diagnostics.iter().any(is_default) {
         summary.finding(&message("explain-other-services"));
@@ -88,9 +89,9 @@ pub fn of(explanation: &Explanation, wording: Wording) -> Summary {
 
 /// The main cause, or else the condition that fails.
 fn why(parts: &Breakdown, language: Language) -> Diagnostic {
-    let main_cause = causes::main_cause(&parts.causes, language);
+    let main_cause = causes::sentence_of_main_cause(&parts.causes, language);
     match (main_cause, parts.attribution.first()) {
-        (Some(sentence), _) => message("explain-main-cause").value("sentence", sentence),
+        (Some(sentence), _) => sentence,
         (None, Some(failed)) => message("explain-condition")
             .value("condition", causes::condition(failed, language))
             .value("share", whole_percent(failed.share)),
@@ -101,13 +102,18 @@ fn why(parts: &Breakdown, language: Language) -> Diagnostic {
 fn risk_table(parts: &Breakdown, downtime: &Estimate, wording: Wording) -> Table {
     let total = [risks::total(downtime, wording)].into_iter();
     let legend = total.chain(risks::fitted_assumption(&parts.risks));
+    // The details have the interval of each row.
+    let mut header = risks::header(wording);
+    let mut rows = risks::rows(&parts.risks, RISKS, wording);
+    for row in rows.iter_mut().chain([&mut header]) {
+        if row.len() > risks::INTERVAL {
+            row.remove(risks::INTERVAL);
+        }
+    }
     Table {
         numeric: risks::NUMERIC.into(),
         legend: legend.map(|line| line.text(wording)).collect(),
-        ..Table::of_texts(
-            risks::header(wording),
-            risks::rows(&parts.risks, RISKS, wording),
-        )
+        ..Table::of_texts(header, rows)
     }
 }
 

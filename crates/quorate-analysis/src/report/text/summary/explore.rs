@@ -2,7 +2,7 @@
 //! of failure, the smallest cut of each service with its reason, and the harm that other faults do.
 
 use super::Summary;
-use super::timeline::{Labels, MAX_LINES, at_most};
+use super::timeline::{Labels, at_most};
 use crate::analysis::explore::Exploration;
 use crate::analysis::explore::harm::{HarmFinding, HarmKind, HarmSearch};
 use crate::report::document::{Table, Tone};
@@ -20,8 +20,7 @@ use quorate_runner::experiments::replay::text::{localised, reason};
 /// The ways in which nodes fail, as opposed to being shut down or cut off.
 const FAILURES: [LossOrder; 2] = [LossOrder::AtOnce, LossOrder::InSequence];
 
-/// Further lines for the harm that was found and the faults that were tried.
-const HARM_LINES: usize = 10;
+const MAX_ROWS: usize = 18;
 
 /// How many node failures a service tolerates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -73,7 +72,7 @@ pub fn of(
         labels,
         language: wording.language(),
     };
-    let mut summary = Summary::new(wording, MAX_LINES + HARM_LINES);
+    let mut summary = Summary::new(wording).with_max_rows(MAX_ROWS);
     if !down.is_empty() {
         let list = view.list(down.iter().map(|(name, _)| name.as_str()));
         summary.verdict(

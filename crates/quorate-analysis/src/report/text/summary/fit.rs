@@ -2,7 +2,6 @@
 
 use super::Summary;
 use super::design::shortened;
-use super::targets::LINES;
 use crate::analysis::fit::Fit;
 use crate::report::document::{Table, Tone};
 use crate::report::text::fit as text;
@@ -16,7 +15,7 @@ const LAYOUTS: [&str; 3] = ["record-columns", "json-events", "nagios-read"];
 
 pub fn of(fit: &Fit, wording: Wording) -> Summary {
     let language = wording.language();
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     summary.verdict(Tone::Neutral, &text::subject(fit));
     let expected = message("fit-expect")
         .value("mtbf", hours(fit.mtbf_hours.estimate))

@@ -1,7 +1,6 @@
 //! The summary of a fitted series: today's mean and peak, the growth, and how to use them.
 
 use super::Summary;
-use super::targets::LINES;
 use crate::analysis::fit_demand::DemandFit;
 use crate::report::document::{Table, Tone};
 use crate::report::text::fit_demand as text;
@@ -11,7 +10,7 @@ use quorate_core::diagnostic::{Severity, Wording, message};
 /// `series` is what a scenario writes to use the fit.
 pub fn of(fit: &DemandFit, series: Option<&str>, wording: Wording) -> Summary {
     let language = wording.language();
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     let today = message("demand-today")
         .value("date", text::last_day(fit))
         .value("mean", rate(fit.mean_per_s.estimate))

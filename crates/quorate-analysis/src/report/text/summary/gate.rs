@@ -2,7 +2,6 @@
 
 use super::Summary;
 use super::design::shortened;
-use super::targets::LINES;
 use crate::analysis::gate::result::{GateReport, GateVerdict};
 use crate::report::document::{Table, Tone};
 use crate::report::text::gate::Words;
@@ -10,7 +9,7 @@ use quorate_core::diagnostic::Wording;
 
 pub fn of(report: &GateReport, wording: Wording) -> Summary {
     let words = Words::new(report, wording);
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     let tone = match report.verdict {
         GateVerdict::Pass => Tone::Good,
         GateVerdict::Fail => Tone::Bad,

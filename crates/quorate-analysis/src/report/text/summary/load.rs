@@ -1,7 +1,7 @@
 //! The summary of `load`: how many lost nodes the capacity covers, the headroom and the bottleneck.
 
 use super::design::listed;
-use super::targets::{self, LINES};
+use super::targets;
 use super::{Summary, latency};
 use crate::analysis::load::{CapacityAnalysis, OverRange};
 use crate::analysis::planning_year::BusiestDay;
@@ -67,7 +67,7 @@ fn on_busiest_day(busiest: BusiestDay, text: Diagnostic) -> Diagnostic {
 pub fn of(analysis: &CapacityAnalysis, wording: Wording) -> Summary {
     let design = &analysis.design.clone().unwrap_or_default();
     let language = wording.language();
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     // Row k is the state after the loss of k nodes.
     let problem = first_problem(&analysis.rows, analysis.limit);
     let first_failing = problem.map_or(analysis.rows.len(), |(row, _)| row.lost);

@@ -1,7 +1,7 @@
 //! The summary of `load` for several designs: the busiest node of each after each loss.
 
 use super::design::{fitting_columns, listed, shortened};
-use super::targets::{self, LINES};
+use super::targets;
 use super::{Summary, load};
 use crate::analysis::load::CapacityAnalysis;
 use crate::report::document::{Table, Tone};
@@ -12,7 +12,7 @@ use quorate_runner::experiments::load::Row;
 use quorate_runner::experiments::load::state::State;
 
 pub fn of(analyses: &[CapacityAnalysis], wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     let (tone, verdict) = verdict(analyses);
     summary.verdict(tone, &verdict);
     summary.table(table(analyses, &summary));

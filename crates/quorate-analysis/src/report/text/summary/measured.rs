@@ -1,6 +1,6 @@
 //! Predicted and measured outages side by side: the summary, and the details with every row.
 
-use super::Summary;
+use super::{Summary, Topic};
 use crate::analysis::measured::{
     Agreement, ComparedOutage, MeasuredReplay, OutageComparison, TOLERANCE,
 };
@@ -9,11 +9,9 @@ use crate::report::text::layout::listed;
 use crate::report::text::numbers;
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 
-const MAX_LINES: usize = 30;
-
 /// One screen, with the worst rows first. `service` is the name to show.
 pub fn of(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording);
     add_answer(&mut summary, result, service);
     let faults = |all: &[&str]| listed(all).text(wording);
     summary.table(table(
@@ -28,12 +26,12 @@ pub fn of(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
 
 /// Every row in the order of time, and every warning.
 pub fn details(result: &MeasuredReplay, service: &str, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, usize::MAX);
+    let mut summary = Summary::new(wording).with_max_rows(usize::MAX);
     add_answer(&mut summary, result, service);
     let rows = Vec::from_iter(&result.comparison.rows);
     summary.table(table(result, &rows, &|all| all.join(", "), wording));
     for warning in warnings(result) {
-        summary.finding(&message("summary-caution").value("text", warning));
+        summary.fact(Topic::Caution.always(warning.clone()));
     }
     summary
 }

@@ -1,10 +1,11 @@
-//! The answer of a command as one document: verdict, one table, findings and cautions. The terminal,
+//! The answer of a command as one document: a verdict, one table, and labelled facts. The terminal,
 //! the report and the lab only lay it out.
 //!
 //! Each command builds a [`Summary`] in a file of this folder. Its texts are in
 //! `assets/diagnostics/summary-*.toml`.
 
 pub mod advise;
+mod answer;
 #[cfg(feature = "terminal")]
 pub mod backtest;
 pub mod capacity;
@@ -17,6 +18,7 @@ pub mod design;
 pub mod explain;
 #[cfg(feature = "terminal")]
 pub mod explore;
+mod fact;
 #[cfg(feature = "terminal")]
 pub mod fit;
 #[cfg(feature = "terminal")]
@@ -46,4 +48,8 @@ pub mod timeline;
 #[cfg(feature = "terminal")]
 pub mod verify;
 
-pub use screen::{Parts, Summary};
+use answer::AssumptionStyle;
+pub use answer::{LabelledLine, Parts, Summary};
+pub use fact::{Fact, Shown, Topic};
+pub(super) use screen::FACT_WIDTH;
+pub use screen::Screen;

@@ -1,8 +1,8 @@
 //! The summary of `plan`: the cheapest design that meets the targets, beside each size.
 
-use super::Summary;
 use super::design::yearly;
-use super::targets::{self, LINES};
+use super::targets;
+use super::{AssumptionStyle, Summary, Topic};
 use crate::analysis::latency_target::LatencyGoal;
 use crate::analysis::meaning::Meaning;
 use crate::analysis::plan::TargetKind;
@@ -34,7 +34,7 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
     let language = wording.language();
     let plan = Plan::new(report, design, wording);
     let service = design.label(&report.target.service, language);
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::ONE_LINE);
     targets::note_interruption(&mut summary, report.interrupted);
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
         summary.verdict(Tone::Bad, reason);
@@ -46,14 +46,14 @@ pub fn of(report: &PlanReport, wording: Wording) -> Summary {
         |row: &&DesignReport| plan.featured.is_some_and(|best| std::ptr::eq(best, *row));
     summary.keep_row(plan.rows.iter().position(is_featured));
     if let Some(kind) = report.binding.filter(|_| plan.targets().len() > 1) {
-        summary.finding(&targets::binding(kind));
+        summary.fact(Topic::Why.always(targets::binding(kind)));
     }
     plan.add_spares(&mut summary);
     if let Some(busiest) = report.planning_year {
-        summary.finding(&targets::busiest_day(busiest));
+        summary.fact(Topic::Load.always(targets::busiest_day(busiest)));
     }
     if report.has_ranges && report.required_probability.is_none() && plan.has_target() {
-        summary.finding(&message("plan-require-probability"));
+        summary.fact(Topic::Range.if_room(message("plan-require-probability")));
     }
     if report.why_service.is_some() {
         summary.finding(&message("target-chosen-service").value("service", service));
@@ -293,7 +293,7 @@ impl<'a> Plan<'a> {
         let levels = (1..report.best_with_spares.len()).filter(is_the_reason);
         let options = Vec::from_iter(levels.map(option));
         if !options.is_empty() {
-            summary.finding(&message("plan-spares").value("options", options));
+            summary.fact(Topic::Load.always(message("plan-spares").value("options", options)));
         }
     }
 
@@ -426,17 +426,17 @@ impl<'a> Plan<'a> {
             let sentence = message("plan-total").value("price", amount(price));
             let sentence = sentence.value("is_example", report.downtime_cost_per_hour.is_none());
             let verdict = sentence.value("total", amount(numbers::rounded(total, 3)));
-            summary.verdict(tone, &verdict);
+            summary.fact(Topic::Why.always(verdict));
         } else if let Some(cheaper) = self.passed_over_for_data(design) {
             let worth = cheaper
                 .data_cost_per_year
                 .map(|worth| numbers::rounded(worth, 2));
             let sentence = message("plan-loses-data").value("design", self.full_name(cheaper));
             let worth = worth.map(|worth| numbers::money_in(worth, &report.currency));
-            summary.verdict(tone, &sentence.value("worth", worth));
+            summary.fact(Topic::Why.always(sentence.value("worth", worth)));
         }
         if report.has_ranges && self.has_target() {
-            summary.verdict(tone, &design.odds());
+            summary.fact(Topic::Range.always(design.odds()));
         }
         if let Some(failovers) = &design.failovers {
             let manual = crashes::manual_clause(failovers, self.wording.language());
@@ -444,7 +444,7 @@ impl<'a> Plan<'a> {
             let is_too_often = report.target.failover_p99_s.is_some()
                 && failovers.manual_share.estimate > MAX_MANUAL_SHARE;
             let sentence = message("plan-failovers-manual").value("is_too_often", is_too_often);
-            summary.verdict(tone, &sentence.value("manual", manual));
+            summary.fact(Topic::Outage.always(sentence.value("manual", manual)));
         }
     }
 
@@ -541,13 +541,20 @@ impl<'a> Plan<'a> {
             message("plan-legend")
         };
         let peak = shows_peak.then(|| message("plan-legend-peak").value("lost", lost));
-        Table {
+        let mut table = Table {
             numeric: (1..header.len() - 1).collect(),
             legend: explained
                 .chain(peak.iter().chain([&legend]).map(|text| summary.text(text)))
                 .collect(),
             ..Table::of_texts(header, self.rows.iter().map(row).collect())
+        };
+        let best = self.report.best.map(|index| &self.report.designs[index]);
+        for (design, cells) in self.rows.iter().zip(&mut table.rows) {
+            if best.is_some_and(|best| std::ptr::eq(best, *design)) {
+                cells[0].tone = Tone::Chosen;
+            }
         }
+        table
     }
 
     fn result(&self, design: &DesignReport) -> Diagnostic {

@@ -336,7 +336,7 @@ impl View<'_> {
     }
 
     fn several_runs(&self, timelines: &[Timeline], wording: Wording) -> Summary {
-        let mut summary = Summary::new(wording, MAX_LINES);
+        let mut summary = Summary::new(wording);
         let of_service = |name: &String| timelines.iter().map(|run| run.course(name)).collect();
         let courses: Vec<Vec<TimeInStates>> = self.services.iter().map(of_service).collect();
         let runs_with = |test: fn(&TimeInStates) -> bool| {

@@ -1,10 +1,8 @@
 //! The summary of `run`: the claim, the least available service, and a row for each service.
 
-/// With more services, only the details have the failovers.
-const MAX_SERVICES_WITH_FAILOVER: usize = 4;
 use super::claim::{self, Claim, worst_first};
 use super::design::{self, listed, shortened};
-use super::{Summary, latency};
+use super::{AssumptionStyle, Shown, Summary, Topic, latency};
 use crate::analysis::spread::Spread;
 use crate::report::causes;
 use crate::report::document::{Table, Tone};
@@ -17,11 +15,12 @@ use quorate_runner::record::data_loss::LostWrites;
 use quorate_runner::record::loss_sizes::StoreLosses;
 use quorate_runner::record::{RunOutcome, ServiceOutcome};
 
-const MAX_LINES: usize = 25;
+/// With more services, only the details have the failovers.
+const MAX_SERVICES_WITH_FAILOVER: usize = 4;
 
 pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     let language = wording.language();
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::Short);
     if outcome.interrupted {
         summary.verdict(Tone::Undecided, &message("run-partial"));
     }
@@ -38,15 +37,22 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
             summary.verdict(tone, &sentence);
             summary.table(services(&summary, outcome));
             add_causes(&mut summary, outcome, explained_name, explained);
-            summary.add_findings(failover(outcome, explained_name, explained, language));
-            summary.add_findings(design::largest_uncertainty(worst, language));
-            summary.add_findings(claim.and_then(|claim| claim.break_even(language)));
+            let failover = failover(outcome, explained_name, explained, language);
+            summary.add_facts(Topic::Outage, Shown::Always, failover);
+            let uncertainty = design::largest_uncertainty(worst, language);
+            summary.add_facts(Topic::Range, Shown::Always, uncertainty);
+            let break_even = claim.and_then(|claim| claim.break_even(language));
+            summary.add_facts(Topic::Range, Shown::Always, break_even);
         }
         None => without_services(&mut summary, outcome),
     }
     let of_latency = latency::add_findings(&mut summary, outcome);
     for recovery in &outcome.disaster_recovery {
-        summary.add_findings(disaster::sentences(recovery, wording));
+        summary.add_facts(
+            Topic::Data,
+            Shown::Always,
+            disaster::sentences(recovery, wording),
+        );
     }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
@@ -81,16 +87,10 @@ fn failover(
 /// Adds the main causes of a service's failed requests and of its downtime.
 fn add_causes(summary: &mut Summary, outcome: &RunOutcome, name: &str, explained: &ServiceOutcome) {
     let language = summary.language();
-    if let Some(cause) = cause_of_failed_requests(outcome, name, language) {
-        summary.cause(&message("run-main-cause").value("cause", cause));
-    }
-    if let Some(cause) = causes::main_cause(explained.expected_causes(), language) {
-        let finding = match explained.failures_beyond_downtime() {
-            Some(_) => message("run-main-cause-of-downtime"),
-            None => message("run-main-cause"),
-        };
-        summary.cause(&finding.value("cause", cause));
-    }
+    let of_requests = cause_of_failed_requests(outcome, name, language);
+    summary.add_facts(Topic::Cause, Shown::Always, of_requests);
+    let of_downtime = causes::sentence_of_main_cause(explained.expected_causes(), language);
+    summary.add_facts(Topic::Cause, Shown::Always, of_downtime);
 }
 
 /// What fails most requests of a service, where that is not its downtime.
@@ -240,9 +240,10 @@ fn services(summary: &Summary, outcome: &RunOutcome) -> Table {
     }
     rows.insert(0, summary.texts(&header));
     // If the line is too narrow, drop the nines, which repeat the availability, then the outages.
-    // For a forecast, drop the availability, which is the wider of the two, then the interval.
     // Each index applies after the removal before it.
-    design::drop_to_fit(&mut rows, if has_forecast { &[1, 4, 1] } else { &[2, 4] });
+    if !has_forecast {
+        design::drop_to_fit(&mut rows, &[2, 4]);
+    }
     Table {
         legend: design::method(summary, &[outcome]),
         ..Table::of_texts(rows.remove(0), rows)
@@ -284,7 +285,8 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     let loses_requests = services.any(|(_, service)| service.failures_beyond_downtime().is_some());
     let overload = outcome.load.as_ref().map(|nodes| nodes.overload);
     if let Some(share) = overload.filter(|share| loses_requests && share.estimate > 0.0) {
-        summary.finding(&message("run-overload").value("share", numbers::percentage(&share)));
+        let sentence = message("run-overload").value("share", numbers::percentage(&share));
+        summary.fact(Topic::Load.always(sentence));
     }
     let stores = StoreLosses::of_services(outcome.services.iter().map(|(_, service)| service));
     let loss = |(system, lost): (&str, LostWrites)| {
@@ -299,7 +301,8 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
     };
     let losses: Vec<Diagnostic> = design::losses(outcome).into_iter().map(loss).collect();
     if !losses.is_empty() {
-        summary.finding(&message("run-lost-writes").value("list", listed(&losses)));
+        let sentence = message("run-lost-writes").value("list", listed(&losses));
+        summary.fact(Topic::Data.always(sentence));
     }
     if !outcome.services.is_empty() && !outcome.tally_means.is_empty() {
         let means = outcome.tally_means.iter();

@@ -2,7 +2,7 @@
 
 use super::Summary;
 use super::design::{shortened, simulated};
-use super::targets::{self, LINES};
+use super::targets;
 use crate::analysis::meaning::Meaning;
 use crate::analysis::plan::TargetKind;
 use crate::analysis::slo::SloReport;
@@ -27,7 +27,7 @@ pub fn of(report: &SloReport, wording: Wording) -> Summary {
     let design = &report.design.clone().unwrap_or_default();
     let lines = &by_risk(report);
     let has_target = report.settings.contains_key("target");
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     targets::note_interruption(&mut summary, report.interrupted);
     let has_ranges = !report.forecasts.is_empty();
     let mut table = if has_ranges {

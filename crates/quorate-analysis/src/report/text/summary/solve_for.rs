@@ -2,7 +2,7 @@
 
 use super::Summary;
 use super::design::yearly;
-use super::targets::{self, LINES};
+use super::targets;
 use crate::analysis::solve_for::result::{SolveForReport, TriedReport};
 use crate::report::document::{Table, Tone};
 use crate::report::settings;
@@ -36,7 +36,7 @@ pub fn of(report: &SolveForReport, date: Option<&str>, wording: Wording) -> Summ
             )
             .value("what", variable(report, wording))
     };
-    let mut summary = Summary::new(wording, LINES);
+    let mut summary = Summary::new(wording);
     targets::note_interruption(&mut summary, report.interrupted);
     if let Some(reason) = targets::unreachable(&report.diagnostics) {
         summary.verdict(Tone::Bad, reason);

@@ -15,9 +15,6 @@ use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::Description;
 
-/// Lines of each of these summaries at most.
-pub(super) const LINES: usize = 30;
-
 /// A target as it was typed: `99.99% availability`.
 pub(super) fn target(share: f64, means: Meaning) -> Diagnostic {
     message("target-availability")

@@ -1,9 +1,8 @@
 //! A timeline as the table of a summary, reduced to the entries that matter most.
 
-use super::Summary;
+use super::{Screen, Summary};
 use crate::report::document::{Table, Tone};
 use crate::report::text::layout::display_width;
-use quorate_core::diagnostic::wrap::WIDTH;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::sort::Sort;
 use quorate_engine::engine::chronicle::{Incident, IncidentKind};
@@ -200,7 +199,7 @@ pub(super) fn split_brains(incidents: &[Incident]) -> Vec<&str> {
 
 /// A summary whose table [`Layout::fill`] is going to fit.
 pub(super) fn without_limit(wording: Wording) -> Summary {
-    Summary::new(wording, usize::MAX)
+    Summary::new(wording).with_max_rows(usize::MAX)
 }
 
 /// How entries become a table.
@@ -226,7 +225,7 @@ impl Layout {
             order.iter().for_each(|index| is_shown[*index] = true);
             summary.table(self.table(&summary, &entries, &is_shown));
             let lines = summary
-                .render(Some("quorate"), WIDTH, false)
+                .render(Some("quorate"), Screen::PIPE)
                 .lines()
                 .count();
             if lines <= self.max_lines || order.len() <= min_rows {

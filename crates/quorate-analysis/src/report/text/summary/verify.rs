@@ -8,10 +8,10 @@ use crate::report::text::numbers::{self, trimmed_percent};
 use quorate_core::diagnostic::{Diagnostic, Severity, Wording, message};
 use quorate_core::sort::Sort;
 
-const MAX_LINES: usize = 30;
+const MAX_ROWS: usize = 18;
 
 pub fn of(result: &Verification, wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording, MAX_LINES);
+    let mut summary = Summary::new(wording).with_max_rows(MAX_ROWS);
     let (answering, silent): (Vec<&EngineReport>, Vec<_>) = result
         .engines
         .iter()

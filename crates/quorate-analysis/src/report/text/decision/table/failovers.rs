@@ -1,10 +1,13 @@
 //! The rows of a decision on the crash of the active node.
 
-use super::{FigureRows, Plain};
+use super::{Digest, FigureRows, Plain, both, flag};
 use crate::analysis::decision::DesignFigures;
 use crate::report::text::crashes;
 use quorate_core::diagnostic::{Wording, message};
 use quorate_engine::estimate::Estimate;
+
+/// From this share of failed failovers, the usual outage alone would mislead.
+const OFTEN_MANUAL: f64 = 0.2;
 
 /// The median outage of clients. The results of earlier releases have it only at the central values.
 pub(crate) fn clients_s(design: &DesignFigures) -> Option<Estimate> {
@@ -13,7 +16,7 @@ pub(crate) fn clients_s(design: &DesignFigures) -> Option<Estimate> {
 }
 
 /// The share of the crashes that need an operator, if any was seen.
-fn manual_share(design: &DesignFigures) -> Option<Estimate> {
+pub(crate) fn manual_share(design: &DesignFigures) -> Option<Estimate> {
     let share = design.figure("failover_manual_share");
     share.filter(|share| share.estimate > 0.0)
 }
@@ -60,6 +63,7 @@ impl FigureRows<'_> {
         let has_failed =
             designs().any(|design| clients_s(design).and(manual_share(design)).is_some());
 
+        self.add_outage_digest(has_times);
         let brief = message("decision-failover-brief");
         self.add_by_tier(
             [message("decision-failover"), brief.clone()],
@@ -70,38 +74,65 @@ impl FigureRows<'_> {
             let has_none = clients_s(design).is_none() && design.failures_tolerated.is_some();
             has_none.then(|| message("decision-none").text(wording))
         });
-        let titles = [
-            message("decision-failover-cluster"),
-            message("decision-failover-cluster-brief"),
-        ];
-        self.add(Plain, titles, |design| {
-            let seconds = cluster_s(design).filter(|_| has_slower_clients)?;
-            Some(crashes::time(seconds, language))
-        });
-        let titles = [message("decision-manual"), message("decision-manual-brief")];
-        self.add(Plain, titles, |design| {
+        self.add(
+            Plain,
+            both(message("decision-failover-cluster")),
+            |design| {
+                let seconds = cluster_s(design).filter(|_| has_slower_clients)?;
+                Some(crashes::time(seconds, language))
+            },
+        );
+        self.add(Plain, both(message("decision-manual")), |design| {
             let share = design
                 .figure("failover_manual_share")
                 .filter(|_| has_failed)?;
             Some(crashes::manual_share(share, language))
         });
-        let titles = if has_failed {
-            [
-                message("decision-manual-time"),
-                message("decision-manual-time-brief"),
-            ]
+        let title = if has_failed {
+            message("decision-manual-time")
         } else {
-            [
-                message("decision-dead-server"),
-                message("decision-manual-time-brief"),
-            ]
+            message("decision-dead-server")
         };
-        self.add(Plain, titles, |design| {
+        self.add(Plain, both(title), |design| {
             manual_share(design)?;
             Some(crashes::manual_time(
                 design.figure("failover_manual_s"),
                 language,
             ))
+        });
+    }
+
+    /// What users see when a server dies, whether or not anything fails over.
+    fn add_outage_digest(&mut self, has_times: bool) {
+        let (designs, wording) = (&self.decision.designs, self.wording);
+        let language = wording.language();
+        self.add(Digest, both(message("decision-outage")), |design| {
+            let cell = match (clients_s(design), manual_share(design)) {
+                (Some(seconds), _) if seconds.estimate == 0.0 => {
+                    message("decision-none").text(wording)
+                }
+                (None, Some(_)) => {
+                    crashes::manual_time(design.figure("failover_manual_s"), language)
+                }
+                _ => clients_cell(design, wording),
+            };
+            (design.is_ranked && has_times).then_some(cell)
+        });
+        // Two more rows, each only where a short outage would hide that some crashes are much worse.
+        let fails_over = || designs.iter().filter(|design| clients_s(design).is_some());
+        let is_often_manual = fails_over()
+            .any(|design| manual_share(design).is_some_and(|share| share.estimate >= OFTEN_MANUAL));
+        self.add(Digest, both(message("decision-manual")), |design| {
+            let share = design.figure("failover_manual_share");
+            Some(crashes::manual_share(
+                share.filter(|_| is_often_manual)?,
+                language,
+            ))
+        });
+        let has_weak_server = fails_over().any(|design| design.failures_tolerated == Some(0));
+        self.add(Digest, both(message("decision-survives-any")), |design| {
+            let count = design.failures_tolerated.filter(|_| has_weak_server)?;
+            Some(flag(count > 0, wording))
         });
     }
 }

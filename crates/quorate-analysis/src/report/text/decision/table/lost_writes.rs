@@ -1,45 +1,46 @@
 //! The rows of a decision on lost writes: how often, and the usual and the large loss.
 
-use super::{FigureRows, Minor, Safety, Weight, both};
+use super::{FigureRows, Plain, Weight, both, safety};
 use crate::analysis::decision::DesignFigures;
 use crate::analysis::decision::loses_clearly_more;
-use crate::report::text::{forecast, lost_writes, numbers};
-use quorate_core::diagnostic::{Diagnostic, message};
+use crate::report::text::{lost_writes, numbers};
+use quorate_core::diagnostic::message;
 use quorate_core::grouping::distinct;
-use quorate_engine::estimate::Estimate;
 use quorate_runner::record::loss_sizes::{LossClass, RARE_PER_YEAR, StoreLosses};
 
-/// A frequency for a narrow cell: `1.8/yr`.
-fn narrow_frequency(events: Estimate) -> Diagnostic {
-    if events.estimate == 0.0 {
-        return message("decision-unseen");
-    }
-    let is_bound = numbers::is_bound(&events) || events.estimate < 0.001;
-    let times = match numbers::shown_value(&events) {
-        rare @ ..0.01 if is_bound => format!("{:.3}", (rare * 1e3).ceil() / 1e3),
-        rare @ ..0.01 => format!("{rare:.3}"),
-        times => forecast::number(times),
+/// Lost writes decide if they make up this share of the gap between two totals.
+const DECIDING_SHARE: f64 = 0.25;
+
+/// Whether the writes that a design loses are a main reason for or against it.
+fn decides_against(design: &DesignFigures, other: &DesignFigures) -> bool {
+    let data_cost = |design: &DesignFigures| Some(design.data_cost_per_year?.estimate);
+    let is_large = || {
+        let gap = design.total_cost_per_year? - other.total_cost_per_year?;
+        Some(data_cost(design)? - data_cost(other)? >= DECIDING_SHARE * gap.abs())
     };
-    let text = message("frequency-narrow").value("bound", is_bound);
-    text.value("times", times)
+    safety::loses_writes_often(design)
+        && loses_clearly_more(design.lost_writes(), other.lost_writes())
+        && is_large() != Some(false)
+        // An RPO has a row of its own.
+        && design.rpo_status().is_none()
 }
 
 impl FigureRows<'_> {
     pub(super) fn add_lost_writes(&mut self) {
         let (wording, designs) = (self.wording, &self.decision.designs);
-        let losses = || designs.iter().map(DesignFigures::lost_writes);
-        let decides = losses().any(|loss| losses().any(|other| loses_clearly_more(loss, other)));
-        let weight = if decides { Safety } else { Minor };
-        let title = message("decision-lost-writes");
-        self.add(weight, both(title.clone()), |design| {
+        let subject = self.decision.featured().map(|(_, design)| design);
+        let decides = designs.iter().any(|design| {
+            subject.is_some_and(|subject| {
+                decides_against(design, subject) || decides_against(subject, design)
+            })
+        });
+        let weight = Weight::decisive_if(decides);
+        self.add(weight, both(message("decision-lost-writes")), |design| {
             let text = match design.lost_writes_per_year? {
                 per_year if per_year.estimate > 0.0 => numbers::brief_frequency(&per_year),
                 _ => message("decision-none-seen"),
             };
             Some(text.text(wording))
-        });
-        self.narrow(&title, |design| {
-            Some(narrow_frequency(design.lost_writes_per_year?).text(wording))
         });
         self.add_loss_sizes(weight);
     }
@@ -62,15 +63,11 @@ impl FigureRows<'_> {
         });
         self.narrow(&title, |design| usual(design).map(|(size, _)| size));
 
-        let title = message("decision-large-loss");
-        self.add(weight, both(title.clone()), |design| {
+        self.add(Plain, both(message("decision-large-loss")), |design| {
             let large = most_frequent_large(design)?;
             let frequency = numbers::brief_frequency(&large.per_year).text(wording);
             let size = wording.language().times(&lost_writes::size(&large));
             Some(format!("{size}, {frequency}"))
-        });
-        self.narrow(&title, |design| {
-            Some(narrow_frequency(most_frequent_large(design)?.per_year).text(wording))
         });
     }
 }

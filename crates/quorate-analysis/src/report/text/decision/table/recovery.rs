@@ -1,6 +1,6 @@
 //! The rows of a decision on RPO, RTO and permanent loss, and what they leave out.
 
-use super::super::Weight::{self, Decisive, Plain};
+use super::super::Weight::{self, Decisive};
 use super::super::name;
 use super::{FigureRows, both};
 use crate::analysis::decision::{Decision, DesignFigures};
@@ -63,7 +63,11 @@ impl FigureRows<'_> {
                 continue;
             }
             if own().any(|recovery| !recovery.is_only_about_servers()) {
-                let titles = both(message("decision-recovery"));
+                let mut titles = both(message("decision-recovery"));
+                if subjects.len() == 1 {
+                    let has_rto = own().any(|recovery| rto(recovery).is_some());
+                    titles[1] = message("decision-recovery-brief").value("has_rto", has_rto);
+                }
                 self.add_of(subject, Decisive, titles, &|recovery| {
                     objectives(recovery, wording)
                 });
@@ -78,7 +82,7 @@ impl FigureRows<'_> {
             if own().any(|recovery| recovery.share_lost().is_some()) {
                 self.add_of(
                     subject,
-                    Plain,
+                    Decisive,
                     both(message("decision-share-lost")),
                     &disaster::share_lost,
                 );
@@ -108,35 +112,46 @@ impl FigureRows<'_> {
 /// The RPO, and the RTO if some cause has one.
 fn objectives(recovery: &DisasterRecovery, wording: Wording) -> String {
     let [rpo, rto] = Objective::BOTH.map(|kind| disaster::worst(recovery, kind, wording));
-    match recovery
-        .worst(Objective::Rto)
-        .and(recovery.value_s(Objective::Rto))
-    {
+    match self::rto(recovery) {
         Some(_) => format!("{rpo} / {rto}"),
         None => rpo,
     }
 }
 
-pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
-    let designs_with = |test: &dyn Fn(&DisasterRecovery) -> bool| {
-        let has_it = |design: &&DesignFigures| design.disaster_recovery.iter().any(test);
-        Vec::from_iter(decision.designs.iter().filter(has_it).map(name))
-    };
+fn rto(recovery: &DisasterRecovery) -> Option<f64> {
+    (recovery.worst(Objective::Rto)).and(recovery.value_s(Objective::Rto))
+}
+
+fn designs_with(decision: &Decision, test: &dyn Fn(&DisasterRecovery) -> bool) -> Vec<Diagnostic> {
+    let has_it = |design: &&DesignFigures| design.disaster_recovery.iter().any(test);
+    decision.designs.iter().filter(has_it).map(name).collect()
+}
+
+/// The designs that miss their RPO for lack of a backup.
+pub(super) fn missing_backups(decision: &Decision) -> Vec<Diagnostic> {
     let mut legend = Vec::new();
     for (sentence, is_single) in [
         (message("decision-single-copy"), true),
         (message("decision-few-copies"), false),
     ] {
-        let designs = designs_with(&|recovery| {
+        let designs = designs_with(decision, &|recovery| {
             !recovery.is_only_about_servers()
                 && recovery.lack_of_backup().is_some()
                 && recovery.has_single_copy() == is_single
         });
         legend.extend((!designs.is_empty()).then(|| sentence.value("designs", listed(&designs))));
     }
-    let with_data = designs_with(&|recovery| !recovery.is_of_service());
+    legend
+}
+
+/// What the figures on lost data leave out.
+pub(in crate::report::text::decision) fn scope(decision: &Decision) -> Vec<Diagnostic> {
+    let mut legend = Vec::new();
+    let with_data = designs_with(decision, &|recovery| !recovery.is_of_service());
     for scope in distinct(recoveries(decision).filter_map(disaster::scope)) {
-        let designs = designs_with(&|recovery| disaster::scope(recovery).as_ref() == Some(&scope));
+        let designs = designs_with(decision, &|recovery| {
+            disaster::scope(recovery).as_ref() == Some(&scope)
+        });
         legend.push(if designs == with_data {
             scope
         } else {
@@ -145,12 +160,14 @@ pub(super) fn legend(decision: &Decision) -> Vec<Diagnostic> {
                 .value("text", scope)
         });
     }
-    let mut partial = recoveries(decision)
-        .filter(|recovery| recovery.share_lost().is_some())
-        .peekable();
-    if partial.peek().is_some() {
-        let is_together = partial.all(DisasterRecovery::is_lost_together);
-        legend.push(message("decision-share-lost-legend").value("is_together", is_together));
-    }
+    legend.extend(partial_loss(decision));
     legend
+}
+
+/// Why more hosts lose data more often, where a loss takes only a part of it.
+pub(crate) fn partial_loss(decision: &Decision) -> Option<Diagnostic> {
+    let partial = || recoveries(decision).filter(|recovery| recovery.share_lost().is_some());
+    partial().next()?;
+    let is_together = partial().all(DisasterRecovery::is_lost_together);
+    Some(message("decision-share-lost-legend").value("is_together", is_together))
 }

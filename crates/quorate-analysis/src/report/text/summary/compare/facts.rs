@@ -1,0 +1,215 @@
+//! The labelled lines of a comparison that its decision alone does not give.
+
+use super::Compared;
+use crate::analysis::decision::{Decision, DesignFigures};
+use crate::report::causes;
+use crate::report::ranking::ClaimStatus;
+use crate::report::text::decision::table::{clients_s, manual_share, partial_loss};
+use crate::report::text::decision::{loses_writes_often, name, reversals};
+use crate::report::text::summary::{Fact, Shown, Summary, Topic, run};
+use crate::report::text::{crashes, forecast, numbers};
+use quorate_core::diagnostic::{Diagnostic, Language, message};
+use quorate_core::sort::Sort;
+use quorate_runner::record::main_service::MAIN;
+use quorate_runner::record::risks::Risk;
+use quorate_runner::record::{RunOutcome, ServiceOutcome};
+
+/// A smaller share of the downtime that no node removes is not worth a line.
+const NOTABLE_FLOOR: f64 = 0.1;
+
+/// `of_decision` are the facts of the verdict.
+pub(super) fn add(
+    summary: &mut Summary,
+    compared: &Compared<'_>,
+    decision: &Decision,
+    mut of_decision: Vec<Fact>,
+) {
+    let language = summary.language();
+    // What to do next is the first to get any spare room.
+    of_decision.order_by_key(|fact| fact.shown != Shown::Always && fact.topic != Topic::Improve);
+    of_decision.into_iter().for_each(|fact| summary.fact(fact));
+    let mut has_floor = false;
+    if let Some((index, subject)) = decision.featured() {
+        let record = &compared.designs[index];
+        let floor = floor(compared, decision, index, language);
+        has_floor = floor.is_some();
+        summary.add_facts(Topic::Why, Shown::Always, floor);
+        summary.add_facts(
+            Topic::Change,
+            Shown::Always,
+            change(compared, decision, subject),
+        );
+        add_outages(summary, subject);
+        summary.add_facts(Topic::Data, Shown::Always, rare_losses(subject));
+        summary.add_facts(Topic::Data, Shown::IfRoom, partial_loss(decision));
+        let witness = record.diagnostics.iter();
+        let witness = witness.filter(|note| note.is("board-witness-added"));
+        summary.add_facts(Topic::Note, Shown::IfRoom, witness);
+    }
+    let needs_cause = !has_floor || refuted_design(compared).is_some();
+    let shown = Shown::always_if(needs_cause, Shown::IfRoom);
+    add_main_cause(summary, compared, shown);
+    summary.add_findings(main_services(compared, decision));
+    summary.found = reversals::brief(decision, language);
+}
+
+/// The design of the most important claim, if that does not hold.
+fn refuted_design(compared: &Compared<'_>) -> Option<usize> {
+    let (design, claim) = *compared.claims().first()?;
+    (claim.status == ClaimStatus::Fails).then_some(design)
+}
+
+/// The part of the downtime of a size that no larger one removes, and its largest cause.
+fn floor(
+    compared: &Compared<'_>,
+    decision: &Decision,
+    index: usize,
+    language: Language,
+) -> Option<Diagnostic> {
+    let subject = &decision.designs[index];
+    let is_size = subject.size.is_some() || subject.group_size.is_some();
+    let total = (subject.downtime_s_per_year).filter(|_| is_size && !decision.is_by_requests)?;
+    // These risks strike all nodes, but how long they last can still depend on the size.
+    let records = decision.designs.iter().zip(compared.designs);
+    let not_smaller = records.filter(|(design, _)| design.cost_per_year >= subject.cost_per_year);
+    let sums = not_smaller.map(|(_, record)| {
+        let risks = common_risks(record, &decision.service);
+        risks.map(|risk| risk.downtime_s_per_year.estimate).sum()
+    });
+    let floor_s: f64 = sums.reduce(f64::min)?;
+    let largest = common_risks(&compared.designs[index], &decision.service).next()?;
+    let all = decision
+        .designs
+        .iter()
+        .filter_map(|one| one.downtime_s_per_year);
+    (floor_s >= NOTABLE_FLOOR * total.estimate).then(|| {
+        message("compare-floor")
+            .value("floor", forecast::duration(floor_s.min(total.estimate)))
+            .value(
+                "total",
+                numbers::duration(&numbers::among(total, &Vec::from_iter(all))),
+            )
+            .value("cause", largest.text().get(language))
+    })
+}
+
+/// The risks that strike all nodes at once, the largest first.
+fn common_risks<'a>(record: &'a RunOutcome, service: &str) -> impl Iterator<Item = &'a Risk> {
+    let risks = record.service(service).map(ServiceOutcome::expected_risks);
+    let risks = risks.unwrap_or_default().iter();
+    risks.filter(|risk| risk.is_common_to_all_nodes)
+}
+
+/// The software in which the choice differs from the design whose claim is refuted.
+fn change(
+    compared: &Compared<'_>,
+    decision: &Decision,
+    chosen: &DesignFigures,
+) -> Option<Diagnostic> {
+    let claimed = &decision.designs[refuted_design(compared)?];
+    let only_in = |design: &DesignFigures, other: &DesignFigures| {
+        let mut systems = design.systems.clone();
+        systems.retain(|system| !other.systems.contains(system));
+        systems
+    };
+    let (added, removed) = (only_in(chosen, claimed), only_in(claimed, chosen));
+    let sentence = match (added.is_empty(), removed.is_empty()) {
+        (true, true) => return None,
+        (false, true) => message("compare-adds-systems"),
+        (true, false) => message("compare-drops-systems"),
+        (false, false) => message("compare-swaps-systems"),
+    };
+    let sentence = sentence.value("added", added).value("removed", removed);
+    Some(
+        sentence
+            .value("design", name(chosen))
+            .value("claimed", name(claimed)),
+    )
+}
+
+/// What the usual outage in the table does not show.
+fn add_outages(summary: &mut Summary, subject: &DesignFigures) {
+    let language = summary.language();
+    let mut add = |shown, sentence: Diagnostic| {
+        summary.fact(Topic::Outage.with(shown, sentence.value("design", name(subject))));
+    };
+    if subject.survives_site_loss == Some(false) {
+        add(Shown::Always, message("decision-site-stops"));
+    }
+    if subject.size > Some(1) && subject.failures_tolerated == Some(0) {
+        add(Shown::Always, message("decision-needs-operator"));
+    }
+    let Some(clients) = clients_s(subject) else {
+        return;
+    };
+    if let Some(share) = manual_share(subject) {
+        let time = crashes::manual_time(subject.figure("failover_manual_s"), language);
+        let sentence = message("compare-failed-failovers").value("time", time);
+        let share = crashes::manual_share(share, language);
+        add(Shown::Always, sentence.value("share", share));
+    }
+    if let Some(cluster) = subject.figure("failover_cluster_s")
+        && cluster.estimate < clients.estimate
+    {
+        let sentence = message("compare-clients-slower");
+        add(
+            Shown::IfRoom,
+            sentence.value("time", crashes::time(cluster, language)),
+        );
+    }
+}
+
+/// That writes are seldom or never lost, and that only failed servers count. Frequent losses have a
+/// sentence in the decision.
+fn rare_losses(subject: &DesignFigures) -> Option<Diagnostic> {
+    let events = subject.lost_writes_per_year;
+    let writes = events
+        .filter(|_| !loses_writes_often(subject))
+        .map(|events| {
+            if events.estimate == 0.0 {
+                return message("compare-no-lost-writes");
+            }
+            message("compare-rare-lost-writes").value("frequency", numbers::frequency(&events))
+        });
+    let mut facts = subject
+        .disaster_recovery
+        .iter()
+        .filter_map(|data| data.facts);
+    let needs_backups = facts.any(|facts| !facts.counts_disasters);
+    match writes {
+        Some(writes) if needs_backups => {
+            Some(message("compare-and-backups").value("writes", writes))
+        }
+        None if needs_backups => Some(message("compare-backups")),
+        None if events.is_none() && subject.disaster_recovery.is_empty() => {
+            Some(message("compare-no-data"))
+        }
+        writes => writes,
+    }
+}
+
+/// Which service `main` is in each design, if that decides.
+fn main_services(compared: &Compared<'_>, decision: &Decision) -> Option<Diagnostic> {
+    let repeated = compared.designs.iter().filter_map(|design| {
+        let main = message("compare-main-of").value("design", &design.scenario);
+        Some(main.value("service", design.repeated_service()?))
+    });
+    let repeated = Vec::from_iter(repeated);
+    (decision.service == MAIN && !repeated.is_empty())
+        .then(|| message("compare-legend-main").value("list", repeated))
+}
+
+fn add_main_cause(summary: &mut Summary, compared: &Compared<'_>, shown: Shown) {
+    let language = summary.language();
+    let Some((index, (name, service))) = compared.focus() else {
+        return;
+    };
+    let about = message("compare-main-cause").value("design", compared.name(index));
+    let of_requests = run::cause_of_failed_requests(&compared.designs[index], name, language);
+    let of_requests = of_requests.map(|cause| about.clone().value("cause", cause));
+    let of_downtime = causes::main_cause(service.expected_causes(), language);
+    let of_downtime = of_downtime.map(|cause| about.value("cause", cause));
+    summary.add_facts(Topic::Cause, Shown::Always, &of_requests);
+    let shown = of_requests.map_or(shown, |_| Shown::IfRoom);
+    summary.add_facts(Topic::Cause, shown, of_downtime);
+}

@@ -1,0 +1,106 @@
+//! Rough figures of all designs, which a front end can show while the comparison runs.
+//!
+//! They come from an evaluator of their own, so the result does not depend on whether anyone looks.
+
+use super::candidates::{self, Entrant};
+use crate::api::observer::Silent;
+use crate::api::{Error, Progress, RunOutcome};
+use quorate_analysis::analysis::decision::ComparedDesign;
+use quorate_analysis::report::text::summary::compare::rough::Sampled;
+use quorate_core::scenario::advice::Costs;
+use quorate_engine::estimate::Estimate;
+use quorate_runner::design::description::Description;
+use quorate_runner::evaluation::Evaluator;
+
+/// The full sample is this many times as large as the rough one.
+const SAMPLE_RATIO: u64 = 30;
+/// Fewer replications give no interval worth showing.
+const MIN_REPLICATIONS: u64 = 8;
+
+/// Gets all designs with their figures, whenever one has changed.
+pub(crate) type Viewer<'a> = &'a dyn Fn(&[ComparedDesign<'_>], &[Sampled]);
+
+pub(super) struct Preview<'a> {
+    viewer: Viewer<'a>,
+    entrants: Vec<&'a Entrant>,
+    descriptions: Vec<Description>,
+    services: &'a [String],
+    costs: &'a Costs,
+    figures: Vec<Sampled>,
+}
+
+impl<'a> Preview<'a> {
+    pub fn new(
+        viewer: Viewer<'a>,
+        entrants: &'a [Entrant],
+        services: &'a [String],
+        costs: &'a Costs,
+    ) -> Preview<'a> {
+        let describe = |entrant: &Entrant| Description::of(&entrant.scenario);
+        Preview {
+            viewer,
+            entrants: entrants.iter().collect(),
+            descriptions: entrants.iter().map(describe).collect(),
+            services,
+            costs,
+            figures: vec![Sampled::default(); entrants.len()],
+        }
+    }
+
+    /// Estimates every design from a small sample, unless the full one is hardly larger.
+    pub fn sample_all(&mut self, full: &Evaluator, progress: &dyn Progress) -> Result<(), Error> {
+        let replications = full.config().replications;
+        let rough = (replications / SAMPLE_RATIO).max(MIN_REPLICATIONS);
+        if replications < 2 * rough {
+            return Ok(());
+        }
+        let evaluator = full.sized(rough).for_forecasts();
+        progress.about("rough figures");
+        for index in 0..self.entrants.len() {
+            let design = self.entrants[index].for_runner();
+            // The full evaluation reports any error.
+            let Ok(record) = evaluator.availability(design, &Silent(progress)) else {
+                break;
+            };
+            self.show(index, &record, false)?;
+        }
+        Ok(())
+    }
+
+    /// Replaces the figures of a design by those of its record.
+    pub fn show(
+        &mut self,
+        index: usize,
+        record: &RunOutcome,
+        is_refined: bool,
+    ) -> Result<(), Error> {
+        // An unfinished record may have only the figure at the central values, which is much lower.
+        if record.interrupted {
+            return Ok(());
+        }
+        self.figures[index] = Sampled {
+            downtime_s_per_year: self.downtime(index, record),
+            is_refined,
+        };
+        let descriptions = Vec::from_iter(&self.descriptions);
+        let designs = candidates::of(&self.entrants, &descriptions, self.services, self.costs)?;
+        (self.viewer)(&designs, &self.figures);
+        Ok(())
+    }
+
+    /// That of the main service among those that count, or else of the least available.
+    fn downtime(&self, index: usize, record: &RunOutcome) -> Option<Estimate> {
+        let mut counted = Vec::from_iter(&record.services);
+        counted.retain(|(name, _)| self.services.is_empty() || self.services.contains(name));
+        let main = self.descriptions[index].main_service.as_ref();
+        if counted.iter().any(|(name, _)| Some(name) == main) {
+            counted.retain(|(name, _)| Some(name) == main);
+        }
+        // Without its forecast, a service with ranges has only its figure at the central values.
+        counted.retain(|(_, service)| !service.has_ranges || service.forecast.is_some());
+        let downtimes = counted
+            .iter()
+            .map(|(_, service)| service.expected_s_per_year());
+        downtimes.max_by(|a, b| a.estimate.total_cmp(&b.estimate))
+    }
+}
