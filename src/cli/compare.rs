@@ -139,7 +139,6 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         let summary = compared.summary(invocation.wording());
         if format == Format::Human && !invocation.wants_details {
             // The search takes longer than the comparison, so the table does not wait for it.
-            let summary = summary.awaiting_search(search.winner(&compared).is_some());
             let summary = invocation.completed(summary, &compared.assumed);
             output::print(&summary.opening(terminal::stdout()))?;
             add_reversals(&mut compared);

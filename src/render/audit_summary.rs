@@ -8,6 +8,9 @@ use quorate_analysis::report::text::summary::{Summary, Topic};
 use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_import::configuration::audit::model_rules::AVAILABILITY;
 
+/// A finding takes about three lines.
+const MAX_ROWS: usize = 5;
+
 /// The table leaves out shared folders until no path is longer than this.
 const LONGEST_PATH: usize = 40;
 
@@ -20,7 +23,7 @@ pub(crate) fn first_finding(report: &AuditReport) -> Option<&FindingReport> {
 }
 
 pub(crate) fn of(report: &AuditReport, diagnostics: &[Diagnostic], wording: Wording) -> Summary {
-    let mut summary = Summary::new(wording);
+    let mut summary = Summary::new(wording).with_max_rows(MAX_ROWS);
     let groups = grouped(report);
     let [errors, warnings, notes] = severity_counts(&groups);
     let is_partial = diagnostics.iter().any(import::is_about_unread_file);

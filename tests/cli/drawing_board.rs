@@ -352,7 +352,7 @@ fn refined_estimates_equal_a_run_and_are_compared_fairly() {
     // The second site saves 48 min a year, which is worth less than it costs.
     let sites = compare(&housed, &spread, "en");
     assert_eq!(sites["better"], 0);
-    contains(&sites["says"], "above that, choose B");
+    contains(&sites["says"], "Above that, choose B");
     assert_eq!(compare(&two, &spread, "en")["verdict"], "incomparable");
     let unfair = compare(&two, &housed, "en");
     assert_eq!(unfair["verdict"], "incomparable");

@@ -239,7 +239,7 @@ fn an_exercise_may_inject_gray_failures_and_ask_for_their_signals() {
     assert_eq!(full.answer, Answer::Number(1));
     assert!(
         full.timeline
-            .contains("Caution: a disk fault has no effect")
+            .contains("Warning: a disk fault has no effect")
     );
     assert_eq!(solved("do = 'cut'").answer, Answer::Number(2));
 }

@@ -30,7 +30,7 @@ const RELEASED_ROWS: [(&str, &str); 24] = [
         "failures_tolerated_in_sequence",
         "Node failures tolerated in sequence",
     ),
-    ("survives_site_loss", "One site lost"),
+    ("survives_site_loss", "If one site is lost"),
     ("failover_cluster_s", "Failover time of the cluster"),
     ("failover_clients_s", "Failover time for clients"),
     ("failover_manual_share", "Crashes that need an operator"),

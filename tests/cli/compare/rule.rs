@@ -49,7 +49,7 @@ fn without_a_price_the_example_applies_and_the_verdict_has_its_band() {
     }
     let text = unwrapped(&["server"]);
     assert!(
-        text.contains("below that, choose 1 node") && text.contains("example price of 5,000 EUR"),
+        text.contains("Below that, choose 1 node") && text.contains("downtime costs 5,000 EUR/h"),
         "{text}"
     );
 }
@@ -185,7 +185,9 @@ fn a_template_gets_the_setting_that_its_rpo_needs() {
             .to_string()
             .contains("synchronous_mode=true")
     );
-    assert!(unwrapped(&line).contains("For the RPO, 3 nodes run with pg.synchronous_mode=true"));
+    let text = unwrapped(&line);
+    assert!(text.contains("For the RPO, it needs pg.synchronous_mode=true"));
+    assert!(text.contains("The figures of 3 nodes are with that setting"));
 }
 
 #[test]
@@ -376,7 +378,10 @@ fn a_list_of_conditions_keeps_the_limit_on_failovers_in_the_next_command() {
 #[test]
 fn a_site_that_stops_only_another_service_is_named() {
     let text = unwrapped(&["kubernetes", "--nodes=3", "--sites=2,3"]);
-    assert!(text.contains("One site lost api down recovers"), "{text}");
+    assert!(
+        text.contains("If one site is lost api down recovers"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -107,8 +107,13 @@ fn no_command_recommends_an_unsafe_setting_with_less_downtime() {
     let place = Workspace::new("tempting", &[("safe", CEPH), ("risky", &risky)]);
     place.says(
         "compare safe.toml risky.toml",
-        &["Choose safe", "Ruled out: risky saves about", "Q3902"],
+        &[
+            "Choose safe",
+            "Ruled out: risky saves about",
+            "at risk no yes",
+        ],
     );
+    place.says("compare safe.toml risky.toml --details", &["Q3902"]);
     place.says(
         "compare risky.toml --set nodes=3,4",
         &["None of these designs will do", "min_size = 2"],

@@ -76,7 +76,10 @@ fn shortened_design_names_keep_the_part_that_differs() {
     let output = place
         .run(&format!("compare {}.toml {}.toml", names[0], names[1]))
         .stdout;
-    let table = output.split("\n\n").nth(1).unwrap();
+    let table = output
+        .split("\n\n")
+        .filter(|part| part.starts_with("Service: "));
+    let table = String::from_iter(table);
     for text in ["paris", "seoul", "Availability"] {
         assert!(table.contains(text), "{table}");
     }

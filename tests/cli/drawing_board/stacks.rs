@@ -176,7 +176,7 @@ fn failed_requests_lead_the_estimate_of_an_overloaded_design() {
 }
 
 #[test]
-fn a_comparison_names_machines_and_sites_and_keeps_all_figures() {
+fn a_comparison_names_machines_and_sites_and_shows_the_loss_of_a_site() {
     let one = after(&template("etcd", 3), "add-site");
     let two = after(&one, "add-site");
     let three = after(&two, "add-site");
@@ -185,7 +185,7 @@ fn a_comparison_names_machines_and_sites_and_keeps_all_figures() {
     let compared = ok(ask(json!({ "ask": "compare", "designs": designs })));
     let table = &compared["summary"]["table"];
     assert_eq!(table["header"][4], "etcd (4 nodes, 3 sites)");
-    contains(&json!(table["rows"].to_string()), "Lost writes");
+    contains(&json!(table["rows"].to_string()), "If one site is lost");
 }
 
 #[test]

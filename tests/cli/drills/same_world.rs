@@ -52,8 +52,7 @@ fn the_operator_on_call_restores_a_lost_quorum() {
 
 #[test]
 fn a_summary_says_that_the_packaged_garbd_needs_an_operator() {
-    let line =
-        "compare galera --nodes 2+witness,3 --engine simulate --replications 2 --horizon 30d";
+    let line = "run galera --nodes 2+witness --engine simulate --replications 2 --horizon 30d";
     assert!(text(line).contains("As packaged, garbd has no WORK_DIR"));
     assert!(
         !text(&format!("{line} --set galera.garbd.work_dir=/var/lib/garb")).contains("As packaged")

@@ -97,7 +97,7 @@ fn a_stale_replica_is_the_cause_of_the_large_loss_over_the_ranges() {
         "{text}"
     );
     assert!(
-        text.contains(faults) && text.contains("Next:    quorate replay"),
+        text.contains(faults) && text.contains("Next: quorate replay"),
         "{text}"
     );
 }

@@ -43,7 +43,7 @@ fn the_first_page_leads_with_the_forecast_and_fits_one_sheet() {
         &sheet["answers"],
         &[
             "Choose two",
-            "below that, choose one",
+            "Below that, choose one",
             "for one does not hold",
             "Measure next: MTBF of db",
         ],

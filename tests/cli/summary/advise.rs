@@ -11,7 +11,7 @@ fn the_best_change_comes_with_its_saving_and_its_price() {
     let text = summary(&arguments, 30);
     let words = unwrapped(&text);
     assert!(
-        words.contains("most, by 36,000 EUR per year: Add one db node (2 in total)."),
+        words.starts_with("Add one db node (2 in total).") && words.contains("most, by 36,000 EUR"),
         "{text}"
     );
     // 8 h in 8,774 h, and a quarter of 8,000 EUR plus 1,500 EUR.
@@ -39,7 +39,7 @@ fn a_harmful_change_is_advised_only_if_it_saves_more_than_its_downtime_costs() {
     ];
     let cheap = unwrapped(&summary(&[&three[..], &QUICK].concat(), 30));
     assert!(
-        cheap.contains("by 3,500 EUR per year: Remove one web node"),
+        cheap.starts_with("Remove one web node") && cheap.contains("by 3,500 EUR per year"),
         "{cheap}"
     );
     assert!(cheap.contains("the first change adds downtime"), "{cheap}");
@@ -67,7 +67,7 @@ fn added_downtime_of_another_service_gets_a_caution() {
         "{text}"
     );
     assert!(
-        words.contains("Service: Shards, the main one or else the least available"),
+        words.contains("For the Shards service, the main or least available one"),
         "{text}"
     );
 }

@@ -55,7 +55,7 @@ fn no_larger_size_has_less_downtime_than_more_nodes_are_said_to_leave() {
 
 #[test]
 fn the_costs_at_a_stated_price_add_up() {
-    let text = answer("keepalived --downtime-cost 20000/h");
+    let text = answer("pair --downtime-cost 20000/h");
     let amounts = |title| {
         let amount = |cell: &str| cell.replace(',', "").parse::<u64>().unwrap();
         Vec::from_iter(cells(&text, title).into_iter().map(amount))
@@ -68,7 +68,7 @@ fn the_costs_at_a_stated_price_add_up() {
 #[test]
 fn the_permanent_loss_stays_in_a_comparison_of_settings() {
     let text = answer("ceph --set ceph.size=2,3 --set ceph.min_size=1,2");
-    assert_eq!(cells(&text, "Data destroyed, chance a year").len(), 4);
+    assert_eq!(cells(&text, "Data destroyed, chance a").len(), 4, "{text}");
 }
 
 #[test]

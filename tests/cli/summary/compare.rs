@@ -131,11 +131,8 @@ fn thirty_two_designs_with_long_names_fit() {
     arguments.push("--no-reversals");
     arguments.extend(designs.iter().map(String::as_str));
     let text = summary(&arguments, 40);
-    let first_row = text
-        .lines()
-        .skip_while(|line| !line.starts_with("Service: service_0"))
-        .nth(1);
-    assert!(first_row.is_some_and(|row| row.contains(" 1번")), "{text}");
-    assert!(text.contains("more rows"), "{text}");
+    let words = unwrapped(&text);
+    assert!(words.starts_with(&format!("Choose {}.", name(1))), "{text}");
+    assert!(words.contains("and 25 more would cost more"), "{text}");
     assert!(compared(&designs[..1], &[]).starts_with("The least available service"));
 }

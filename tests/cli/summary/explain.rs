@@ -43,7 +43,7 @@ fn it_gives_the_downtime_its_causes_and_the_next_command() {
         "several servers down at once 25%",
         "feed to be repaired",
         "Among the design's own parts, the MT",
-        "choose another with --service",
+        "--service selects another",
     ] {
         assert!(flat.contains(expected), "{expected} in {text}");
     }

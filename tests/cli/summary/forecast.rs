@@ -90,7 +90,7 @@ fn shared_inputs_make_a_ranking_certain_where_the_ranges_overlap() {
     for part in [
         "Choose fast.",
         "At the same price, slow has ",
-        "Expected downtime per year",
+        "Downtime a year",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }

@@ -24,10 +24,11 @@ fn every_assumption_is_shown_in_both_languages() {
             "{assumption}"
         );
     }
-    assert_eq!(
-        korean(&arguments, 30).matches("\n가정: ").count(),
-        assumed.len() - guesses
-    );
+    let in_korean = korean(&arguments, 30);
+    let (_, listed) = in_korean.split_once("\n가정: ").expect("assumptions");
+    let listed = listed.lines().take_while(|line| !line.starts_with("다음:"));
+    let sentences = listed.filter(|line| line.ends_with('.'));
+    assert_eq!(sentences.count(), assumed.len() - guesses, "{in_korean}");
     let in_korean = run(&[&arguments[..], &["--lang=ko"]].concat()).stderr;
     assert_eq!(in_korean.matches("추정: ").count(), guesses);
     follow(&text, &["--replications=2", "--horizon=30d"]);

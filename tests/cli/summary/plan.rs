@@ -18,7 +18,8 @@ fn plan_lists_every_size_and_marks_the_cheapest_that_meets_the_target() {
                    capacity at 80% utilisation is 6 nodes.";
     assert!(unwrapped(&text).starts_with(verdict), "{text}");
     for size in 2..=7 {
-        assert!(text.contains(&format!("\n{size} nodes ")), "{text}");
+        let mark = if size == 6 { "> " } else { "" };
+        assert!(text.contains(&format!("\n{mark}{size} nodes ")), "{text}");
     }
     assert_eq!(text.matches("met, cheapest").count(), 1, "{text}");
     assert_eq!(
@@ -87,7 +88,7 @@ fn a_truncated_table_keeps_the_recommended_design() {
         "{text}"
     );
     assert!(
-        text.contains("Service: site, the main one or else the least available"),
+        text.contains("For the site service, the main or least available one"),
         "{text}"
     );
 }

@@ -99,7 +99,8 @@ fn failed_requests_are_in_the_verdict() {
     let verdict = unwrapped(text.split("\n\n").next().expect("a verdict"));
     assert!(verdict.contains("fails 25% of its requests"), "{text}");
     assert!(
-        text.contains("Failed requests") && text.contains("Overload:"),
+        text.contains("Failed requests")
+            && text.contains("Load:    At least one node is overloaded"),
         "{text}"
     );
     assert_eq!(next_command(&text)[0], "load");

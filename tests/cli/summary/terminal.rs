@@ -35,7 +35,7 @@ fn words(text: &str) -> Vec<&str> {
 #[test]
 fn an_answer_follows_the_width_and_keeps_its_words() {
     for language in ["en", "ko"] {
-        let line = format!("compare keepalived {QUICK} --lang {language}");
+        let line = format!("compare pair {QUICK} --lang {language}");
         let piped = run(&Vec::from_iter(line.split(' '))).stdout;
         for columns in [60, 80, 120] {
             let text = in_terminal(columns, "stdout", &line).stdout;
@@ -57,11 +57,11 @@ fn details_follow_the_width_too() {
 fn the_usual_answers_fit_80_by_24() {
     for line in [
         format!("compare galera {QUICK}"),
-        "compare keepalived".to_owned(),
+        "compare pair".to_owned(),
         format!("run galera {QUICK}"),
-        format!("explain keepalived {QUICK}"),
-        format!("advise keepalived {QUICK}"),
-        format!("plan keepalived --target 99.9% {QUICK}"),
+        format!("explain pair {QUICK}"),
+        format!("advise pair {QUICK}"),
+        format!("plan pair --target 99.9% {QUICK}"),
         String::new(),
     ] {
         let stream = if line.is_empty() { "stderr" } else { "stdout" };
@@ -74,7 +74,7 @@ fn the_usual_answers_fit_80_by_24() {
 
 #[test]
 fn the_wait_shows_all_sizes_and_changes_no_byte_of_the_result() {
-    let line = "compare keepalived --no-reversals --format json";
+    let line = "compare pair --no-reversals --format json";
     let watched = in_terminal(80, "stderr", line);
     assert_eq!(watched.stderr, run(&Vec::from_iter(line.split(' '))).stdout);
 

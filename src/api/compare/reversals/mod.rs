@@ -28,20 +28,17 @@ pub(crate) struct ReversalSearch {
 }
 
 impl ReversalSearch {
-    /// The index of the design whose choice the search is going to test. None if there will be no search.
-    pub fn winner(&self, compared: &Compared) -> Option<usize> {
-        let is_wanted = !self.options.no_reversals && !self.options.simulation.is_quick();
-        let decision = compared.decision.as_ref().filter(|_| is_wanted)?;
-        (decision.reversible_choice()).filter(|_| self.have_same_targets())
-    }
-
     /// Adds the reversals to the decision, if that has a recommendation. After an interruption, those are
     /// the ones found so far.
     pub fn run(&self, compared: &mut Compared, progress: &dyn Progress) {
-        let Some(winner) = self.winner(compared) else {
+        let is_wanted = !self.options.no_reversals && !self.options.simulation.is_quick();
+        let Some(decision) = compared.decision.as_mut().filter(|_| is_wanted) else {
             return;
         };
-        let Some(decision) = &mut compared.decision else {
+        let Some(winner) = decision
+            .reversible_choice()
+            .filter(|_| self.have_same_targets())
+        else {
             return;
         };
         let commands = Commands {

@@ -81,16 +81,16 @@ pub(crate) fn grouped(entries: &[Diagnostic]) -> Vec<Diagnostic> {
     groups.into_iter().map(named).collect()
 }
 
-/// A line each for the date of the demand, the failure rates and the causes that are left out. Those on
-/// the clients, the data and costly defaults are `minor`.
-pub(crate) fn brief(assumed: &Assumed, minor: Shown, wording: Wording) -> Vec<Fact> {
+/// A line each for the date of the demand, the failure rates, the data, the causes that are left out, costly
+/// defaults and the clients, as far as they matter.
+pub(crate) fn brief(assumed: &Assumed, of_clients: Shown, wording: Wording) -> Vec<Fact> {
     let required = dates_of_demand(assumed)
         .chain(rates(assumed))
+        .chain(workload(assumed))
         .chain(omitted(assumed, wording));
-    let others = workload(assumed).into_iter().chain(clients(assumed));
     (required.map(|text| Topic::Assumed.always(text)))
-        .chain(costly_defaults(assumed).map(|text| Topic::Improve.with(minor, text)))
-        .chain(others.map(|text| Topic::Assumed.with(minor, text)))
+        .chain(costly_defaults(assumed).map(|text| Topic::Improve.always(text)))
+        .chain(clients(assumed).map(|text| Topic::Assumed.with(of_clients, text)))
         .collect()
 }
 

@@ -20,7 +20,7 @@ use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::Description;
 
 /// Changes in the table at most.
-const ROWS: usize = 5;
+const ROWS: usize = 4;
 /// Changes that get a sentence on the input that decides whether they help, at most.
 const CONDITIONAL: usize = 2;
 
@@ -65,7 +65,7 @@ pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
     // Where no change helps, the cause is all that the reader can act on.
     let shown = Shown::always_if(advice.helpful.is_empty(), Shown::IfRoom);
     summary.add_facts(Topic::Cause, shown, of_downtime);
-    summary.add_findings(advice.omitted());
+    summary.add_facts(Topic::Note, Shown::IfRoom, advice.omitted());
     if report
         .diagnostics
         .iter()

@@ -74,8 +74,8 @@ pub struct Summary {
     /// What a search says on when to revisit the verdict. It takes no room from the other facts, because
     /// those may be printed before it is known.
     pub(super) found: Vec<Fact>,
-    /// Whether such a search is still to come.
-    pub(super) awaits_search: bool,
+    /// Whether lines are kept free for that.
+    pub(super) has_room_for_search: bool,
     assumption_style: AssumptionStyle,
 }
 
@@ -89,7 +89,7 @@ impl Summary {
             kept_row: None,
             facts: Vec::new(),
             found: Vec::new(),
-            awaits_search: false,
+            has_room_for_search: false,
             assumption_style: AssumptionStyle::Listed,
         }
     }
@@ -98,13 +98,6 @@ impl Summary {
     #[must_use]
     pub fn with_max_rows(self, max_rows: usize) -> Summary {
         Summary { max_rows, ..self }
-    }
-
-    /// Keeps room for the result of a search that has not run yet.
-    #[must_use]
-    pub fn awaiting_search(mut self, awaits_search: bool) -> Summary {
-        self.awaits_search = awaits_search;
-        self
     }
 
     pub(super) fn with_assumptions(mut self, style: AssumptionStyle) -> Summary {

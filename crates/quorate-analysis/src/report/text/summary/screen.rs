@@ -110,8 +110,7 @@ impl Summary {
         // A blank line follows each section, and the next command takes its place after the last.
         let filled = sections.iter().filter(|lines| !lines.is_empty());
         let lines: usize = filled.map(|lines| lines.len() + 1).sum();
-        let has_search = self.awaits_search || !self.found.is_empty();
-        lines + if has_search { SEARCH_LINES } else { 0 }
+        lines + SEARCH_LINES * usize::from(self.has_room_for_search)
     }
 
     fn lines_of(&self, fact: &Fact) -> usize {
@@ -244,7 +243,8 @@ mod tests {
             let other = summary.render(Some("quorate"), plain(width));
             assert!(other.split_whitespace().eq(text.split_whitespace()));
         }
-        let early = summary.awaiting_search(true).opening(plain(SMALL_WIDTH));
+        summary.has_room_for_search = true;
+        let early = summary.opening(plain(SMALL_WIDTH));
         assert_eq!(early.lines().count() + SEARCH_LINES + 1, SMALL_HEIGHT);
     }
 

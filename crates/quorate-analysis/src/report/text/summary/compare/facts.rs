@@ -50,6 +50,7 @@ pub(super) fn add(
     let shown = Shown::always_if(needs_cause, Shown::IfRoom);
     add_main_cause(summary, compared, shown);
     summary.add_findings(main_services(compared, decision));
+    summary.has_room_for_search = decision.recommended.is_some();
     summary.found = reversals::brief(decision, language);
 }
 
