@@ -174,7 +174,7 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
     ))
 }
 
-/// A longer comparison if this one decides nothing, else advice on the design in focus.
+/// A longer comparison if this one decides nothing, else advice on the design to build.
 fn next(
     arguments: &CompareArguments,
     designs: &[Design],
@@ -200,7 +200,7 @@ fn next(
             .keeping(&["seed", "horizon", "engine", "method"])
             .keeping(prices)
     } else {
-        let (design, (name, service)) = compared.focus()?;
+        let (design, (name, service)) = compared.to_improve()?;
         let name = compared.own_name(design, name);
         let options = ScenarioOptions {
             profile: change.profile.clone(),

@@ -132,7 +132,7 @@ fn a_range_is_searched_from_end_to_end() {
     }
     let assumed = "(assumed: 1 h to 16 h, typically 4 h)";
     place.says(&format!("compare {line} 350/h --details"), &[assumed]);
-    let holds = "The choice holds over the plausible values of the server MTBF and repair time.";
+    let holds = "The choice holds over the plausible values of the time between server failures and repair time.";
     place.says(&format!("compare {line} 50000/h --out saved"), &[holds]);
     assert!(place.read("saved/report.html").contains("The choice holds"));
 }
@@ -225,7 +225,10 @@ fn an_input_in_which_the_designs_differ_is_not_searched() {
     let inputs = Vec::from_iter(searched.iter().map(|one| &one["input"]));
     assert_eq!(inputs, ["downtime_cost", "mttr"]);
     let details = "compare one.toml better.toml --replications 100 --details";
-    place.says(details, &["The server MTBF was not varied"]);
+    place.says(
+        details,
+        &["The time between server failures was not varied"],
+    );
 }
 
 #[test]

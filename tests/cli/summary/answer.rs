@@ -21,13 +21,13 @@ fn cells<'a>(text: &'a str, title: &str) -> Vec<&'a str> {
 fn sizes_that_lose_clearly_are_named_and_the_choice_is_marked() {
     let text = answer("galera");
     let header = cells(&text, "Service: write");
-    assert_eq!(header, ["1 node", "2 nodes", "> 2 + witness", "3 nodes"]);
+    assert_eq!(header, ["1 node", "2 nodes", "[2 + witness]", "3 nodes"]);
     assert_eq!(cells(&text, "Outage if one server dies")[2..], ["32 s"; 2]);
     for part in [
         "Choose 2 nodes and a witness (a small machine that only votes).",
         "4 nodes and 5 nodes would cost more",
-        "of failovers need an operator",
-        "Fire and mistakes need backups",
+        "of failovers an operator must act",
+        "so keep backups",
         "A server fails every 2 years; downtime costs 5,000 EUR/h",
     ] {
         assert!(unwrapped(&text).contains(part), "{part}: {text}");
@@ -38,7 +38,7 @@ fn sizes_that_lose_clearly_are_named_and_the_choice_is_marked() {
 fn no_larger_size_has_less_downtime_than_more_nodes_are_said_to_leave() {
     let line = ["compare", "galera", "--effort", "quick"];
     let text = unwrapped(&run(&line).stdout);
-    let (_, rest) = text.split_once("More nodes do not remove ").unwrap();
+    let (_, rest) = text.split_once("Even with more nodes, ").unwrap();
     let minutes: f64 = rest.split_once(" min").unwrap().0.parse().unwrap();
     let json = run(&[&line[..], &["--format", "json"]].concat()).stdout;
     let result: Value = serde_json::from_str(&json).unwrap();
@@ -51,6 +51,17 @@ fn no_larger_size_has_less_downtime_than_more_nodes_are_said_to_leave() {
     let from_choice = &result["designs"].as_array().unwrap()[2..];
     let least = from_choice.iter().map(common_minutes).reduce(f64::min);
     assert!((least.unwrap() - minutes).abs() <= 1.0, "{least:?}: {text}");
+}
+
+#[test]
+fn a_missed_target_is_given_as_a_downtime() {
+    // 0.001% of 525,960 min.
+    let text = answer("pair --target 99.999%");
+    assert!(
+        text.contains("The target of 99.999% allows 5.3 min"),
+        "{text}"
+    );
+    assert!(text.contains("Revisit: If a target below 99.9"), "{text}");
 }
 
 #[test]
@@ -68,7 +79,7 @@ fn the_costs_at_a_stated_price_add_up() {
 #[test]
 fn the_permanent_loss_stays_in_a_comparison_of_settings() {
     let text = answer("ceph --set ceph.size=2,3 --set ceph.min_size=1,2");
-    assert_eq!(cells(&text, "Data destroyed, chance a").len(), 4, "{text}");
+    assert_eq!(cells(&text, "All copies lost, chance").len(), 4, "{text}");
 }
 
 #[test]

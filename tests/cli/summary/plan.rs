@@ -18,8 +18,11 @@ fn plan_lists_every_size_and_marks_the_cheapest_that_meets_the_target() {
                    capacity at 80% utilisation is 6 nodes.";
     assert!(unwrapped(&text).starts_with(verdict), "{text}");
     for size in 2..=7 {
-        let mark = if size == 6 { "> " } else { "" };
-        assert!(text.contains(&format!("\n{mark}{size} nodes ")), "{text}");
+        let name = match size {
+            6 => "[6 nodes]".to_owned(),
+            _ => format!("{size} nodes"),
+        };
+        assert!(text.contains(&format!("\n{name} ")), "{text}");
     }
     assert_eq!(text.matches("met, cheapest").count(), 1, "{text}");
     assert_eq!(

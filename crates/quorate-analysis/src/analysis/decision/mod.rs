@@ -129,6 +129,8 @@ pub fn decide(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<Decisi
         figures.systems = distinct(groups.flat_map(|group| group.systems.clone()));
         if figures.is_ranked {
             let service = &decision.service;
+            let targets = &candidate.scenario.targets;
+            figures.availability_target = targets.get(outcomes[index].own_name(service)).copied();
             figures.add_failover(candidate, &outcomes[index], service);
             figures.add_tolerance(examinations[index].tolerance(service));
             if figures.survives_site_loss == Some(true) {

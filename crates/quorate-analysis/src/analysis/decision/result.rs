@@ -285,6 +285,9 @@ pub struct DesignFigures {
     pub disaster_recovery: Vec<DisasterRecovery>,
     /// Whether it meets the targets and limits of its scenario, if that states any.
     pub targets: Option<TargetStatus>,
+    /// The availability that its deciding service must reach.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) availability_target: Option<f64>,
     /// The part of `targets` that is due to a limit on failovers or a stated loss of servers.
     #[serde(default, skip_serializing_if = "GoalStatuses::is_empty")]
     pub(crate) goals: GoalStatuses,

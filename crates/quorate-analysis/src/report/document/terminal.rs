@@ -11,8 +11,6 @@ use quorate_core::diagnostic::wrap::{WIDTH, display_width, wrapped_to};
 
 /// The indentation of the long cells of a record.
 const RECORD_INDENT: usize = 4;
-/// Precedes the name of the chosen design, so that it can be found without colour.
-const CHOSEN_MARK: &str = "> ";
 /// Stands for a space at which no line may break.
 const GLUE: char = '\u{a0}';
 const UNITS: [&str; 12] = [
@@ -154,13 +152,14 @@ impl Layout {
         let texts = |lines_of: &dyn Fn(&Cell) -> Vec<String>| -> Vec<Vec<String>> {
             let text = |cell: &Cell| {
                 let lines = lines_of(cell);
-                let text = Vec::from_iter(lines.iter().map(|line| escape::terminal(line)));
-                let mark = if cell.tone == Tone::Chosen {
-                    CHOSEN_MARK
+                let text =
+                    Vec::from_iter(lines.iter().map(|line| escape::terminal(line))).join("\n");
+                // The choice must be found without colour.
+                if cell.tone == Tone::Chosen {
+                    format!("[{text}]")
                 } else {
-                    ""
-                };
-                mark.to_owned() + &text.join("\n")
+                    text
+                }
             };
             let rows = [&table.header].into_iter().chain(table.body());
             rows.map(|row| row.iter().map(text).collect()).collect()

@@ -1,6 +1,7 @@
 //! The sentence on the prices of downtime at which a choice holds.
 
 use super::name;
+use super::table::has_data_costs;
 use crate::analysis::decision::{Decision, PriceBoundary};
 use crate::report::text::forecast;
 use quorate_core::diagnostic::{Diagnostic, message};
@@ -32,5 +33,7 @@ pub(super) fn sentence(decision: &Decision) -> Option<Diagnostic> {
         .value("cheaper", from.and_then(winner))
         .value("to", band.to.as_ref().map(price))
         .value("dearer", band.to.as_ref().and_then(winner));
+    // Without this, a reader who divides a cost by a downtime finds other prices.
+    let sentence = sentence.value("has_data", has_data_costs(decision));
     Some(sentence.value("currency", &decision.currency))
 }

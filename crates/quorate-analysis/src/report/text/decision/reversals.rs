@@ -144,7 +144,10 @@ fn sentence(decision: &Decision, reversal: &Reversal, language: Language) -> Dia
             .value("assumed", shown(assumed));
     }
     let outcome = match reversal.choice.as_ref().and_then(named) {
-        Some(design) => message("reversal-choose").value("design", design),
+        // If the interval reaches the end of the search, the rival may not win at any plausible value.
+        Some(design) => message("reversal-choose")
+            .value("design", design)
+            .value("is_sure", !reversal.is_interval_cut),
         None => message("reversal-none-will-do"),
     };
     let outcome = outcome.value("condition", when);

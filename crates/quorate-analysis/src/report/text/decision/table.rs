@@ -142,7 +142,7 @@ pub(super) fn rules(decision: &Decision) -> Vec<Diagnostic> {
 }
 
 /// Whether lost data adds a visible amount to the total of any design.
-fn has_data_costs(decision: &Decision) -> bool {
+pub(super) fn has_data_costs(decision: &Decision) -> bool {
     /// A total has at most three digits.
     const VISIBLE: f64 = 0.001;
     decision.designs.iter().any(|design| {

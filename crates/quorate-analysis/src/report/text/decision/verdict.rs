@@ -94,7 +94,10 @@ fn answer(decision: &Decision, language: Language) -> (Verdict, Option<&DesignFi
 
 /// What makes the choice the best, where no band of prices says so.
 fn rule(decision: &Decision) -> Diagnostic {
+    let ranked = decision.designs.iter().filter(|design| design.is_ranked);
+    let sound = ranked.filter(|design| design.is_sound()).count();
     match decision.rule {
+        _ if sound == 1 => message("decision-only-one-left"),
         DecisionRule::TotalCost => message("decision-by-total"),
         DecisionRule::Targets => message("decision-by-targets"),
         DecisionRule::Value => message("decision-rule-value"),

@@ -34,14 +34,28 @@ impl<'a> Compared<'a> {
         claims
     }
 
-    /// The design to look at next, with its service: that of a refuted claim, else the recommended
-    /// design or the most available one.
-    pub fn focus(&self) -> Option<(usize, &'a (String, ServiceOutcome))> {
+    /// The design to look at next, with its service: the recommended one, else that of a refuted claim.
+    pub fn to_improve(&self) -> Option<(usize, &'a (String, ServiceOutcome))> {
+        let has_choice = self.decision.is_some_and(|one| one.recommended.is_some());
+        if has_choice {
+            self.best()
+        } else {
+            self.focus()
+        }
+    }
+
+    /// The design whose downtime needs explaining: that of a refuted claim, else the best.
+    fn focus(&self) -> Option<(usize, &'a (String, ServiceOutcome))> {
         if let Some((index, claim)) = self.claims().first()
             && claim.status == ClaimStatus::Fails
         {
             return Some((*index, to_explain(claim.design, &claim.services())?));
         }
+        self.best()
+    }
+
+    /// The recommended or closest design, else the most available one.
+    fn best(&self) -> Option<(usize, &'a (String, ServiceOutcome))> {
         let decision = self.decision?;
         let featured = self
             .first_case()?

@@ -108,6 +108,13 @@ impl FigureRows<'_> {
         let language = wording.language();
         self.add(Digest, both(message("decision-outage")), |design| {
             let cell = match (clients_s(design), manual_share(design)) {
+                // Some server has no substitute, so this time holds only for the others.
+                (Some(_), _) if design.failures_tolerated == Some(0) => {
+                    let time = clients_cell(design, wording);
+                    message("decision-or-longer")
+                        .value("time", time)
+                        .text(wording)
+                }
                 (Some(seconds), _) if seconds.estimate == 0.0 => {
                     message("decision-none").text(wording)
                 }

@@ -8,6 +8,7 @@ use crate::report::text::decision::table::{clients_s, manual_share, partial_loss
 use crate::report::text::decision::{loses_writes_often, name, reversals};
 use crate::report::text::summary::{Fact, Shown, Summary, Topic, run};
 use crate::report::text::{crashes, forecast, numbers};
+use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;
 use quorate_runner::record::main_service::MAIN;
@@ -31,6 +32,11 @@ pub(super) fn add(
     let mut has_floor = false;
     if let Some((index, subject)) = decision.featured() {
         let record = &compared.designs[index];
+        add_missed_target(summary, decision, subject);
+        let is_larger = |design: &DesignFigures| design.cost_per_year > subject.cost_per_year;
+        if decision.recommended.is_some() && !decision.designs.iter().any(is_larger) {
+            summary.fact(Topic::Why.always(message("compare-no-larger")));
+        }
         let floor = floor(compared, decision, index, language);
         has_floor = floor.is_some();
         summary.add_facts(Topic::Why, Shown::Always, floor);
@@ -60,6 +66,25 @@ fn refuted_design(compared: &Compared<'_>) -> Option<usize> {
     (claim.status == ClaimStatus::Fails).then_some(design)
 }
 
+/// How far the closest design is from its availability target.
+fn add_missed_target(summary: &mut Summary, decision: &Decision, subject: &DesignFigures) {
+    let Some((target, downtime)) = subject.availability_target.zip(subject.downtime_s_per_year)
+    else {
+        return;
+    };
+    let share = downtime.scaled(1.0 / Nanos::SECONDS_PER_YEAR);
+    if decision.is_by_requests || share.low <= 1.0 - target {
+        return;
+    }
+    let allowed = message("compare-target-allows")
+        .value("target", numbers::trimmed_percent(target))
+        .value("time", forecast::downtime(1.0 - target));
+    summary.fact(Topic::Why.always(allowed));
+    let lower =
+        message("compare-lower-target").value("availability", numbers::availability(&share));
+    summary.fact(Topic::Revisit.always(lower.value("design", name(subject))));
+}
+
 /// The part of the downtime of a size that no larger one removes, and its largest cause.
 fn floor(
     compared: &Compared<'_>,
@@ -79,17 +104,9 @@ fn floor(
     });
     let floor_s: f64 = sums.reduce(f64::min)?;
     let largest = common_risks(&compared.designs[index], &decision.service).next()?;
-    let all = decision
-        .designs
-        .iter()
-        .filter_map(|one| one.downtime_s_per_year);
     (floor_s >= NOTABLE_FLOOR * total.estimate).then(|| {
         message("compare-floor")
             .value("floor", forecast::duration(floor_s.min(total.estimate)))
-            .value(
-                "total",
-                numbers::duration(&numbers::among(total, &Vec::from_iter(all))),
-            )
             .value("cause", largest.text().get(language))
     })
 }
@@ -145,7 +162,9 @@ fn add_outages(summary: &mut Summary, subject: &DesignFigures) {
     };
     if let Some(share) = manual_share(subject) {
         let time = crashes::manual_time(subject.figure("failover_manual_s"), language);
-        let sentence = message("compare-failed-failovers").value("time", time);
+        // The sentence says that it is rough.
+        let sentence =
+            message("compare-failed-failovers").value("time", time.trim_start_matches('~'));
         let share = crashes::manual_share(share, language);
         add(Shown::Always, sentence.value("share", share));
     }
@@ -162,8 +181,11 @@ fn add_outages(summary: &mut Summary, subject: &DesignFigures) {
 
 /// That writes are seldom or never lost, and that only failed servers count. Frequent losses have a
 /// sentence in the decision.
-fn rare_losses(subject: &DesignFigures) -> Option<Diagnostic> {
+fn rare_losses(subject: &DesignFigures) -> Vec<Diagnostic> {
     let events = subject.lost_writes_per_year;
+    if events.is_none() && subject.disaster_recovery.is_empty() {
+        return vec![message("compare-no-data")];
+    }
     let writes = events
         .filter(|_| !loses_writes_often(subject))
         .map(|events| {
@@ -176,17 +198,9 @@ fn rare_losses(subject: &DesignFigures) -> Option<Diagnostic> {
         .disaster_recovery
         .iter()
         .filter_map(|data| data.facts);
-    let needs_backups = facts.any(|facts| !facts.counts_disasters);
-    match writes {
-        Some(writes) if needs_backups => {
-            Some(message("compare-and-backups").value("writes", writes))
-        }
-        None if needs_backups => Some(message("compare-backups")),
-        None if events.is_none() && subject.disaster_recovery.is_empty() => {
-            Some(message("compare-no-data"))
-        }
-        writes => writes,
-    }
+    let counts_disasters = facts.any(|facts| facts.counts_disasters);
+    let backups = (!counts_disasters).then(|| message("compare-backups"));
+    writes.into_iter().chain(backups).collect()
 }
 
 /// Which service `main` is in each design, if that decides.

@@ -130,7 +130,7 @@ fn left_out(decision: &Decision, shown: &[usize]) -> Option<Diagnostic> {
     let sentence = if others.iter().all(is_useless) {
         message("compare-left-out-useless")
     } else {
-        message("compare-left-out")
+        message("compare-left-out").value("has_choice", decision.recommended.is_some())
     };
     let names = Vec::from_iter(others.iter().map(|(_, design)| name(design)));
     (!names.is_empty()).then(|| sentence.value("designs", listed(&names)))
