@@ -335,3 +335,23 @@ fn new_writes_the_question_that_the_flags_ask() {
         );
     }
 }
+
+#[test]
+fn a_failure_rate_applies_to_all_hosts_of_a_resized_import_in_any_order() {
+    let place = super::workspace::Workspace::new("resized-import", &[]);
+    let cluster = crate::support::paths::repository("tests/data/clusters/database");
+    place.run(&format!("import {} -o mine.toml", cluster.display()));
+    for nodes in [2, 4] {
+        let size = format!("--set nodes={nodes}");
+        let orders = [
+            format!("{size} --set mtbf=30d"),
+            format!("--set mtbf=30d {size}"),
+        ];
+        let [after, before] = orders.map(|set| {
+            let line = format!("run mine.toml {set} --engine simulate --replications 2");
+            place.json(&format!("{line} --horizon 30d"))["design"]["nodes"].take()
+        });
+        assert!(after.is_array());
+        assert_eq!(after, before);
+    }
+}

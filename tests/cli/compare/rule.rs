@@ -187,7 +187,7 @@ fn a_template_gets_the_setting_that_its_rpo_needs() {
     );
     let text = unwrapped(&line);
     assert!(text.contains("For the RPO, it needs pg.synchronous_mode=true"));
-    assert!(text.contains("Only 3 nodes have that setting here"));
+    assert!(text.contains("Only 3 nodes were given that setting"));
 }
 
 #[test]

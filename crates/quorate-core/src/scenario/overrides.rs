@@ -99,13 +99,13 @@ fn respelled((path, value): &(String, String)) -> Result<(String, String)> {
     Ok((path.clone(), plain))
 }
 
-/// Where the overrides of `mtbf` or `mttr` belong among the `earlier` ones: before a witness is added or
-/// removed, because they name the machines as they are written, and a new witness copies its peers.
+/// Where the overrides of `mtbf` or `mttr` belong among the `earlier` ones: before a machine is added or
+/// removed, because they name the machines as they are written, and a new one copies its peers.
 fn place_of_time(key: &str, earlier: &[(String, String)]) -> usize {
-    let witness = earlier.iter().position(|(path, _)| path == WITNESS);
+    let resize = (earlier.iter()).position(|(path, _)| path == WITNESS || path == NODES);
     // They must still replace an earlier time of their kind.
     let same = earlier.iter().rposition(|(path, _)| path.ends_with(key));
-    witness
+    resize
         .filter(|at| same < Some(*at))
         .unwrap_or(earlier.len())
 }
