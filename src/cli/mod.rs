@@ -38,6 +38,7 @@ pub mod plan;
 mod presentation;
 pub mod progress;
 pub mod protocols;
+mod record_files;
 pub mod record_options;
 pub mod replay;
 pub mod report;

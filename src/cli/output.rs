@@ -2,7 +2,7 @@
 //! renamed, so an interruption leaves the old or the new version.
 
 use super::retention::{self, Destination};
-use super::{Failure, Invocation, interrupted, overwrite, progress, say};
+use super::{Failure, Invocation, interrupted, overwrite, progress, record_files, say};
 use quorate_analysis::analysis::decision::Decision;
 use quorate_analysis::report::files::lock::Lock;
 use quorate_analysis::report::files::replace::prepare;
@@ -16,13 +16,14 @@ use std::path::{Path, PathBuf};
 
 /// All figures of a run or a comparison. Those that a result lacks are removed, so that the figures
 /// of an earlier result are not mistaken for its own.
-const FIGURES: [&str; 6] = [
+const FIGURES: [&str; 7] = [
     "availability",
     "attribution",
     "planned-unplanned",
     "yearly-downtime",
     "failover",
     "outage-length",
+    "claim",
 ];
 /// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
@@ -105,6 +106,14 @@ impl Output {
     pub fn text(&self, name: &str, text: &str) -> Result<(), Failure> {
         let result = name.ends_with(".json").then_some(text);
         self.put(name, text.as_bytes(), result)
+    }
+
+    /// Writes a text file, or removes that of an earlier result.
+    pub(super) fn text_if_any(&self, name: &str, text: Option<String>) -> Result<(), Failure> {
+        match text {
+            Some(text) => self.text(name, &text),
+            None => forget(&self.written_folder()?.join(name)),
+        }
     }
 
     /// Writes a binary file.
@@ -245,7 +254,7 @@ impl Output {
         files.extend(FIGURES.into_iter().flat_map(files_of));
         if name == "compare.json" {
             files.extend(files_of(pictures::decision::NAME));
-            files.push("report.html".to_owned());
+            files.extend(record_files::all_in(&self.folder));
         }
         for file in files {
             let from = self.folder.join(&file);
@@ -264,16 +273,16 @@ fn files_of(figure: &str) -> [String; 2] {
 
 /// Removes the files of a figure that belongs to an earlier result.
 pub fn forget_figure(folder: &Path, name: &str) -> Result<(), Failure> {
-    for path in files_of(name).map(|file| folder.join(file)) {
-        match fs::remove_file(&path) {
-            Err(error) if error.kind() != ErrorKind::NotFound => {
-                return Err(Failure::Other(format!(
-                    "cannot remove {} of an earlier result: {error}",
-                    path.display()
-                )));
-            }
-            _ => {}
-        }
+    let files = files_of(name);
+    files.iter().try_for_each(|file| forget(&folder.join(file)))
+}
+
+fn forget(path: &Path) -> Result<(), Failure> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(Failure::Other(format!(
+            "cannot remove {} of an earlier result: {error}",
+            path.display()
+        ))),
+        _ => Ok(()),
     }
-    Ok(())
 }

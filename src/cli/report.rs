@@ -10,7 +10,7 @@ use crate::api::variants::price_list;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 use quorate_analysis::report::escape;
-use quorate_analysis::report::page::{self, LANGUAGES, Results, Settings, kinds};
+use quorate_analysis::report::page::{self, LANGUAGES, Results, SavedFailures, Settings, kinds};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::disk::read_text;
 use serde_json::Value;
@@ -104,23 +104,17 @@ pub(super) fn execute(arguments: &ReportArguments, invocation: &Invocation) -> O
     Ok(Ending::Ok)
 }
 
-/// The report of one comparison, from its JSON and the figure in its folder. It has no date, so
+/// The report of one comparison, with the figure in its folder. It has no date, so
 /// that the same seed gives the same bytes.
-pub(super) fn of_comparison(
-    json: &str,
-    folder: &Path,
-    language: Language,
-) -> Result<String, Failure> {
-    let mut results = Results::default();
-    results.add("compare", json)?;
+pub(super) fn of_comparison(results: &Results, folder: &Path, language: Language) -> String {
     let settings = Settings {
         title: None,
         language: language.code(),
         service: None,
     };
     let figure = std::fs::read_to_string(folder.join(FIGURE)).ok();
-    let data = page::data_with(&results, figure.as_deref(), &settings, None, say::FLAGS);
-    Ok(page::html(&data, settings.language, None))
+    let data = page::data_with(results, figure.as_deref(), &settings, None, say::FLAGS);
+    page::html(&data, settings.language, None)
 }
 
 fn add_folder(results: &mut Results, folder: &Path) -> Result<(), Failure> {
@@ -151,6 +145,12 @@ fn add_folder(results: &mut Results, folder: &Path) -> Result<(), Failure> {
     for (kind, path) in files {
         let added = results.add_from(&location, kind, &read_text(&path)?);
         added.map_err(|why| format!("{} cannot be used: {why}", path.display()))?;
+    }
+    let path = folder.join(SavedFailures::FILE);
+    if path.is_file() {
+        let failures = serde_json::from_str(&read_text(&path)?)
+            .map_err(|why| format!("{} cannot be used: {why}", path.display()))?;
+        results.add_failures(failures, Some(folder));
     }
     Ok(())
 }

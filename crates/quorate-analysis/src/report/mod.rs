@@ -15,5 +15,6 @@ pub mod page;
 pub mod pictures;
 #[cfg_attr(not(feature = "terminal"), allow(dead_code))]
 pub(crate) mod ranking;
+mod series_styles;
 pub mod settings;
 pub mod text;

@@ -13,6 +13,7 @@ pub mod error;
 pub mod explain;
 pub mod explore;
 pub mod failover;
+pub mod failure_table;
 pub mod false_failovers;
 pub mod harm;
 pub mod inspect;

@@ -12,6 +12,13 @@ const make = (tag, attributes = {}, ...children) => {
 };
 const section = (id, ...children) => make("section", { "aria-labelledby": "h-" + id }, make("h2", { id: "h-" + id }, word(id)), ...children);
 
+// An SVG document that the program drew. As an image, it can run nothing.
+const svgImage = (image) => {
+  const drawn = new DOMParser().parseFromString(image, "image/svg+xml").documentElement;
+  const [width, height, alt] = ["width", "height", "aria-label"].map((name) => drawn.getAttribute(name));
+  return make("img", { src: `data:image/svg+xml;charset=utf-8,${encodeURIComponent(image)}`, width, height, alt, style: `--width:${width};aspect-ratio:${width}/${height}` });
+};
+
 const SVG = "http://www.w3.org/2000/svg";
 const svg = (tag, attributes, ...children) => {
   const element = document.createElementNS(SVG, tag);

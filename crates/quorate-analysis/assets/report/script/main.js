@@ -19,9 +19,11 @@ const draw = (focused) => {
   const parts = [comparison, rootCauses, detailsOf("advise", "changes"), detailsOf("reasons", "matters"), studyFigures, appendix,
     detailsOf("slo", "objectives"), claims, detailsOf("explore", "survives"), outage, method];
   const details = make("div", { class: "details" }, parts.map((part) => part()));
-  document.getElementById("main").replaceChildren(first, details);
+  const pages = record() ? recordPages() : [first];
+  document.getElementById("main").replaceChildren(...pages, record() ? recordAppendix(first, details) : details);
   document.getElementById("controls").replaceChildren(...controls());
-  fitToPaper(first);
+  const sizes = pages.map(fitToPaper);
+  root.dataset.fits = sizes.every(Boolean) ? Math.min(...sizes) : "no";
   if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
   root.dataset.drawn = String(1 + details.childElementCount);
 };
@@ -29,5 +31,5 @@ const dark = window.matchMedia("(prefers-color-scheme: dark)");
 root.dataset.theme = dark.matches ? "dark" : "light";
 dark.addEventListener("change", () => { root.dataset.theme = dark.matches ? "dark" : "light"; draw(); });
 // Paper shows every claim with its reason.
-window.addEventListener("beforeprint", () => document.querySelectorAll("details").forEach((d) => { d.open = true; d.dispatchEvent(new Event("toggle")); }));
+window.addEventListener("beforeprint", () => document.querySelectorAll("details.claim").forEach((d) => { d.open = true; d.dispatchEvent(new Event("toggle")); }));
 draw();

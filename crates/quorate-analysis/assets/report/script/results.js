@@ -4,10 +4,10 @@ const results = (kind) => [data[kind], ...(data.more ?? []).filter((entry) => en
   .filter((result) => result).map((result, i) => ({ ...result, scenario: data.names[kind]?.[i] ?? result.scenario }));
 // A static model does not compete, and has no colour.
 let colours = 0;
-const designs = (data.designs ?? []).map(({ name, by_requests, claim, kind, result, place }) => {
+const designs = (data.designs ?? []).map(({ name, by_requests, claim, kind, result, place, style }) => {
   const saved = results(kind)[result];
   const run = place === null ? saved : saved.designs[place];
-  return { ...run, scenario: name, by_requests, claim, style: claim ? null : colours++ };
+  return { ...run, scenario: name, by_requests, claim, style: claim ? null : (style ?? colours++) };
 });
 const services = [...new Set(designs.flatMap((design) => Object.keys(design.services)))];
 // The services that the command selected; all are shown if it selected none.

@@ -62,6 +62,11 @@ const withDates = (text) => {
   return text.replace(/(?:by|on) day ([1-9](?:,?\d)*)|([1-9](?:,?\d)*)일차/g, (match, en, ko) => `${match} (${longDate(date(en ?? ko), "UTC")})`);
 };
 
+const sheetHeader = (kind) => make("header", {}, make("div", {}, make("div", { class: "kicker" }, kind), make("h1", {}, sheetTitle())),
+  make("time", { datetime: root.dataset.date }, dateText()));
+const cautionList = (cautions) => (cautions.length ? make("ul", { class: "cautions" }, cautions.map((text) => make("li", {}, make("strong", {}, word("caution")), " ", text))) : null);
+const diagrams = (drawn) => make("div", { class: "diagrams" }, drawn.map(({ title, svg: image }) => make("figure", { class: "diagram" }, make("figcaption", {}, title), svgImage(image))));
+
 const sheet = () => {
   const { tables, chart, panels, doubts, diagrams: drawn, assumptions, cautions } = summary();
   // Beside the doubts, there is no room for a list that is only a command.
@@ -74,8 +79,7 @@ const sheet = () => {
     return merged;
   }, []);
   return make("article", { class: "sheet" },
-    make("header", {}, make("div", {}, make("div", { class: "kicker" }, data.study ? word("study") : word("report")), make("h1", {}, sheetTitle())),
-      make("time", { datetime: root.dataset.date }, dateText())),
+    sheetHeader(data.study ? word("study") : word("report")),
     make("div", { class: `answer ${headline.tone}` }, make("p", { class: "headline" }, unbroken(headline.text)), paragraphs.map((paragraph) => make("p", { class: paragraph.tone }, unbroken(paragraph.text)))),
     panels.length ? sheetPanels(tables[0].header.slice(1), panels) : null,
     tables.map((table, i) => [sheetTable(table), i === 0 && chart && !panels.length ? sheetChart(chart) : null]),
@@ -83,7 +87,7 @@ const sheet = () => {
     lists.length ? make("div", { class: lists.length === 2 && !lists[1].items.length ? "lists uneven" : "lists" }, lists.map(sheetList)) : null,
     make("div", { class: "screen" }, commands.map(sheetList)),
     make("div", { class: "block" }, make("h2", {}, word("assumptions")), make("dl", {}, assumptions.map(([term, text]) => [make("dt", {}, term), make("dd", {}, unbroken(text))]))),
-    cautions.length ? make("ul", { class: "cautions" }, cautions.map((text) => make("li", {}, make("strong", {}, word("caution")), " ", text))) : null);
+    cautionList(cautions));
 };
 
 // Measures a copy at the width of the paper. What does not fit at the smallest size that is still
@@ -111,7 +115,7 @@ const fitToPaper = (page) => {
   page.classList.toggle("compact", isCompact);
   page.classList.toggle("bare", isBare);
   page.style.setProperty("--print-size", `${size ?? PAPER.sizesPt.at(-1)}pt`);
-  root.dataset.fits = size ?? "no";
+  return size;
 };
 const allAssumptions = () => summary().all_assumptions.map(({ title, items, remark }) => [make("h3", {}, title),
   remark ? make("p", { class: "soft" }, remark) : null, make("ul", { class: remark ? "columns" : null }, items.map((item) => make("li", {}, item.text)))]);

@@ -11,8 +11,8 @@ const STYLE: &str = include_str!("../../../assets/report/style.css");
 const SCRIPT: &str = concat!(
     include_str!("../../../assets/report/script/words.js"),
     include_str!("../../../assets/report/script/elements.js"),
-    include_str!("../../../assets/report/script/diagram.js"),
     include_str!("../../../assets/report/script/sheet.js"),
+    include_str!("../../../assets/report/script/record.js"),
     include_str!("../../../assets/report/script/results.js"),
     include_str!("../../../assets/report/script/comparison.js"),
     include_str!("../../../assets/report/script/sections.js"),

@@ -1,17 +1,19 @@
 //! A report: the results of several commands in one HTML file that needs nothing else, in two
 //! languages.
 //!
-//! The first page (`first`, `study`) and the `sections` are composed here as finished text. The script
+//! The first page (`first`, `study`), the decision `record` and the `sections` are composed here as finished text. The script
 //! in `assets/report/script/` lays them out, and draws the interactive parts from the embedded
 //! results. It never turns text into markup.
 
 mod assumed;
 mod commands;
 mod comparison;
+mod diagram;
 mod document;
 mod first;
 mod names;
 mod phrases;
+mod record;
 mod results;
 mod saved;
 mod sections;
@@ -20,6 +22,7 @@ mod sheet;
 pub mod study;
 mod uncertain;
 
+pub use record::{FigureFiles, SavedFailures};
 #[cfg(feature = "terminal")]
 pub use results::kinds;
 pub use results::{KINDS, Results};
@@ -27,6 +30,7 @@ pub use results::{KINDS, Results};
 use document::Document;
 use quorate_core::diagnostic::{Language, Wording};
 use quorate_core::scenario::advice::Costs;
+use record::Record;
 use serde_json::{Value, json};
 
 /// The languages of a page.
@@ -73,19 +77,44 @@ pub fn data_with(
         let phrases = phrases::of(results.bodies(), language);
         data.insert(key.to_owned(), Value::Object(phrases));
     }
-    let sheets = sheet::in_each_language(wording, |words| {
-        let page = first::Composer {
-            results,
-            words,
-            service: settings.service.as_deref(),
-            costs,
-        };
-        page.sheet().json(words)
-    });
+    let composer = |words| first::Composer {
+        results,
+        words,
+        service: settings.service.as_deref(),
+        costs,
+    };
+    let sheets = sheet::in_each_language(wording, |words| composer(words).sheet().json(words));
     data.insert("summary".to_owned(), sheets);
+    let records = sheet::in_each_language(wording, |words| Record::of(&composer(words)));
+    data.insert("record".to_owned(), records);
     let sections = sheet::in_each_language(wording, |words| sections::of(results, words.0));
     data.insert("sections".to_owned(), sections);
     Value::Object(data)
+}
+
+/// The decision record of a comparison as Markdown, with an `appendix` that is Markdown already.
+pub fn markdown(
+    results: &Results,
+    files: Option<&FigureFiles<'_>>,
+    appendix: &str,
+    wording: Wording,
+) -> Option<String> {
+    Some(saved_record(results, wording)?.markdown(files, appendix, wording))
+}
+
+/// The diagram of the design that a comparison recommends, or of the closest one, as SVG.
+pub fn diagram_of_choice(results: &Results, wording: Wording) -> Option<String> {
+    Some(saved_record(results, wording)?.diagram()?.to_owned())
+}
+
+/// The record of the decision as it was saved.
+fn saved_record(results: &Results, wording: Wording) -> Option<Record> {
+    Record::of(&first::Composer {
+        results,
+        words: sheet::Words(wording),
+        service: None,
+        costs: None,
+    })
 }
 
 /// The page of such data. The date is no part of the data, so that they stay the same every day.

@@ -2,10 +2,12 @@
 
 use super::commands::command;
 use super::names::{Subject, names};
+use super::record::SavedFailures;
 use super::saved::{self, Body, Header, Pair, Run};
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::analysis::explain::Explanation;
 use crate::report::files::json::FILES;
+use crate::report::series_styles;
 use quorate_core::data::revision;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::advice::Costs;
@@ -13,6 +15,7 @@ use quorate_core::sort::Sort;
 use quorate_runner::design::inventory::{Cost, Inventory};
 use quorate_runner::record::{SCHEMA, ServiceOutcome};
 use serde_json::{Map, Value, json};
+use std::path::{Path, PathBuf};
 
 /// The kinds of results, by the names of their files. `plan`, `load`, `solve-for` and `capacity` are
 /// read too.
@@ -32,6 +35,8 @@ pub fn kinds() -> impl Iterator<Item = &'static str> {
 pub struct Results {
     /// In the order of [`kinds`], and within a kind as they were added.
     documents: Vec<Document>,
+    /// Tables of failures, each with the folder of its scripts if they were saved.
+    failures: Vec<(SavedFailures, Option<PathBuf>)>,
 }
 
 /// The result of one command.
@@ -185,6 +190,24 @@ impl Results {
         Ok(())
     }
 
+    /// Adds a table of failures, whose scripts are in `folder`.
+    #[doc(hidden)]
+    pub fn add_failures(&mut self, failures: SavedFailures, folder: Option<&Path>) {
+        self.failures.push((failures, folder.map(Path::to_owned)));
+    }
+
+    /// The table of failures of exactly this design and service, and the folder of its scripts.
+    pub(super) fn failures_of(
+        &self,
+        design: &Header,
+        service: &str,
+    ) -> Option<(&SavedFailures, Option<&Path>)> {
+        let (saved, folder) = self.failures.iter().find(|(saved, _)| {
+            design.fingerprint.as_ref() == Some(&saved.fingerprint) && saved.service == service
+        })?;
+        Some((saved, folder.as_deref()))
+    }
+
     /// Whether no result has been added.
     pub fn is_empty(&self) -> bool {
         self.documents.is_empty()
@@ -212,7 +235,8 @@ impl Results {
             }
         }
         let competes = designs.iter().any(|design| !design.is_static());
-        let designs = designs.iter().map(|design| {
+        let size_styles = series_styles::of_sizes(&names[..designs.len()]);
+        let designs = designs.iter().enumerate().map(|(position, design)| {
             let services = design.run.outcome.services.iter();
             let hiding = services.filter(|(_, service)| service.hides_failures());
             let by_requests = Vec::from_iter(hiding.map(|(name, _)| name));
@@ -223,6 +247,7 @@ impl Results {
                 "kind": self.documents[design.document].kind,
                 "result": at(design.document),
                 "place": design.index,
+                "style": size_styles.as_ref().map(|styles| styles[position]),
             })
         });
         data.insert("designs".to_owned(), designs.collect());

@@ -30,6 +30,7 @@ pub struct Diagram {
     pub nodes: Vec<Nodes>,
     /// The shared components in words; empty if there are none.
     pub shared: String,
+    pub svg: String,
 }
 
 /// One figure of the designs in the first table: for each its text, and the length of its bar.

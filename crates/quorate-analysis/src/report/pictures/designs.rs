@@ -46,13 +46,18 @@ pub fn all_in(
         return Vec::new();
     }
     let figures = &Figures::new(designs, decision, language);
+    let causes = match decision.filter(|_| designs.len() > 1) {
+        Some(decision) => super::causes::chart(designs, decision, language),
+        None => attribution(figures),
+    };
     [
         ("availability", availability(figures)),
-        ("attribution", attribution(figures)),
+        ("attribution", causes),
         ("planned-unplanned", planned(figures)),
         ("yearly-downtime", yearly(figures)),
         ("failover", failover(figures)),
         ("outage-length", outages(figures)),
+        ("claim", super::claim::chart(designs, decision, language)),
     ]
     .into_iter()
     .filter_map(|(name, chart)| Some((name, chart?.in_language(language))))

@@ -18,6 +18,8 @@ pub mod backtest;
 mod calendar;
 #[cfg(feature = "terminal")]
 pub mod capacity;
+pub(crate) mod causes;
+pub(crate) mod claim;
 #[cfg(feature = "terminal")]
 pub mod decision;
 pub mod designs;

@@ -10,12 +10,13 @@ mod latency;
 mod services;
 mod summaries;
 
+use super::diagram;
 use super::results::Results;
 use super::saved::Header;
 use super::sheet::{Diagram, Sheet, Words, quoted};
 use crate::report::document::Tone;
 use crate::report::text::decision::name;
-use designs::Designs;
+pub(super) use designs::Designs;
 use quorate_core::data::words::Text;
 use quorate_core::diagnostic::{Diagnostic, Severity, message};
 use quorate_core::grouping::{group_entry, push_new};
@@ -195,7 +196,7 @@ impl<'a> Composer<'a> {
         subjects
     }
 
-    fn diagram(&self, title: String, design: Description) -> Diagram {
+    pub(super) fn diagram(&self, title: String, design: Description) -> Diagram {
         let mut shared = Vec::new();
         for kind in ["switch", "power", "site", "region"] {
             let of_kind = design.components.iter().filter(|part| part.kind == kind);
@@ -209,10 +210,12 @@ impl<'a> Composer<'a> {
             let text = message("dependency-named").value("name", &dependency.name);
             self.words.text(text)
         }));
+        let shared = shared.join(", ");
         Diagram {
+            svg: diagram::svg(&title, &design.nodes, &shared, self.words),
             title,
             nodes: design.nodes,
-            shared: shared.join(", "),
+            shared,
         }
     }
 

@@ -92,6 +92,16 @@ impl Chart {
         svg::document(&self.scene, &self.title, Size::DEFAULT)
     }
 
+    /// The chart as an SVG document whose text is legible across a sheet of A4.
+    pub(crate) fn svg_for_paper(&self) -> Result<String, PlotError> {
+        const WIDTH: f64 = 860.0;
+        let size = Size {
+            page_width: WIDTH,
+            ..Size::DEFAULT
+        };
+        svg::document(&self.scene_at(size), &self.title, size)
+    }
+
     /// The chart as the bytes of a PNG file.
     pub fn png(&self) -> Result<Vec<u8>, PlotError> {
         png_beside(&self.scene, Size::DEFAULT, "the SVG file")

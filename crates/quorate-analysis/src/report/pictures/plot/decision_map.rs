@@ -6,11 +6,13 @@ use super::font::REGULAR;
 use super::frame::Page;
 use super::grid::Grid;
 use super::key::{Key, Picture};
-use super::palette::{AXIS, Colour, INK, PAPER, ink_on, ranked};
+use super::palette::{AXIS, Colour, INK, PAPER, ink_on, ranked, tint};
 use super::regions::{Column, Regions, Run};
 use super::scale::Scale;
 use super::scene::{Label, Point, Scene};
+use super::style::Style;
 use super::window::Window;
+use crate::report::series_styles;
 use quorate_core::diagnostic::Language;
 
 /// Darker than any design, also in greyscale.
@@ -273,7 +275,10 @@ impl DecisionMap {
     fn fill(&self, winner: Winner) -> Colour {
         match winner {
             Winner::Clear(design) | Winner::Close(design) => {
-                ranked(design as f64 / (self.designs.len().max(3) - 1) as f64)
+                match series_styles::of_sizes(&self.designs) {
+                    Some(styles) => tint(Style::of(styles[design]).colour),
+                    None => ranked(design as f64 / (self.designs.len().max(3) - 1) as f64),
+                }
             }
             Winner::NoneWillDo => NONE_WILL_DO,
             Winner::Unknown => PAPER,

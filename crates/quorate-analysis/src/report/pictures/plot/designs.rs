@@ -30,7 +30,7 @@ impl Designs {
 
     pub(super) fn style(&self, name: &str) -> Style {
         match self.names.iter().position(|design| design == name) {
-            Some(index) => Style::of(index),
+            Some(index) => Style::among(&self.names, index),
             None => Style::claim(),
         }
     }

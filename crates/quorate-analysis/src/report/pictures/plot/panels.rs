@@ -190,7 +190,7 @@ impl Panels {
                 window
             };
             let joined = dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound);
-            runs.extend(joined.map(|run| (run, window, Style::of(number))));
+            runs.extend(joined.map(|run| (run, window, Style::among(&self.series, number))));
         }
         for &(run, window, style) in runs.iter().filter(|(run, ..)| !run[0].is_bound) {
             let upper = run.iter().map(|dot| self.at(window, dot.x, dot.high));
@@ -299,7 +299,10 @@ impl Panels {
     }
 
     fn draw_cloud(&self, scene: &mut Scene, window: Window, dots: &[Dot], series: usize) {
-        let (style, window) = (Style::of(series), self.aside(window, series));
+        let (style, window) = (
+            Style::among(&self.series, series),
+            self.aside(window, series),
+        );
         // Dots on top of each other are drawn once: the file stays small however many there are.
         let mut taken = HashSet::new();
         for dot in dots {
@@ -358,7 +361,10 @@ impl Panels {
         for (letter, (dot, name)) in ('A'..).zip(self.named(front, window)) {
             let (x, y) = self.at(window, dot.x, dot.y);
             let mut series = self.panels.iter().take(1).flat_map(|panel| &panel.1);
-            let style = Style::of(series.position(|dots| dots.contains(dot)).unwrap_or(0));
+            let style = Style::among(
+                &self.series,
+                series.position(|dots| dots.contains(dot)).unwrap_or(0),
+            );
             if !dot.is_bound {
                 let bar = [dot.low, dot.high].map(|end| self.at(window, dot.x, end));
                 for piece in window.line(bar.into()) {
@@ -390,7 +396,7 @@ impl Panels {
             .enumerate()
             .filter(|(_, name)| !name.is_empty())
         {
-            key.add(picture(Style::of(number)), name);
+            key.add(picture(Style::among(&self.series, number)), name);
         }
         if self.joined {
             intervals.explain(&mut key, &self.interval, language);

@@ -82,7 +82,12 @@ impl SideBySide {
                 self.draw_names(&mut scene, page, (top, pitch), name_room);
             }
             let from = left + (index % columns) as f64 * (width + GAP);
-            panel.draw(&mut scene, (from, from + width), (top, pitch));
+            panel.draw(
+                &mut scene,
+                &self.designs,
+                (from, from + width),
+                (top, pitch),
+            );
         }
         let bottom = top + self.panels.len().div_ceil(columns) as f64 * height;
         page.finish(scene, &self.key(page.language), bottom)
@@ -132,7 +137,13 @@ impl Panel {
         BOLD.wrap(title.as_ref().unwrap_or(&self.title), room)
     }
 
-    fn draw(&self, scene: &mut Scene, across: (f64, f64), (top, pitch): (f64, f64)) {
+    fn draw(
+        &self,
+        scene: &mut Scene,
+        designs: &[String],
+        across: (f64, f64),
+        (top, pitch): (f64, f64),
+    ) {
         let (room, bottom) = (
             across.1 - across.0,
             top + pitch * self.readings.len() as f64,
@@ -147,7 +158,10 @@ impl Panel {
         }
         let to_x = |value: f64| Some(self.scale.as_ref()?.place(value, across));
         for (row, reading) in self.readings.iter().enumerate() {
-            let (style, y) = (Style::of(row), top + pitch * (row as f64 + 0.5) + 10.0);
+            let (style, y) = (
+                Style::among(designs, row),
+                top + pitch * (row as f64 + 0.5) + 10.0,
+            );
             if let Some(x) = self.limit.and_then(to_x) {
                 scene.dashed_vertical(x, y - 8.0, y + 14.0, INK);
             }

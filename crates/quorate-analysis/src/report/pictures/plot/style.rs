@@ -3,6 +3,7 @@
 
 use super::palette::{AXIS, Colour, FILLS, OKABE_ITO, PAPER};
 use super::scene::{Point, Scene};
+use crate::report::series_styles;
 
 /// The least distance between the markers of a line in pixels: more would hide it.
 pub(super) const MARKER_PITCH: f64 = 20.0;
@@ -54,6 +55,11 @@ impl Style {
             shape: SHAPES[index % SHAPES.len()],
             dashes: DASHES[index % DASHES.len()],
         }
+    }
+
+    /// The style of the design at `position` among `names`. A size has the same in every chart.
+    pub(super) fn among(names: &[String], position: usize) -> Self {
+        Style::of(series_styles::index(names, position))
     }
 
     /// The style of a claim, which is grey.

@@ -1,0 +1,99 @@
+//! The failures of the table, and their fault scripts.
+
+use quorate_core::scenario::Scenario;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+/// The time of the first fault, by which a cluster is running.
+const FIRST_S: f64 = 60.0;
+/// The time of a fault during patching, by which the patched server has shut down.
+const SECOND_S: f64 = 600.0;
+/// The end of every script: slow recoveries, such as a full state transfer, must fit.
+const UNTIL_S: f64 = 86_400.0;
+
+/// What goes wrong. Variant and field names are JSON keys.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "kind", rename_all = "snake_case")]
+pub enum Failure {
+    /// A server loses power for good.
+    Server { server: String, in_use: bool },
+    /// The same while another is shut down, which then starts again.
+    DuringPatching { server: String, patched: String },
+    /// A server is cut off from the others for a while.
+    Partition { server: String },
+    /// A site loses power for good.
+    Site { site: String },
+    /// All servers lose power for a while.
+    AllServers,
+}
+
+impl Failure {
+    /// How long a temporary failure lasts.
+    pub const LASTS_S: f64 = 600.0;
+
+    /// A name for its script, which is safe in a file name.
+    pub fn id(&self) -> &'static str {
+        match self {
+            Failure::Server { .. } => "server",
+            Failure::DuringPatching { .. } => "patching",
+            Failure::Partition { .. } => "partition",
+            Failure::Site { .. } => "site",
+            Failure::AllServers => "all-servers",
+        }
+    }
+
+    /// The time at which the script undoes the failure, or ends.
+    pub(super) fn end_s(&self) -> f64 {
+        match self {
+            Failure::Server { .. } | Failure::Site { .. } => UNTIL_S,
+            Failure::DuringPatching { .. } => SECOND_S + Self::LASTS_S,
+            Failure::Partition { .. } | Failure::AllServers => FIRST_S + Self::LASTS_S,
+        }
+    }
+
+    pub(super) fn script(&self, scenario: &Scenario) -> String {
+        let machines = scenario.nodes[..scenario.machines()].iter();
+        let machines = Vec::from_iter(machines.map(|node| &node.name));
+        let on = |at_s, action: &str, nodes: &[&String]| {
+            fault(at_s, json!({ "do": action, "nodes": nodes }))
+        };
+        let faults = match self {
+            Failure::Server { server, .. } => on(FIRST_S, "power_off", &[server]),
+            Failure::DuringPatching { server, patched } => [
+                on(FIRST_S, "stop", &[patched]),
+                on(SECOND_S, "power_off", &[server]),
+                on(self.end_s(), "start", &[patched]),
+            ]
+            .concat(),
+            Failure::Partition { server } => {
+                let cut = if machines.len() == scenario.nodes.len() {
+                    let others = Vec::from_iter(machines.iter().filter(|name| **name != server));
+                    json!({ "do": "partition", "groups": [[server], others] })
+                } else {
+                    // A partition would put the virtual machines on a side of their own.
+                    json!({ "do": "cut", "nodes": [server], "carrier": true })
+                };
+                fault(FIRST_S, cut) + &fault(self.end_s(), json!({ "do": "heal" }))
+            }
+            Failure::Site { site } => {
+                let sites = scenario.sites().into_iter();
+                let members = sites
+                    .filter(|it| it.name == *site)
+                    .flat_map(|it| it.members);
+                let names = Vec::from_iter(members.filter_map(|node| machines.get(node).copied()));
+                on(FIRST_S, "power_off", &names)
+            }
+            Failure::AllServers => {
+                on(FIRST_S, "power_off", &machines) + &on(self.end_s(), "start", &machines)
+            }
+        };
+        format!("until = \"{UNTIL_S}s\"\n{faults}")
+    }
+}
+
+/// Formats a `[[fault]]` table. Its values have the same syntax in TOML as in JSON.
+fn fault(at_s: f64, fields: Value) -> String {
+    let fields = fields.as_object().into_iter().flatten();
+    let lines = String::from_iter(fields.map(|(key, value)| format!("{key} = {value}\n")));
+    format!("\n[[fault]]\nat = \"{at_s}s\"\n{lines}")
+}
