@@ -16,6 +16,7 @@ mod clients;
 mod compare;
 mod course;
 mod decision_figures;
+mod decision_record;
 mod decisions;
 mod demand_keys;
 mod drawing_board;

@@ -303,7 +303,7 @@ fn a_description_shows_sites_and_witnesses_and_does_not_grow_with_the_cluster() 
 }
 
 #[test]
-fn the_first_page_is_one_a4_sheet_in_both_languages() {
+fn a_decision_record_prints_on_two_a4_sheets_in_both_languages() {
     let Some(browser) = Browser::find() else {
         return;
     };
@@ -329,9 +329,7 @@ fn the_first_page_is_one_a4_sheet_in_both_languages() {
     arguments.extend(designs.iter().map(String::as_str));
     let out = saved(&here, &arguments);
     for language in ["en", "ko"] {
-        // Without the details, which start on a new sheet, only the first page is printed.
         let page = succeeds(&["report", &out, "--lang", language]);
-        let page = page.replacen("</style>", ".details { display: none }</style>", 1);
         let path = here.join(format!("{language}.html"));
         std::fs::write(&path, page).expect("written");
         assert_eq!(
@@ -345,7 +343,7 @@ fn the_first_page_is_one_a4_sheet_in_both_languages() {
         let is_a4 =
             |[width, height]: [f64; 2]| (width - 595.3).abs() + (height - 841.9).abs() < 2.0;
         assert!(
-            sheets.len() == 1 && is_a4(sheets[0]),
+            sheets.len() == 2 && sheets.iter().copied().all(is_a4),
             "{language}: {sheets:?}"
         );
     }

@@ -19,6 +19,8 @@ const NEGLIGIBLE: f64 = 0.01;
 const MAX_NAMED: usize = 3;
 /// The title compares two designs if one has this many times the downtime of the other.
 const CONTRAST: f64 = 2.0;
+/// It names the common causes first if they have this share of the downtime.
+const NOTABLE_COMMON: f64 = 0.25;
 
 /// The downtime of one design, as its table has it.
 struct Downtime<'a> {
@@ -265,7 +267,7 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     let (largest, _) = groups.max_by(|a, b| a.1.total_cmp(b.1))?;
     if common_s > 0.95 * subject.length_s() {
         Some(text!("figure-causes-all-common", language, design, total))
-    } else if common_s > 0.5 * subject.length_s() {
+    } else if common_s > NOTABLE_COMMON * subject.length_s() {
         let common = language.times(&forecast::duration(common_s));
         Some(text!(
             "figure-causes-common",

@@ -20,6 +20,8 @@ const MAX_TRIED: usize = 64;
 const MAX_SINGLE_LOSSES: usize = 4;
 /// A server counts as in use if its loss does this many times the harm of one with the same role.
 const IN_USE_FACTOR: f64 = 2.0;
+/// By this time, the burst of retries after a failover is over.
+const STEADY_FROM_S: f64 = 3600.0;
 
 /// One failure and its effect. Field names are JSON keys.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -35,7 +37,7 @@ pub struct FailureRow {
     /// None if no system of the design tracks its writes.
     pub lost_writes: Option<Vec<StoreLoss>>,
     pub has_split_brain: bool,
-    /// Of the busiest node at the end of the failure. None without a demand, and during an outage.
+    /// Of the busiest node at the daily peak. Only with a demand, after a permanent loss that the service survives.
     pub utilisation: Option<f64>,
 }
 
@@ -215,21 +217,17 @@ impl Replayer<'_> {
             at_end,
             lost_writes: lost_writes(timeline),
             has_split_brain: incidents.any(|incident| incident.kind == IncidentKind::SplitBrain),
-            utilisation: self.utilisation_before(timeline, failure.end_s()),
+            utilisation: peak_utilisation(timeline)
+                .filter(|_| failure.is_permanent() && at_end != FinalState::Down),
             failure,
         })
     }
+}
 
-    fn utilisation_before(&self, timeline: &Timeline, end_s: f64) -> Option<f64> {
-        let changes = timeline.changes_of(self.service);
-        if changes.iter().rfind(|it| it.t_s < end_s)?.is_outage() {
-            return None;
-        }
-        // A sample has the load just before its instant.
-        let samples = (timeline.load().iter())
-            .filter_map(|(_, samples)| samples.iter().find(|sample| sample.t_s >= end_s));
-        samples.map(|sample| sample.utilisation).reduce(f64::max)
-    }
+fn peak_utilisation(timeline: &Timeline) -> Option<f64> {
+    let samples = timeline.load().iter().flat_map(|(_, samples)| samples);
+    let steady = samples.filter(|sample| sample.t_s >= STEADY_FROM_S);
+    steady.map(|sample| sample.utilisation).reduce(f64::max)
 }
 
 fn worse_first(a: &FailureRow, b: &FailureRow) -> std::cmp::Ordering {

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 const FIRST_S: f64 = 60.0;
 /// The time of a fault during patching, by which the patched server has shut down.
 const SECOND_S: f64 = 600.0;
-/// The end of every script: slow recoveries, such as a full state transfer, must fit.
+/// The end of every script: a day, which holds the daily peak and slow recoveries.
 const UNTIL_S: f64 = 86_400.0;
 
 /// What goes wrong. Variant and field names are JSON keys.
@@ -42,13 +42,8 @@ impl Failure {
         }
     }
 
-    /// The time at which the script undoes the failure, or ends.
-    pub(super) fn end_s(&self) -> f64 {
-        match self {
-            Failure::Server { .. } | Failure::Site { .. } => UNTIL_S,
-            Failure::DuringPatching { .. } => SECOND_S + Self::LASTS_S,
-            Failure::Partition { .. } | Failure::AllServers => FIRST_S + Self::LASTS_S,
-        }
+    pub(super) fn is_permanent(&self) -> bool {
+        matches!(self, Failure::Server { .. } | Failure::Site { .. })
     }
 
     pub(super) fn script(&self, scenario: &Scenario) -> String {
@@ -62,7 +57,7 @@ impl Failure {
             Failure::DuringPatching { server, patched } => [
                 on(FIRST_S, "stop", &[patched]),
                 on(SECOND_S, "power_off", &[server]),
-                on(self.end_s(), "start", &[patched]),
+                on(SECOND_S + Self::LASTS_S, "start", &[patched]),
             ]
             .concat(),
             Failure::Partition { server } => {
@@ -73,7 +68,7 @@ impl Failure {
                     // A partition would put the virtual machines on a side of their own.
                     json!({ "do": "cut", "nodes": [server], "carrier": true })
                 };
-                fault(FIRST_S, cut) + &fault(self.end_s(), json!({ "do": "heal" }))
+                fault(FIRST_S, cut) + &fault(FIRST_S + Self::LASTS_S, json!({ "do": "heal" }))
             }
             Failure::Site { site } => {
                 let sites = scenario.sites().into_iter();
@@ -84,7 +79,8 @@ impl Failure {
                 on(FIRST_S, "power_off", &names)
             }
             Failure::AllServers => {
-                on(FIRST_S, "power_off", &machines) + &on(self.end_s(), "start", &machines)
+                on(FIRST_S, "power_off", &machines)
+                    + &on(FIRST_S + Self::LASTS_S, "start", &machines)
             }
         };
         format!("until = \"{UNTIL_S}s\"\n{faults}")

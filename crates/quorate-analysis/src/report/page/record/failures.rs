@@ -2,7 +2,7 @@
 
 use crate::report::escape::shell_word;
 use crate::report::page::sheet::Words;
-use crate::report::text::numbers;
+use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_runner::experiments::failure_table::{Failure, FailureRow, FinalState};
 use serde::{Deserialize, Serialize};
@@ -111,8 +111,9 @@ impl FailureTable {
     }
 }
 
+/// With two digits, because it is one sample.
 fn time(seconds: f64, words: Words) -> String {
-    words.language().times(&numbers::length(seconds))
+    words.language().times(&forecast::duration(seconds))
 }
 
 fn failure(failure: &Failure, words: Words) -> Diagnostic {

@@ -96,6 +96,43 @@ pub(super) fn crossings(designs: &[String]) -> PanelOptions {
     }
 }
 
+fn cause_bars(designs: &[String]) -> CauseBars {
+    let bar = |(index, design): (usize, &String)| CauseBar {
+        design: design.clone(),
+        total: "1.2 h".to_owned(),
+        is_recommended: index == 0,
+        seconds: vec![2400.0, 30_000.0 / (1 + index * index) as f64],
+    };
+    CauseBars {
+        caption: caption("Downtime by cause"),
+        groups: vec![
+            (CauseGroup::Common, "Hits all nodes: power".to_owned()),
+            (CauseGroup::OneServer, "Failure of a server".to_owned()),
+        ],
+        bars: designs.iter().enumerate().map(bar).collect(),
+    }
+}
+
+fn claim_steps() -> ClaimSteps {
+    let step = |kind, cause: &str, unavailability| ClaimStep {
+        kind,
+        name: format!("{kind:?}"),
+        cause: cause.to_owned(),
+        unavailability,
+        downtime: duration::rough(unavailability * YEAR),
+    };
+    let cause = "several servers down at once · the GlusterFS volume is not writable";
+    ClaimSteps {
+        caption: caption("From the claim to the result"),
+        steps: vec![
+            step(StepKind::Claim, "", 1e-8),
+            step(StepKind::Service, cause, 1e-5),
+            step(StepKind::Result, cause, 0.04),
+            step(StepKind::Recommended, "crash of a server", 4e-4),
+        ],
+    }
+}
+
 pub(super) fn charts() -> Vec<(&'static str, Option<Chart>)> {
     let sizes = SIZES.map(str::to_owned);
     let mut limited = costs(&sizes[..3], 10, 1.1);
@@ -107,6 +144,8 @@ pub(super) fn charts() -> Vec<(&'static str, Option<Chart>)> {
     }
     times.scale = (0.0, 720.0);
     vec![
+        ("cause-bars", Some(cause_bars(&sizes).chart())),
+        ("claim-steps", Some(claim_steps().chart())),
         ("map", Some(map(&[String::new()], &sizes).chart())),
         (
             "map-sheet",
