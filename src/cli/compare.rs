@@ -146,6 +146,10 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
             let found = decisions.flat_map(|one| reversals::brief(one, invocation.language));
             let (found, next) = (Vec::from_iter(found), next.map(|next| next.to_string()));
             output::print(&summary.closing(&found, next.as_deref(), terminal::stdout()))?;
+        } else if !invocation.wants_details {
+            add_reversals(&mut compared);
+            let out = arguments.output.out.as_deref();
+            decision_record::print(&compared, &comparison.designs, out, invocation)?;
         } else {
             add_reversals(&mut compared);
             let cautions = summary.parts().cautions;

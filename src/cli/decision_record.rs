@@ -14,6 +14,22 @@ use quorate_runner::execution::NoProgress;
 use quorate_runner::experiments::failure_table;
 use std::path::Path;
 
+/// Prints the record as Markdown. `out` is the folder that will get its fault scripts.
+pub(super) fn print(
+    compared: &Compared,
+    shown: &[RunOutcome],
+    out: Option<&Path>,
+    invocation: &Invocation,
+) -> Result<(), Failure> {
+    let record = Saved {
+        compared,
+        shown,
+        json: &marked_json(compared),
+    };
+    let results = record.results(record.failures(invocation), out)?;
+    output::print(&record.markdown(&results, None, invocation))
+}
+
 /// A finished comparison.
 pub(super) struct Saved<'a> {
     pub compared: &'a Compared,
@@ -23,12 +39,6 @@ pub(super) struct Saved<'a> {
 }
 
 impl Saved<'_> {
-    /// Prints the record as Markdown. `out` is the folder that will get its fault scripts.
-    pub fn print(&self, out: Option<&Path>, invocation: &Invocation) -> Result<(), Failure> {
-        let results = self.results(self.failures(invocation), out)?;
-        output::print(&self.markdown(&results, None, invocation))
-    }
-
     pub fn write_to(&self, output: &Output, invocation: &Invocation) -> Result<(), Failure> {
         let decision = self.compared.decision.as_ref();
         let chart =
@@ -37,27 +47,25 @@ impl Saved<'_> {
         output.plots_of(self.shown, decision)?;
 
         let folder = output.written_folder()?;
-        if let Some(earlier) = retention::read(&folder.join(SavedFailures::FILE)) {
+        let earlier = retention::read(&folder.join(SavedFailures::FILE));
+        if let Some(earlier) = earlier.filter(|it| it.get("rows").is_some()) {
             retention::remove_scripts(folder, &earlier);
+            output::forget(&folder.join(SavedFailures::FILE))?;
         }
         let failures = self.failures(invocation);
-        for (file, row) in failures.iter().flat_map(SavedFailures::scripts) {
-            output.text(&file, &row.script)?;
+        if let Some(failures) = &failures {
+            output.text(SavedFailures::FILE, &marked_json(failures))?;
+            for (file, row) in failures.scripts() {
+                output.text(&file, &row.script)?;
+            }
         }
-        output.text_if_any(SavedFailures::FILE, failures.as_ref().map(marked_json))?;
         let results = self.results(failures, Some(folder))?;
-        output.text_if_any(
-            FIGURES.diagram,
-            page::diagram_of_choice(&results, invocation.wording()),
-        )?;
-        output.text(
-            MARKDOWN,
-            &self.markdown(&results, Some(&FIGURES), invocation),
-        )?;
-        output.text(
-            REPORT,
-            &report::of_comparison(&results, folder, invocation.language),
-        )
+        let page = report::of_comparison(&results, folder, invocation.language);
+        output.text(REPORT, &page)?;
+        let markdown = self.markdown(&results, Some(&FIGURES), invocation);
+        output.marked_text(MARKDOWN, Some(markdown))?;
+        let diagram = page::diagram_of_choice(&results, invocation.wording());
+        output.marked_text(FIGURES.diagram, diagram)
     }
 
     /// The record is composed from the JSON, so that `report` gives the same.

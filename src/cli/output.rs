@@ -25,6 +25,8 @@ const FIGURES: [&str; 7] = [
     "outage-length",
     "claim",
 ];
+/// The first line of the files of [`Output::marked_text`].
+const MARK: &str = "<!-- Written by quorate, which replaces this file with the next result. -->\n";
 /// A command locks this file while it writes into the folder.
 const LOCK: &str = ".quorate.lock";
 
@@ -108,11 +110,23 @@ impl Output {
         self.put(name, text.as_bytes(), result)
     }
 
-    /// Writes a text file, or removes that of an earlier result.
-    pub(super) fn text_if_any(&self, name: &str, text: Option<String>) -> Result<(), Failure> {
+    /// Writes Markdown or SVG under a name that users give their own files too, or removes that of an
+    /// earlier result. A file without [`MARK`] is neither replaced nor removed.
+    pub(super) fn marked_text(&self, name: &str, text: Option<String>) -> Result<(), Failure> {
+        let path = self.written_folder()?.join(name);
+        if fs::read_to_string(&path).is_ok_and(|old| old.starts_with(MARK)) {
+            forget(&path)?;
+        }
         match text {
-            Some(text) => self.text(name, &text),
-            None => forget(&self.written_folder()?.join(name)),
+            Some(_) if path.exists() => {
+                say::note(&format!(
+                    "note: {} is no earlier result and is kept",
+                    path.display()
+                ));
+                Ok(())
+            }
+            Some(text) => self.text(name, &format!("{MARK}{text}")),
+            None => Ok(()),
         }
     }
 
@@ -277,7 +291,8 @@ pub fn forget_figure(folder: &Path, name: &str) -> Result<(), Failure> {
     files.iter().try_for_each(|file| forget(&folder.join(file)))
 }
 
-fn forget(path: &Path) -> Result<(), Failure> {
+/// Removes a file of an earlier result, if it exists.
+pub(super) fn forget(path: &Path) -> Result<(), Failure> {
     match fs::remove_file(path) {
         Err(error) if error.kind() != ErrorKind::NotFound => Err(Failure::Other(format!(
             "cannot remove {} of an earlier result: {error}",

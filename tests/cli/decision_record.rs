@@ -183,8 +183,11 @@ fn report_gives_the_record_that_compare_saved() {
     let reported = data(&run_in(&PATRONI, "report out"));
     assert_eq!(saved["record"], reported["record"]);
     let chosen = &saved["record"]["en"]["chosen"];
-    assert_eq!(chosen["diagram"], read(&PATRONI, "out/diagram.svg"));
-    assert!(texts(&read(&PATRONI, "out/diagram.svg")).contains(&"PostgreSQL with Patroni".to_owned()));
+    let diagram = chosen["diagram"].as_str().expect("a diagram");
+    assert!(read(&PATRONI, "out/diagram.svg").ends_with(diagram));
+    assert!(
+        texts(&read(&PATRONI, "out/diagram.svg")).contains(&"PostgreSQL with Patroni".to_owned())
+    );
     let korean = &saved["record"]["ko"]["chosen"]["failures"]["rows"][0];
     assert!(
         korean["cells"][0].to_string().contains("전원 차단"),
@@ -213,6 +216,18 @@ fn a_later_comparison_leaves_no_files_of_an_earlier_record() {
     assert_eq!(files.map(|file| here.join(file).exists()), [true; 3]);
     run_in(&here, "compare shop.toml --out .");
     assert_eq!(files.map(|file| here.join(file).exists()), [false; 3]);
+}
+
+#[test]
+fn files_of_the_user_with_the_same_names_are_kept() {
+    let here = shop("record-own-files");
+    let files = ["decision.md", "diagram.svg"];
+    for file in files {
+        std::fs::write(here.join(file), "mine").expect("written");
+    }
+    run_in(&here, "compare shop.toml --set node.web.count=2,3 --out .");
+    run_in(&here, "compare shop.toml --out .");
+    assert_eq!(files.map(|file| read(&here, file)), ["mine"; 2]);
 }
 
 #[test]

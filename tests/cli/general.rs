@@ -502,6 +502,7 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
         let names = files_in(&out);
         let mut expected = vec![summary.to_owned(), "replications.csv".to_owned()];
         for figure in [
+            "claim",
             "availability",
             "attribution",
             "failover",
@@ -512,7 +513,9 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
             expected.push(format!("{figure}.svg"));
         }
         if first[0] == "compare" {
-            expected.extend(["decision.png", "decision.svg", "report.html"].map(str::to_owned));
+            let record = "decision.md decision.png decision.svg diagram.svg failures.json report.html \
+                failure-1-server.toml failure-2-patching.toml failure-3-partition.toml failure-4-all-servers.toml";
+            expected.extend(record.split_whitespace().map(str::to_owned));
         }
         expected.sort();
         assert_eq!(names, expected);
@@ -522,7 +525,8 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
         );
         for name in names {
             let bytes = std::fs::read(out.join(&name)).expect("file");
-            assert!(bytes.len() > 500, "{name} has {} bytes", bytes.len());
+            let min = if name.ends_with(".toml") { 50 } else { 500 };
+            assert!(bytes.len() > min, "{name} has {} bytes", bytes.len());
             if name.ends_with(".png") {
                 assert_eq!(&bytes[..8], b"\x89PNG\r\n\x1a\n", "{name}");
                 assert_eq!(&bytes[bytes.len() - 8..bytes.len() - 4], b"IEND", "{name}");

@@ -23,6 +23,7 @@ const draw = (focused) => {
   document.getElementById("main").replaceChildren(...pages, record() ? recordAppendix(first, details) : details);
   document.getElementById("controls").replaceChildren(...controls());
   const sizes = pages.map(fitToPaper);
+  if (sizes.every(Boolean)) for (const page of pages) page.style.setProperty("--print-size", `${Math.min(...sizes)}pt`);
   root.dataset.fits = sizes.every(Boolean) ? Math.min(...sizes) : "no";
   if (focused) document.getElementById(focused)?.focus({ preventScroll: true });
   root.dataset.drawn = String(1 + details.childElementCount);

@@ -19,9 +19,9 @@ const answerPage = ({ kind, answer, warnings, causes, chosen }) => {
   const [headline, ...rest] = answer.verdict;
   const { panels, tables } = summary();
   return make("article", { class: "sheet record" }, sheetHeader(kind),
-    make("div", { class: `answer ${summary().answers[0].tone}` }, make("p", { class: "headline" }, unbroken(headline)), rest.length ? make("p", {}, unbroken(rest.join(" "))) : null),
+    make("div", { class: `answer ${answer.tone === "undecided" ? "open" : answer.tone}` }, make("p", { class: "headline" }, unbroken(headline)), rest.length ? make("p", {}, unbroken(rest.join(" "))) : null),
     answer.table ? answerTable(answer.table) : null,
-    make("dl", { class: "block" }, (answer.facts ?? []).map(({ label: term, text }) => [make("dt", {}, term), make("dd", {}, unbroken(text))])),
+    make("dl", { class: "block" }, answer.facts.map(({ label: term, text }, i) => [make("dt", {}, term === answer.facts[i - 1]?.label ? "" : term), make("dd", {}, unbroken(text))])),
     cautionList(warnings),
     // The lab cannot draw figures.
     recordFigure(causes) ?? (panels.length ? sheetPanels(tables[0].header.slice(1), panels) : null),

@@ -10,6 +10,7 @@ use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Language, Wording};
 use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
+use quorate_model::model::measure::EVERY_NODE_DOWN;
 use quorate_runner::record::{RunOutcome, ServiceOutcome};
 
 /// With more services, the figure has the best and the worst ones.
@@ -128,7 +129,11 @@ fn main_cause(service: &ServiceOutcome, language: Language) -> String {
 fn together(services: &[&ServiceOutcome], language: Language) -> Option<ClaimStep> {
     let (worst, others) = services.split_last()?;
     let is_covered = |other: &&ServiceOutcome| {
-        let main = other.attribution.first();
+        // Each service has servers of its own, so that cause is not the same in two.
+        let main = other
+            .attribution
+            .first()
+            .filter(|it| it.cause != EVERY_NODE_DOWN);
         main.is_some_and(|main| worst.attribution.iter().any(|it| it.cause == main.cause))
     };
     let shares = || services.iter().map(|service| share(service));

@@ -2,8 +2,9 @@
 
 use super::failures::FailureTable;
 use super::{ChosenDesign, Record};
-use crate::report::document::Document;
+use crate::report::document::{Cell, Document};
 use crate::report::escape::{markdown_cell, table_row};
+use crate::report::text::summary::LabelledLine;
 use quorate_core::diagnostic::{Wording, message};
 use serde_json::Value;
 
@@ -26,10 +27,9 @@ impl Record {
         blocks.extend(self.answer_blocks(wording));
         if let Some(files) = files {
             let alt = |code| message(code).text(wording);
-            let Record { figures, .. } = self;
-            let causes = figures.causes.as_ref();
+            let causes = self.figures.causes.as_ref();
             blocks.extend(causes.map(|_| image(&alt("figure-causes-title"), files.causes)));
-            let claim = figures.claim.as_ref();
+            let claim = self.figures.claim.as_ref();
             blocks.extend(claim.map(|_| image(&alt("figure-claim-subtitle"), files.claim)));
         }
         if let Some(chosen) = &self.chosen {
@@ -39,7 +39,7 @@ impl Record {
         blocks.push(format!(
             "<details>\n<summary>{title}</summary>\n\n{appendix}\n</details>\n"
         ));
-        blocks.retain(|block| !block.is_empty());
+        blocks.retain(|block| !block.trim().is_empty());
         blocks.join("\n")
     }
 
@@ -53,11 +53,15 @@ impl Record {
             );
             blocks.push(format!("{}\n", line.trim_end()));
         }
-        blocks.extend(self.answer.table.as_ref().map(answer_table));
-        blocks.push(list(
-            self.answer.findings.iter().chain(&self.warnings),
-            wording,
-        ));
+        if let Some(table) = &self.answer.table {
+            blocks.extend([
+                answer_table(table, wording),
+                paragraph(&texts(&table["legend"]).join(" ")),
+            ]);
+        }
+        let fact = |fact: &LabelledLine| format!("- **{}:** {}", fact.label, paragraph(&fact.text));
+        blocks.push(self.answer.facts.iter().map(fact).collect());
+        blocks.push(paragraph(&self.warnings.join(" ")));
         blocks
     }
 }
@@ -71,7 +75,7 @@ impl ChosenDesign {
         }
         if let Some(failures) = &self.failures {
             blocks.extend([heading(&failures.title), failure_table(failures)]);
-            blocks.push(markdown_cell(&failures.legend.join(" ")) + "\n");
+            blocks.push(paragraph(&failures.legend.join(" ")));
         }
         for section in &self.lists {
             blocks.extend([heading(&section.title), list(&section.items, wording)]);
@@ -88,24 +92,40 @@ fn image(description: &str, file: &str) -> String {
     format!("![{}]({file})\n", markdown_cell(description))
 }
 
-fn list<'a>(items: impl IntoIterator<Item = &'a String>, wording: Wording) -> String {
+fn paragraph(text: &str) -> String {
+    markdown_cell(text) + "\n"
+}
+
+fn list(items: &[String], wording: Wording) -> String {
     let mut document = Document::new(wording);
-    for item in items {
-        document.list_item(crate::report::document::Cell::new(item));
-    }
+    items
+        .iter()
+        .for_each(|item| document.list_item(Cell::new(item)));
     document.markdown()
 }
 
-fn answer_table(table: &Value) -> String {
-    let texts = |row: &Value| {
-        let cells = row.as_array().into_iter().flatten();
-        Vec::from_iter(cells.map(|cell| cell.as_str().unwrap_or_default().to_owned()))
-    };
-    let header = texts(&table["header"]);
-    let mut text = table_row(&header) + &table_row(vec!["---"; header.len()]);
+fn texts(list: &Value) -> Vec<&str> {
+    let items = list.as_array().into_iter().flatten();
+    items.filter_map(Value::as_str).collect()
+}
+
+/// The chosen column is marked in words.
+fn answer_table(table: &Value, wording: Wording) -> String {
+    let mut header = Vec::from_iter(texts(&table["header"]).into_iter().map(markdown_cell));
+    if let Some(chosen) = table["chosen"]
+        .as_u64()
+        .and_then(|at| header.get_mut(at as usize))
+    {
+        *chosen += &format!(" ({})", message("page-recommended").text(wording));
+    }
+    let mut text = escaped_row(&header) + &table_row(vec!["---"; header.len()]);
     let rows = table["rows"].as_array().into_iter().flatten();
     text.extend(rows.map(|row| table_row(texts(row))));
     text
+}
+
+fn escaped_row(cells: &[String]) -> String {
+    format!("| {} |\n", cells.join(" | "))
 }
 
 /// The command of a row stands below its first cell.
@@ -117,7 +137,7 @@ fn failure_table(table: &FailureTable) -> String {
     for row in &table.rows {
         let mut cells = Vec::from_iter(row.cells.iter().map(|cell| markdown_cell(cell)));
         cells[0] += &format!("<br>{}", markdown_cell(&format!("`{}`", row.command)));
-        text += &format!("| {} |\n", cells.join(" | "));
+        text += &escaped_row(&cells);
     }
     text
 }

@@ -8,6 +8,8 @@ pub use failures::SavedFailures;
 pub use markdown::FigureFiles;
 
 use super::first::{Composer, Designs};
+use super::results::Design;
+use crate::analysis::assumptions::Assumed;
 use crate::analysis::decision::Decision;
 use crate::report::text::decision::{DecisionText, name};
 use crate::report::text::summary::Parts;
@@ -64,7 +66,13 @@ impl Record {
             designs: &shown,
             decision: Some(decision),
         };
-        let answer = compare::for_page(&compared, words.0);
+        let assumed = |it: &Design<'_>| Some((it.name.clone(), it.run.header.assumed.clone()?));
+        let assumed = Vec::from_iter(designs.all.iter().filter_map(assumed));
+        let mut answer = compare::of(&compared, words.0);
+        // Early releases did not record their assumptions.
+        if !assumed.is_empty() {
+            answer = answer.assuming(&Assumed::merged(&assumed));
+        }
         let is_paired = (designs.all.iter()).all(|it| it.document == designs.all[0].document);
         let warnings = (page.results.earlier_model_warning().into_iter())
             .chain((!is_paired).then(|| message("report-not-paired")));
