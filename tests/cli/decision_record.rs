@@ -168,7 +168,15 @@ fn bars_have_the_downtimes_of_the_table_and_mark_the_choice() {
         texts[0].contains("3 nodes") && texts[0].contains(total),
         "{texts:?}"
     );
-    assert!(read(&PATRONI, "out/decision.md").contains(&format!("| {total} |")));
+    let record = read(&PATRONI, "out/decision.md");
+    assert!(record.contains(&format!("| {total} |")), "{record}");
+    // The title and the answer quote the same downtime that more nodes do not remove.
+    let (_, common) = texts[0].split_once("cannot prevent ").expect(&texts[0]);
+    let common = common.trim_end_matches(" of it");
+    assert!(
+        record.contains(&format!("{common} of the {total}")),
+        "{record}"
+    );
     assert!(
         texts
             .iter()

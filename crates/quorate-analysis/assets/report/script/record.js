@@ -12,7 +12,7 @@ const failureTable = ({ title, header, rows, legend }) => make("div", { class: "
   rows.length ? make("div", { class: "scroll", tabindex: "0" }, make("table", {},
     make("thead", {}, make("tr", {}, header.map((text) => make("th", { scope: "col" }, text)))),
     rows.map(({ cells, command }) => make("tbody", {}, make("tr", {}, cells.map((text) => make("td", {}, unbroken(text)))),
-      make("tr", {}, make("td", { colspan: header.length }, make("pre", {}, command))))))) : null,
+      make("tr", {}, make("td", { colspan: header.length }, commandBlock(command))))))) : null,
   make("p", { class: "legend" }, legend.join(" ")));
 const recordFigure = (image) => (image ? make("div", { class: "block scroll plot", tabindex: "0" }, svgImage(image)) : null);
 const answerPage = ({ kind, answer, warnings, causes, chosen }) => {
@@ -29,7 +29,7 @@ const answerPage = ({ kind, answer, warnings, causes, chosen }) => {
 };
 const drillPage = ({ failures, lists }) => make("article", { class: "sheet record" }, failures ? failureTable(failures) : null,
   lists.map(({ title, items }) => make("div", { class: "block" }, make("h2", {}, title), make("ul", {}, items.map((text) => make("li", {}, unbroken(text)))))),
-  make("div", { class: "block" }, make("h2", {}, word("reproduce")), make("pre", {}, data.commands.join("\n"))));
+  make("div", { class: "block" }, make("h2", {}, word("reproduce")), data.commands.map(commandBlock)));
 const recordPages = () => [answerPage(record()), ...(record().chosen ? [drillPage(record().chosen)] : [])];
 // It starts open only if it has the answers of other commands, and is printed only while it is open.
 const hasOtherAnswers = Object.keys(data.names ?? {}).length > 0;

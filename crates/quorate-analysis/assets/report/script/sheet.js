@@ -33,10 +33,12 @@ const sheetPanels = (names, panels) => make("div", { class: "block panels", styl
       const share = length / Math.max(...bars.map(([, other]) => other ?? 0));
       return make("div", { class: "reading" }, length ? make("span", { style: `--share:${share}` }) : null, label);
     }))));
+// A flag is not wrapped at its hyphens.
+const commandBlock = (command) => make("pre", {}, command.split(" ").map((part, i) => [i ? " " : "", part.startsWith("--") ? make("span", { class: "short" }, part) : part]));
 // A command is for the engineer at the screen, not for the reader of the printout.
 const sheetCommand = (remark, command) => [
   make("div", { class: "screen" }, make("p", {}, remark),
-    make("pre", {}, command.split(" ").map((part, i) => [i ? " " : "", part.startsWith("--") ? make("span", { class: "short" }, part) : part]))),
+    commandBlock(command)),
   make("p", { class: "printed" }, word("not_evaluated"))];
 const sheetList = ({ title, items, remark, command }) => make("div", { class: "block" }, make("h2", {}, title),
   items.length ? make("ul", {}, items.map((item) => make("li", {}, cellContent(item)))) : null,

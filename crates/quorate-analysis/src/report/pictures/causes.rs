@@ -21,6 +21,8 @@ const MAX_NAMED: usize = 3;
 const CONTRAST: f64 = 2.0;
 /// It names the common causes first if they have this share of the downtime.
 const NOTABLE_COMMON: f64 = 0.25;
+/// It does so only if every design has at least this share of that time.
+const SAME_COMMON: f64 = 0.75;
 
 /// The downtime of one design, as its table has it.
 struct Downtime<'a> {
@@ -104,18 +106,17 @@ fn downtimes<'a>(
     let downtimes = ranked.filter_map(|((figures, run), name)| {
         let service = run.service(&decision.service)?;
         let total_s = numbers::among(figures.downtime_s_per_year?, &times);
-        let shares = if numbers::is_bound(&total_s) || has_few_outages(run, service) {
-            BTreeMap::from([(CauseGroup::Other, 1.0)])
-        } else {
-            shares(service)
-        };
         let length_s = numbers::shown_value(&total_s);
-        let in_seconds = |(group, share)| (group, share * length_s);
+        let by_group_s = if numbers::is_bound(&total_s) || has_few_outages(run, service) {
+            BTreeMap::from([(CauseGroup::Other, length_s)])
+        } else {
+            divided(service, length_s)
+        };
         length_s.is_finite().then(|| Downtime {
             design: name.clone(),
             service,
             total_s,
-            by_group_s: shares.into_iter().map(in_seconds).collect(),
+            by_group_s,
             is_recommended: decisions().any(|it| it.recommended.as_ref() == Some(&figures.name)),
         })
     });
@@ -132,8 +133,10 @@ fn has_few_outages(run: &RunOutcome, service: &ServiceOutcome) -> bool {
             .is_none_or(|lengths| lengths.count < FEWEST)
 }
 
-/// The share of each group, from the risk table, or else from the root causes. They add up to 1.
-fn shares(service: &ServiceOutcome) -> BTreeMap<CauseGroup, f64> {
+/// Divides a downtime by the risk table, or else by the root causes. A comparison refines its totals, so
+/// the risks need not add up to them: the common ones keep the sum that the summary quotes, and the others
+/// are scaled to the remainder.
+fn divided(service: &ServiceOutcome, total_s: f64) -> BTreeMap<CauseGroup, f64> {
     let mut weights = BTreeMap::<CauseGroup, f64>::new();
     for risk in service.expected_risks() {
         let group = if risk.is_common_to_all_nodes {
@@ -150,12 +153,18 @@ fn shares(service: &ServiceOutcome) -> BTreeMap<CauseGroup, f64> {
             *weights.entry(group_of(root.kind)).or_default() += root.share;
         }
     }
+    let common_s = weights
+        .remove(&CauseGroup::Common)
+        .unwrap_or(0.0)
+        .min(total_s);
     weights.retain(|_, weight| *weight > 0.0);
     if weights.is_empty() {
         weights.insert(CauseGroup::Other, 1.0);
     }
-    let sum: f64 = weights.values().sum();
-    weights.values_mut().for_each(|weight| *weight /= sum);
+    let factor = (total_s - common_s) / weights.values().sum::<f64>();
+    weights.values_mut().for_each(|weight| *weight *= factor);
+    weights.insert(CauseGroup::Common, common_s);
+    weights.retain(|_, seconds| *seconds > 0.0);
     weights
 }
 
@@ -248,6 +257,9 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     let subject = designs.iter().find(|it| it.is_recommended).unwrap_or(best);
     let (design, total) = (&subject.design, subject.text(language));
     let common_s = subject.of_group(CauseGroup::Common);
+    // The zone of a single node is under all nodes, but more nodes are in other zones.
+    let is_floor =
+        (designs.iter()).all(|it| it.of_group(CauseGroup::Common) >= SAME_COMMON * common_s);
     // Only what the confidence intervals separate is a contrast.
     let exceeds = |more: &Downtime<'_>, less: &Downtime<'_>| {
         more.length_s() >= CONTRAST * less.length_s() && more.total_s.low > less.total_s.high
@@ -265,9 +277,9 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     };
     let groups = subject.by_group_s.iter();
     let (largest, _) = groups.max_by(|a, b| a.1.total_cmp(b.1))?;
-    if common_s > 0.95 * subject.length_s() {
+    if is_floor && common_s > 0.95 * subject.length_s() {
         Some(text!("figure-causes-all-common", language, design, total))
-    } else if common_s > NOTABLE_COMMON * subject.length_s() {
+    } else if is_floor && common_s > NOTABLE_COMMON * subject.length_s() {
         let common = language.times(&forecast::duration(common_s));
         Some(text!(
             "figure-causes-common",
