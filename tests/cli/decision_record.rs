@@ -170,13 +170,11 @@ fn bars_have_the_downtimes_of_the_table_and_mark_the_choice() {
     );
     let record = read(&PATRONI, "out/decision.md");
     assert!(record.contains(&format!("| {total} |")), "{record}");
-    // The title and the answer quote the same downtime that more nodes do not remove.
-    let (_, common) = texts[0].split_once("cannot prevent ").expect(&texts[0]);
-    let common = common.trim_end_matches(" of it");
-    assert!(
-        record.contains(&format!("{common} of the {total}")),
-        "{record}"
-    );
+    let risks = compared["designs"][1]["services"]["write"]["expected"]["risks"].as_array();
+    let risks = risks.expect("risks").iter();
+    let common = risks.filter(|risk| risk["is_common_to_all_nodes"] == true);
+    let (_, quoted) = texts[0].split_once("cannot prevent ").expect(&texts[0]);
+    assert_close(first_time_s(quoted), common.map(downtime_s).sum());
     assert!(
         texts
             .iter()
@@ -252,7 +250,7 @@ fn printed_markdown_links_no_files_and_keeps_labels_as_text() {
     assert!(record.contains("--out saves the fault scripts"), "{record}");
     assert!(!text.contains("![") && appendix.ends_with("</details>\n"));
     assert!(
-        record.contains(r"\<b\>pages\|\*") && !text.contains("<b>"),
+        record.contains(r"\<b>pages\|\*") && !text.replace(r"\<", "").contains("<b>"),
         "{record}"
     );
 }

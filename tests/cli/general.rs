@@ -502,7 +502,6 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
         let names = files_in(&out);
         let mut expected = vec![summary.to_owned(), "replications.csv".to_owned()];
         for figure in [
-            "claim",
             "availability",
             "attribution",
             "failover",
@@ -513,8 +512,8 @@ fn out_writes_whole_files_and_leaves_nothing_behind() {
             expected.push(format!("{figure}.svg"));
         }
         if first[0] == "compare" {
-            let record = "decision.md decision.png decision.svg diagram.svg failures.json report.html \
-                failure-1-server.toml failure-2-patching.toml failure-3-partition.toml failure-4-all-servers.toml";
+            let record = "claim.png claim.svg decision.md decision.png decision.svg diagram.svg \
+                failures.json report.html failure-1-server.toml failure-2-patching.toml failure-3-partition.toml failure-4-all-servers.toml";
             expected.extend(record.split_whitespace().map(str::to_owned));
         }
         expected.sort();
