@@ -412,7 +412,9 @@ fn markdown_is_a_table() {
     for first in [&["run", TWO][..], &["compare", TWO, THREE]] {
         let text = with(first, &["--format", "md"]);
         let columns = |line: &str| line.matches('|').count();
-        let tables: Vec<&str> = text
+        // A comparison has its details in the appendix of a decision record.
+        let (_, appendix) = text.split_once("<details>").unwrap_or(("", &text));
+        let tables: Vec<&str> = appendix
             .split("\n\n")
             .filter(|part| part.starts_with('|'))
             .collect();

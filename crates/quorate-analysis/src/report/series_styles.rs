@@ -20,6 +20,7 @@ pub(crate) fn of_sizes(names: &[impl AsRef<str>]) -> Option<Vec<usize>> {
 }
 
 /// The index of the style of the design at `position` among `names`.
+#[cfg(any(test, feature = "pictures"))]
 pub(crate) fn index(names: &[impl AsRef<str>], position: usize) -> usize {
     let of_size = of_sizes(names).and_then(|indices| indices.get(position).copied());
     of_size.unwrap_or(position)

@@ -11,7 +11,7 @@ use quorate_core::scenario::{Files, Scenario, faults};
 use quorate_core::sort::Sort;
 use quorate_engine::engine::chronicle::IncidentKind;
 use quorate_model::model::measure::Condition;
-pub use script::Failure;
+pub use script::DrilledFailure;
 use serde::{Deserialize, Serialize};
 
 /// Servers whose loss is tried. Every role gets an equal share of them.
@@ -26,7 +26,7 @@ const STEADY_FROM_S: f64 = 3600.0;
 /// One failure and its effect. Field names are JSON keys.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct FailureRow {
-    pub failure: Failure,
+    pub failure: DrilledFailure,
     /// The fault script, as TOML.
     pub script: String,
     /// The time in which the service is down or read-only.
@@ -73,24 +73,24 @@ pub fn of(
 ) -> Result<Vec<FailureRow>, RunError> {
     let mut scenario = scenario.clone();
     scenario.traffic.is_always_followed = true;
-    let replayer = Replayer {
+    let runner = DrillRunner {
         scenario: &scenario,
         files,
         service,
         progress,
     };
-    let losses = replayer.single_losses()?;
+    let losses = runner.single_losses()?;
     let mut rows = representative(&losses);
     let Some((worst, others)) = losses.split_first().filter(|(_, all)| !all.is_empty()) else {
         return Ok(rows);
     };
     let name = |loss: &SingleLoss| scenario.nodes[loss.node].name.clone();
-    let during_patching = others.iter().map(|other| Failure::DuringPatching {
+    let during_patching = others.iter().map(|other| DrilledFailure::DuringPatching {
         server: name(worst),
         patched: name(other),
     });
-    rows.extend(replayer.worst_of(during_patching)?);
-    rows.push(replayer.replay(Failure::Partition {
+    rows.extend(runner.worst_of(during_patching)?);
+    rows.push(runner.replay(DrilledFailure::Partition {
         server: name(worst),
     })?);
     let sites = scenario.sites();
@@ -98,27 +98,27 @@ pub fn of(
     let has_automatic_operator = (scenario.operators.iter()).any(|it| it.notices.mean() == 0.0);
     if sites.len() > 1 {
         let tried = sites.into_iter().take(MAX_TRIED);
-        rows.extend(replayer.worst_of(tried.map(|site| Failure::Site { site: site.name }))?);
+        rows.extend(runner.worst_of(tried.map(|site| DrilledFailure::Site { site: site.name }))?);
     } else if !has_automatic_operator {
-        rows.push(replayer.replay(Failure::AllServers)?);
+        rows.push(runner.replay(DrilledFailure::AllServers)?);
     }
     Ok(rows)
 }
 
 /// The systems and processes of a server, as indices.
 #[derive(Clone, PartialEq)]
-struct Role {
+struct ServerRole {
     systems: Vec<usize>,
     processes: Vec<usize>,
 }
 
-impl Role {
-    fn of(scenario: &Scenario, node: usize) -> Role {
+impl ServerRole {
+    fn of(scenario: &Scenario, node: usize) -> ServerRole {
         let systems = scenario.systems().map(|spec| &spec.nodes);
         let processes = scenario.declared_processes().iter().map(|spec| &spec.nodes);
         let has_node =
             |(index, nodes): (usize, &Vec<usize>)| nodes.contains(&node).then_some(index);
-        Role {
+        ServerRole {
             systems: systems.enumerate().filter_map(has_node).collect(),
             processes: processes.enumerate().filter_map(has_node).collect(),
         }
@@ -127,7 +127,7 @@ impl Role {
 
 struct SingleLoss {
     node: usize,
-    role: Role,
+    role: ServerRole,
     row: FailureRow,
 }
 
@@ -143,7 +143,7 @@ fn representative(losses: &[SingleLoss]) -> Vec<FailureRow> {
         }
         seen.push((&loss.role, is_in_use));
         let mut row = loss.row.clone();
-        if let Failure::Server { in_use, .. } = &mut row.failure {
+        if let DrilledFailure::Server { in_use, .. } = &mut row.failure {
             *in_use = is_in_use;
         }
         rows.push(row);
@@ -152,25 +152,25 @@ fn representative(losses: &[SingleLoss]) -> Vec<FailureRow> {
     rows
 }
 
-struct Replayer<'a> {
+struct DrillRunner<'a> {
     scenario: &'a Scenario,
     files: &'a dyn Files,
     service: &'a str,
     progress: &'a dyn ProgressObserver,
 }
 
-impl Replayer<'_> {
+impl DrillRunner<'_> {
     /// The loss of each server that is tried, the worst first.
     fn single_losses(&self) -> Result<Vec<SingleLoss>, RunError> {
         let scenario = self.scenario;
         let servers = (0..scenario.nodes.len()).filter(|node| scenario.is_server(*node));
-        let servers = Vec::from_iter(servers.map(|node| (node, Role::of(scenario, node))));
+        let servers = Vec::from_iter(servers.map(|node| (node, ServerRole::of(scenario, node))));
         let roles = distinct(servers.iter().map(|(_, role)| role));
         let mut losses = Vec::new();
         for role in &roles {
             let members = servers.iter().filter(|(_, other)| other == *role);
             for (node, role) in members.take(MAX_TRIED.div_ceil(roles.len())).cloned() {
-                let row = self.replay(Failure::Server {
+                let row = self.replay(DrilledFailure::Server {
                     server: scenario.nodes[node].name.clone(),
                     in_use: false,
                 })?;
@@ -183,14 +183,14 @@ impl Replayer<'_> {
 
     fn worst_of(
         &self,
-        failures: impl Iterator<Item = Failure>,
+        failures: impl Iterator<Item = DrilledFailure>,
     ) -> Result<Option<FailureRow>, RunError> {
         let rows = failures.map(|failure| self.replay(failure));
         let rows = rows.collect::<Result<Vec<_>, _>>()?;
         Ok(rows.into_iter().min_by(worse_first))
     }
 
-    fn replay(&self, failure: Failure) -> Result<FailureRow, RunError> {
+    fn replay(&self, failure: DrilledFailure) -> Result<FailureRow, RunError> {
         let text = failure.script(self.scenario);
         let script = faults::script(failure.id(), &text)?;
         let query = ReplayQuery {

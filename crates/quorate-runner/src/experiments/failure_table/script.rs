@@ -14,7 +14,7 @@ const UNTIL_S: f64 = 86_400.0;
 /// What goes wrong. Variant and field names are JSON keys.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
-pub enum Failure {
+pub enum DrilledFailure {
     /// A server loses power for good.
     Server { server: String, in_use: bool },
     /// The same while another is shut down, which then starts again.
@@ -27,23 +27,26 @@ pub enum Failure {
     AllServers,
 }
 
-impl Failure {
+impl DrilledFailure {
     /// How long a temporary failure lasts.
     pub const LASTS_S: f64 = 600.0;
 
     /// A name for its script, which is safe in a file name.
     pub fn id(&self) -> &'static str {
         match self {
-            Failure::Server { .. } => "server",
-            Failure::DuringPatching { .. } => "patching",
-            Failure::Partition { .. } => "partition",
-            Failure::Site { .. } => "site",
-            Failure::AllServers => "all-servers",
+            DrilledFailure::Server { .. } => "server",
+            DrilledFailure::DuringPatching { .. } => "patching",
+            DrilledFailure::Partition { .. } => "partition",
+            DrilledFailure::Site { .. } => "site",
+            DrilledFailure::AllServers => "all-servers",
         }
     }
 
     pub(super) fn is_permanent(&self) -> bool {
-        matches!(self, Failure::Server { .. } | Failure::Site { .. })
+        matches!(
+            self,
+            DrilledFailure::Server { .. } | DrilledFailure::Site { .. }
+        )
     }
 
     pub(super) fn script(&self, scenario: &Scenario) -> String {
@@ -53,14 +56,14 @@ impl Failure {
             fault(at_s, json!({ "do": action, "nodes": nodes }))
         };
         let faults = match self {
-            Failure::Server { server, .. } => on(FIRST_S, "power_off", &[server]),
-            Failure::DuringPatching { server, patched } => [
+            DrilledFailure::Server { server, .. } => on(FIRST_S, "power_off", &[server]),
+            DrilledFailure::DuringPatching { server, patched } => [
                 on(FIRST_S, "stop", &[patched]),
                 on(SECOND_S, "power_off", &[server]),
                 on(SECOND_S + Self::LASTS_S, "start", &[patched]),
             ]
             .concat(),
-            Failure::Partition { server } => {
+            DrilledFailure::Partition { server } => {
                 let cut = if machines.len() == scenario.nodes.len() {
                     let others = Vec::from_iter(machines.iter().filter(|name| **name != server));
                     json!({ "do": "partition", "groups": [[server], others] })
@@ -70,7 +73,7 @@ impl Failure {
                 };
                 fault(FIRST_S, cut) + &fault(FIRST_S + Self::LASTS_S, json!({ "do": "heal" }))
             }
-            Failure::Site { site } => {
+            DrilledFailure::Site { site } => {
                 let sites = scenario.sites().into_iter();
                 let members = sites
                     .filter(|it| it.name == *site)
@@ -78,7 +81,7 @@ impl Failure {
                 let names = Vec::from_iter(members.filter_map(|node| machines.get(node).copied()));
                 on(FIRST_S, "power_off", &names)
             }
-            Failure::AllServers => {
+            DrilledFailure::AllServers => {
                 on(FIRST_S, "power_off", &machines)
                     + &on(FIRST_S + Self::LASTS_S, "start", &machines)
             }

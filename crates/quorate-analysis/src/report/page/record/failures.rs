@@ -4,7 +4,7 @@ use crate::report::escape::shell_word;
 use crate::report::page::sheet::Words;
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, message};
-use quorate_runner::experiments::failure_table::{Failure, FailureRow, FinalState};
+use quorate_runner::experiments::failure_table::{DrilledFailure, FailureRow, FinalState};
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 
@@ -116,21 +116,21 @@ fn time(seconds: f64, words: Words) -> String {
     words.language().times(&forecast::duration(seconds))
 }
 
-fn failure(failure: &Failure, words: Words) -> Diagnostic {
-    let lasts = time(Failure::LASTS_S, words);
+fn failure(failure: &DrilledFailure, words: Words) -> Diagnostic {
+    let lasts = time(DrilledFailure::LASTS_S, words);
     match failure {
-        Failure::Server { server, in_use } => message("report-record-server")
+        DrilledFailure::Server { server, in_use } => message("report-record-server")
             .value("server", server)
             .value("in_use", in_use),
-        Failure::DuringPatching { server, patched } => message("report-record-patching")
+        DrilledFailure::DuringPatching { server, patched } => message("report-record-patching")
             .value("server", server)
             .value("patched", patched)
             .value("time", lasts),
-        Failure::Partition { server } => message("report-record-partition")
+        DrilledFailure::Partition { server } => message("report-record-partition")
             .value("server", server)
             .value("time", lasts),
-        Failure::Site { site } => message("report-record-site").value("site", site),
-        Failure::AllServers => message("report-record-all-servers").value("time", lasts),
+        DrilledFailure::Site { site } => message("report-record-site").value("site", site),
+        DrilledFailure::AllServers => message("report-record-all-servers").value("time", lasts),
     }
 }
 
