@@ -21,8 +21,6 @@ const MAX_NAMED: usize = 3;
 const CONTRAST: f64 = 2.0;
 /// It names the common causes first if they have this share of the downtime.
 const NOTABLE_COMMON: f64 = 0.25;
-/// It does so only if every design has at least this share of that time.
-const SAME_COMMON: f64 = 0.75;
 
 /// The downtime of one design, as its table has it.
 struct Downtime<'a> {
@@ -31,6 +29,7 @@ struct Downtime<'a> {
     total_s: Estimate,
     /// They add up to the total, or to its upper limit if only that is known.
     by_group_s: BTreeMap<CauseGroup, f64>,
+    cost_per_year: Option<f64>,
     is_recommended: bool,
 }
 
@@ -117,6 +116,7 @@ fn downtimes<'a>(
             service,
             total_s,
             by_group_s,
+            cost_per_year: figures.cost_per_year,
             is_recommended: decisions().any(|it| it.recommended.as_ref() == Some(&figures.name)),
         })
     });
@@ -133,9 +133,7 @@ fn has_few_outages(run: &RunOutcome, service: &ServiceOutcome) -> bool {
             .is_none_or(|lengths| lengths.count < FEWEST)
 }
 
-/// Divides a downtime by the risk table, or else by the root causes. A comparison refines its totals, so
-/// the risks need not add up to them: the common ones keep the sum that the summary quotes, and the others
-/// are scaled to the remainder.
+/// Divides a downtime by the risk table, or else by the root causes.
 fn divided(service: &ServiceOutcome, total_s: f64) -> BTreeMap<CauseGroup, f64> {
     let mut weights = BTreeMap::<CauseGroup, f64>::new();
     for risk in service.expected_risks() {
@@ -153,18 +151,12 @@ fn divided(service: &ServiceOutcome, total_s: f64) -> BTreeMap<CauseGroup, f64> 
             *weights.entry(group_of(root.kind)).or_default() += root.share;
         }
     }
-    let common_s = weights
-        .remove(&CauseGroup::Common)
-        .unwrap_or(0.0)
-        .min(total_s);
     weights.retain(|_, weight| *weight > 0.0);
     if weights.is_empty() {
         weights.insert(CauseGroup::Other, 1.0);
     }
-    let factor = (total_s - common_s) / weights.values().sum::<f64>();
+    let factor = total_s / weights.values().sum::<f64>();
     weights.values_mut().for_each(|weight| *weight *= factor);
-    weights.insert(CauseGroup::Common, common_s);
-    weights.retain(|_, seconds| *seconds > 0.0);
     weights
 }
 
@@ -256,10 +248,13 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     );
     let subject = designs.iter().find(|it| it.is_recommended).unwrap_or(best);
     let (design, total) = (&subject.design, subject.text(language));
-    let common_s = subject.of_group(CauseGroup::Common);
-    // The zone of a single node is under all nodes, but more nodes are in other zones.
-    let is_floor =
-        (designs.iter()).all(|it| it.of_group(CauseGroup::Common) >= SAME_COMMON * common_s);
+    // As in the summary: a larger design may shorten these outages, or spread over more zones.
+    let not_smaller = designs
+        .iter()
+        .filter(|it| it.cost_per_year >= subject.cost_per_year);
+    let common_s = not_smaller
+        .map(|it| it.of_group(CauseGroup::Common))
+        .reduce(f64::min)?;
     // Only what the confidence intervals separate is a contrast.
     let exceeds = |more: &Downtime<'_>, less: &Downtime<'_>| {
         more.length_s() >= CONTRAST * less.length_s() && more.total_s.low > less.total_s.high
@@ -277,9 +272,9 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     };
     let groups = subject.by_group_s.iter();
     let (largest, _) = groups.max_by(|a, b| a.1.total_cmp(b.1))?;
-    if is_floor && common_s > 0.95 * subject.length_s() {
+    if common_s > 0.95 * subject.length_s() {
         Some(text!("figure-causes-all-common", language, design, total))
-    } else if is_floor && common_s > NOTABLE_COMMON * subject.length_s() {
+    } else if common_s > NOTABLE_COMMON * subject.length_s() {
         let common = language.times(&forecast::duration(common_s));
         Some(text!(
             "figure-causes-common",
