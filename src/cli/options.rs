@@ -28,7 +28,7 @@ pub enum Format {
     Json,
     /// The main table, for a spreadsheet
     Csv,
-    /// The details as Markdown
+    /// The details as Markdown; of `compare`, its decision record
     Md,
 }
 

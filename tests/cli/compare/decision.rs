@@ -285,7 +285,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
     };
     let patroni = template("same", "patroni", &["--profile=none"]);
     for (path, expected) in [
-        (web(50), "Going from 2 nodes to 3 nodes"),
+        (web(50), "No larger design was compared"),
         (
             web(250),
             "The peak demand overloads 2 nodes even with all nodes up",
@@ -301,30 +301,27 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         let markdown = words(markdown.replace(['|', '\\'], ""));
         assert!(terminal.contains(expected), "{terminal}");
 
-        let sheet = &result(&["report", out])["summary"]["en"];
-        let text = |cell: &Value| cell["text"].as_str().unwrap().to_owned();
-        let cells = |row: &Value| Vec::from_iter(row.as_array().unwrap().iter().map(text));
-        let rows = ["rows", "foot"].map(|part| sheet["tables"][0][part].as_array().unwrap());
-        let rows = (rows.into_iter().flatten()).map(|row| words(cells(row).join(" ")));
-        let rows = BTreeSet::from_iter(rows);
-        let saved = std::fs::read_to_string(format!("{out}/compare.json")).unwrap();
-        let saved: Value = serde_json::from_str(&saved).unwrap();
-        let count = saved["decision"]["verdict"].as_array().unwrap().len();
-        let verdict = cells(&sheet["answers"])[..count].join(" ");
-        assert!(verdict.contains(expected) && rows.len() >= 5, "{sheet}");
-        for part in rows.iter().chain([&verdict]) {
-            assert!(terminal.contains(part), "{part}: {terminal}");
-            assert!(markdown.contains(part), "{part}: {markdown}");
-        }
-        let lab = in_lab(&path);
+        let report = result(&["report", out]);
+        let (answer, sheet) = (&report["record"]["en"]["answer"], &report["summary"]["en"]);
         let texts = |list: &Value| {
             let all = list.as_array().unwrap().iter();
             Vec::from_iter(all.map(|item| words(item.as_str().unwrap().to_owned())))
         };
-        assert!(texts(&lab["verdict"]).join(" ").starts_with(&verdict));
-        let lab_rows = lab["table"]["rows"].as_array().unwrap().iter();
-        let lab_rows = BTreeSet::from_iter(lab_rows.map(|row| words(texts(row).join(" "))));
-        assert_eq!(lab_rows, rows);
+        let rows_of = |summary: &Value| {
+            let rows = summary["table"]["rows"].as_array().unwrap().iter();
+            BTreeSet::from_iter(rows.map(|row| texts(row).join(" ")))
+        };
+        let (verdict, rows) = (texts(&answer["verdict"]), rows_of(answer));
+        let facts = answer["facts"].as_array().unwrap().iter();
+        let facts = Vec::from_iter(facts.map(|fact| fact["text"].as_str().unwrap().to_owned()));
+        let reason = facts.iter().find(|fact| fact.contains(expected));
+        assert!(reason.is_some() && rows.len() >= 4, "{answer}");
+        for part in rows.iter().chain(&verdict).chain(reason) {
+            assert!(terminal.contains(part), "{part}: {terminal}");
+            assert!(markdown.contains(part), "{part}: {markdown}");
+        }
+        let lab = in_lab(&path);
+        assert_eq!((&texts(&lab["verdict"]), &rows_of(&lab)), (&verdict, &rows));
         let cautions = texts(&lab["cautions"]);
         assert_eq!(cautions.len(), terminal.matches("Caution: ").count());
         for caution in &cautions {
@@ -336,7 +333,7 @@ fn every_presentation_has_the_same_verdict_and_figures() {
         }
         for file in ["report.html", "decision.svg"] {
             let page = std::fs::read_to_string(format!("{out}/{file}")).unwrap();
-            assert!(page.contains(&text(&sheet["answers"][0])), "{file}");
+            assert!(page.contains(&verdict[0]), "{file}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::plot::{Caption, CauseBar, CauseBars, CauseGroup, Chart};
 use crate::analysis::decision::Decision;
-use crate::report::text::decision::DecisionText;
+use crate::report::text::decision::{DecisionText, floor};
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Language, Wording};
 use quorate_core::grouping::distinct;
@@ -29,7 +29,8 @@ struct Downtime<'a> {
     total_s: Estimate,
     /// They add up to the total, or to its upper limit if only that is known.
     by_group_s: BTreeMap<CauseGroup, f64>,
-    cost_per_year: Option<f64>,
+    /// The part of the total that more nodes do not remove.
+    floor_s: f64,
     is_recommended: bool,
 }
 
@@ -100,9 +101,9 @@ fn downtimes<'a>(
             .map(|case| &case.decision)
             .chain([decision])
     };
-    let designs = decision.designs.iter().zip(runs).zip(names);
-    let ranked = designs.filter(|((figures, _), _)| figures.is_ranked);
-    let downtimes = ranked.filter_map(|((figures, run), name)| {
+    let designs = decision.designs.iter().zip(runs).zip(names).enumerate();
+    let ranked = designs.filter(|(_, ((figures, _), _))| figures.is_ranked);
+    let downtimes = ranked.filter_map(|(index, ((figures, run), name))| {
         let service = run.service(&decision.service)?;
         let total_s = numbers::among(figures.downtime_s_per_year?, &times);
         let length_s = numbers::shown_value(&total_s);
@@ -111,14 +112,15 @@ fn downtimes<'a>(
         } else {
             divided(service, length_s)
         };
-        length_s.is_finite().then(|| Downtime {
+        let downtime = Downtime {
             design: name.clone(),
             service,
             total_s,
             by_group_s,
-            cost_per_year: figures.cost_per_year,
+            floor_s: floor::seconds(decision, runs, index)?,
             is_recommended: decisions().any(|it| it.recommended.as_ref() == Some(&figures.name)),
-        })
+        };
+        length_s.is_finite().then_some(downtime)
     });
     downtimes.collect()
 }
@@ -248,13 +250,7 @@ fn finding(designs: &[Downtime<'_>], language: Language) -> Option<String> {
     );
     let subject = designs.iter().find(|it| it.is_recommended).unwrap_or(best);
     let (design, total) = (&subject.design, subject.text(language));
-    // As in the summary: a larger design may shorten these outages, or spread over more zones.
-    let not_smaller = designs
-        .iter()
-        .filter(|it| it.cost_per_year >= subject.cost_per_year);
-    let common_s = not_smaller
-        .map(|it| it.of_group(CauseGroup::Common))
-        .reduce(f64::min)?;
+    let common_s = subject.floor_s;
     // Only what the confidence intervals separate is a contrast.
     let exceeds = |more: &Downtime<'_>, less: &Downtime<'_>| {
         more.length_s() >= CONTRAST * less.length_s() && more.total_s.low > less.total_s.high

@@ -5,8 +5,8 @@ use crate::analysis::assumptions::software::{
 };
 use crate::analysis::assumptions::{Assumed, DESIGNS, abridged, readable};
 use crate::report::document::{Details, Document};
+use crate::report::text::fact::{FACT_WIDTH, Fact, Shown, Topic};
 use crate::report::text::layout::display_width;
-use crate::report::text::summary::{FACT_WIDTH, Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Wording, message};

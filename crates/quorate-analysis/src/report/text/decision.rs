@@ -4,6 +4,7 @@
 mod band;
 mod capacity;
 mod cases;
+pub(crate) mod floor;
 pub mod reversals;
 mod safety;
 mod steps;
@@ -14,7 +15,7 @@ pub(crate) use safety::loses_writes_often;
 
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::document::{Details, Document};
-use crate::report::text::summary::Fact;
+use crate::report::text::fact::Fact;
 use quorate_core::data::words::Text;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 

@@ -14,6 +14,7 @@ pub mod details;
 mod disaster;
 pub mod explain;
 pub mod explore;
+pub mod fact;
 #[cfg(feature = "history")]
 pub mod fit;
 #[cfg(feature = "history")]

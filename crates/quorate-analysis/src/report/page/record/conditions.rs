@@ -1,18 +1,13 @@
 //! What a choice relies on, and when to revisit it.
 
 use crate::analysis::assumptions::software::SETTING;
-use crate::analysis::decision::reversal::DecisiveDefault;
 use crate::analysis::decision::{Decision, DesignFigures, PriceBoundary};
 use crate::report::page::saved::Header;
-use crate::report::settings;
 use crate::report::text::decision::table::has_ranges;
 use crate::report::text::decision::{name, reversals};
-use crate::report::text::{forecast, numbers};
-use quorate_core::data::decisive::PRICE_PREFIX;
+use crate::report::text::forecast;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
-use quorate_core::scenario::advice::{DATA_LOSS, LOST_WRITES_HOUR, WITNESS};
 use quorate_core::scenario::question::DOWNTIME_COST;
-use quorate_core::scenario::range::rounded;
 
 /// Of the inputs that were searched, and of the assumed defaults.
 const MAX_REVERSALS: usize = 4;
@@ -97,31 +92,8 @@ fn price_band(decision: &Decision) -> Vec<Diagnostic> {
 fn decisive_defaults(decision: &Decision, language: Language) -> Vec<Diagnostic> {
     let defaults = decision.decisive_defaults.iter().take(MAX_REVERSALS);
     let sentences = defaults.map(|default| {
-        message("report-record-default")
-            .value("input", default_name(&default.input, language))
-            .value("value", default_value(default, &default.value))
-            .value("assumed", default_value(default, &default.assumed))
+        reversals::with_default(message("report-record-default"), default, language)
             .value("design", decision.design(&default.choice).map(name))
     });
     sentences.collect()
-}
-
-fn default_name(input: &str, language: Language) -> Diagnostic {
-    match Vec::from_iter(input.split('.'))[..] {
-        ["item", WITNESS] => message("reversal-witness-price"),
-        ["item", LOST_WRITES_HOUR] => message("reversal-lost-writes-price"),
-        ["item", DATA_LOSS] => message("reversal-data-loss-price"),
-        ["data", name, "destroyed"] => message("reversal-destroyed").value("name", name),
-        _ => message("decision-named").value("name", settings::name(input, language)),
-    }
-}
-
-fn default_value(default: &DecisiveDefault, value: &str) -> String {
-    match value.parse() {
-        // Recorded defaults have the currency of the built-in prices.
-        Ok(amount) if default.input.starts_with(PRICE_PREFIX) => numbers::money_in(amount, "EUR"),
-        Ok(share) if default.value.ends_with('%') => format!("{}%", rounded(100.0 * share, 2)),
-        _ if default.input.ends_with("rate") && value.ends_with('B') => format!("{value}/s"),
-        _ => settings::value(value),
-    }
 }

@@ -2,11 +2,11 @@
 
 use super::{name, sentences};
 use crate::analysis::decision::Decision;
-use crate::analysis::decision::reversal::{Reversal, SearchedInput};
+use crate::analysis::decision::reversal::{DecisiveDefault, Reversal, SearchedInput};
 use crate::report::document::Document;
 use crate::report::settings;
+use crate::report::text::fact::{Fact, Topic};
 use crate::report::text::numbers;
-use crate::report::text::summary::{Fact, Topic};
 use quorate_core::data::decisive::PRICE_PREFIX;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::scenario::advice::{DATA_LOSS, LOST_WRITES_HOUR, WITNESS};
@@ -95,23 +95,31 @@ fn add_decisive_defaults(decision: &Decision, document: &mut Document) {
         .value("usual", named(&first.instead_of));
     document.line(opening.text(wording));
     for default in &decision.decisive_defaults {
-        let is_price = default.input.starts_with(PRICE_PREFIX);
-        let shown = |value: &str| match value.parse() {
-            // The record has the currency of the built-in prices.
-            Ok(amount) if is_price => numbers::money_in(amount, "EUR"),
-            // The centre of a range of percentages is a plain number.
-            Ok(share) if default.value.ends_with('%') => format!("{}%", rounded(100.0 * share, 2)),
-            // A parameter takes a rate of bytes without its "/s".
-            _ if default.input.ends_with("rate") && value.ends_with('B') => format!("{value}/s"),
-            _ => settings::value(value),
-        };
-        let line = message("reversal-default")
-            .value("input", default_name(&default.input, document.language()))
-            .value("value", shown(&default.value))
-            .value("assumed", shown(&default.assumed));
+        let line = with_default(message("reversal-default"), default, document.language());
         document.line(line.text(wording));
         document.verbatim(default.command.clone().unwrap_or_default());
     }
+}
+
+/// Gives a sentence the values `input`, `value` and `assumed`.
+pub(crate) fn with_default(
+    sentence: Diagnostic,
+    default: &DecisiveDefault,
+    language: Language,
+) -> Diagnostic {
+    let shown = |value: &str| match value.parse() {
+        // The record has the currency of the built-in prices.
+        Ok(amount) if default.input.starts_with(PRICE_PREFIX) => numbers::money_in(amount, "EUR"),
+        // The centre of a range of percentages is a plain number.
+        Ok(share) if default.value.ends_with('%') => format!("{}%", rounded(100.0 * share, 2)),
+        // A parameter takes a rate of bytes without its "/s".
+        _ if default.input.ends_with("rate") && value.ends_with('B') => format!("{value}/s"),
+        _ => settings::value(value),
+    };
+    sentence
+        .value("input", default_name(&default.input, language))
+        .value("value", shown(&default.value))
+        .value("assumed", shown(&default.assumed))
 }
 
 fn default_name(input: &str, language: Language) -> Diagnostic {

@@ -5,8 +5,8 @@ use crate::analysis::decision::{
     Decision, DesignFigures, Remedy, TargetStatus, loses_clearly_more,
 };
 use crate::report::changes;
+use crate::report::text::fact::{Fact, Shown, Topic};
 use crate::report::text::layout::listed;
-use crate::report::text::summary::{Fact, Shown, Topic};
 use crate::report::text::{disaster, forecast, lost_writes, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;

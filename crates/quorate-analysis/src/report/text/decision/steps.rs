@@ -3,7 +3,7 @@
 use super::name;
 use super::table::{break_even, has_step_row};
 use crate::analysis::decision::{Decision, DesignFigures, loses_clearly_more};
-use crate::report::text::summary::{Fact, Shown, Topic};
+use crate::report::text::fact::{Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;

@@ -3,7 +3,7 @@
 use super::{Standing, Verdict, band, capacity, label, name, safety, steps};
 use crate::analysis::decision::{Decision, DecisionRule, DesignFigures, TargetStatus};
 use crate::report::changes;
-use crate::report::text::summary::{Fact, Shown, Topic};
+use crate::report::text::fact::{Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_runner::record::crash_outages::FailoverObstacle;

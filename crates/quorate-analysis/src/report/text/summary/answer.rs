@@ -1,11 +1,11 @@
 //! The parts of a summary: a verdict, one table, and labelled facts.
 
-use super::fact::{Fact, Shown, Topic, without_rule_code};
 use crate::analysis::assumptions::Assumed;
 use crate::report::document::{Cell, Details, Document, Table, Tone};
 use crate::report::escape;
 use crate::report::text::assumptions;
 use crate::report::text::decision::sentences;
+use crate::report::text::fact::{Fact, Shown, Topic, without_rule_code};
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::sort::Sort;
 use serde::Serialize;
@@ -24,7 +24,7 @@ pub struct Parts {
     /// Its `header`, `rows` and `legend` as texts, the indices of its `numeric` columns, and that of the
     /// `chosen` one.
     pub table: Option<Value>,
-    /// The lines below the table, as a small terminal shows them.
+    /// The lines below the table, as a terminal shows them, but with every improvement.
     pub facts: Vec<LabelledLine>,
     /// All facts but the cautions, each after its label.
     pub findings: Vec<String>,
@@ -252,13 +252,21 @@ impl Summary {
             label: self.text(&fact.topic.label()),
             text: self.sentence(&fact.sentence),
         };
+        let mut on_page = self.shown_facts();
+        let is_improvement = |fact: &Fact| fact.topic == Topic::Improve;
+        on_page.retain(|fact| !is_improvement(fact));
+        on_page.extend(
+            self.facts
+                .iter()
+                .filter(|fact| is_improvement(fact))
+                .cloned(),
+        );
+        on_page.order_by_key(|fact| fact.topic);
         Parts {
             tone: self.tone(),
             verdict: self.verdict_sentences(),
             table: self.table.as_ref().map(table),
-            facts: (self.shown_facts().iter().chain(&self.found))
-                .map(line)
-                .collect(),
+            facts: on_page.iter().chain(&self.found).map(line).collect(),
             findings: self.sentences(&self.findings()),
             cautions: self.caution_sentences(),
         }

@@ -1,10 +1,10 @@
 //! What the summaries of simulated designs share: cells, the method line and cautions.
 
 use super::Summary;
-use super::fact::without_rule_code;
 use super::screen::GRID;
 use crate::analysis::spread::Spread;
 use crate::report::settings;
+use crate::report::text::fact::without_rule_code;
 use crate::report::text::forecast;
 pub(super) use crate::report::text::layout::listed;
 use crate::report::text::layout::{NONE, WIDTH, display_width};

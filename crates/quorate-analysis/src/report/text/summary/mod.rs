@@ -18,7 +18,6 @@ pub mod design;
 pub mod explain;
 #[cfg(feature = "terminal")]
 pub mod explore;
-mod fact;
 #[cfg(feature = "terminal")]
 pub mod fit;
 #[cfg(feature = "terminal")]
@@ -48,8 +47,7 @@ pub mod timeline;
 #[cfg(feature = "terminal")]
 pub mod verify;
 
+pub use super::fact::{Fact, Shown, Topic};
 use answer::AssumptionStyle;
 pub use answer::{LabelledLine, Parts, Summary};
-pub use fact::{Fact, Shown, Topic};
-pub(super) use screen::FACT_WIDTH;
 pub use screen::Screen;

@@ -4,19 +4,12 @@
 //! the same answer. Only the line breaks follow the width.
 
 use super::Summary;
-use super::fact::{Fact, Shown, Topic};
 use crate::report::document::{Block, Grid, Layout, Line, Role};
+use crate::report::text::fact::{Fact, LABEL_WIDTH, SMALL_HEIGHT, SMALL_WIDTH, Shown, Topic};
 use crate::report::text::layout::{WIDTH, display_width, if_any};
 use quorate_core::diagnostic::{Diagnostic, message};
 use quorate_core::sort::Sort;
 
-/// The columns and lines of a small terminal.
-const SMALL_WIDTH: u16 = 80;
-const SMALL_HEIGHT: usize = 24;
-/// The columns of a label, with its colon and a space.
-const LABEL_WIDTH: usize = 9;
-/// The columns that a fact has for one line in a small terminal.
-pub(in crate::report::text) const FACT_WIDTH: usize = SMALL_WIDTH as usize - LABEL_WIDTH;
 /// The lines that are kept free for the result of a search.
 const SEARCH_LINES: usize = 3;
 /// The lines for cautions that are not grave. The first is shown however long it is.

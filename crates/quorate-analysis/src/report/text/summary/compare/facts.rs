@@ -5,15 +5,13 @@ use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::causes;
 use crate::report::ranking::ClaimStatus;
 use crate::report::text::decision::table::{clients_s, manual_share, partial_loss};
-use crate::report::text::decision::{loses_writes_often, name, reversals};
+use crate::report::text::decision::{floor, loses_writes_often, name, reversals};
 use crate::report::text::summary::{Fact, Shown, Summary, Topic, run};
 use crate::report::text::{crashes, forecast, numbers};
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;
 use quorate_runner::record::main_service::MAIN;
-use quorate_runner::record::risks::Risk;
-use quorate_runner::record::{RunOutcome, ServiceOutcome};
 
 /// A smaller share of the downtime that no node removes is not worth a line.
 const NOTABLE_FLOOR: f64 = 0.1;
@@ -37,7 +35,7 @@ pub(super) fn add(
         if decision.recommended.is_some() && !decision.designs.iter().any(is_larger) {
             summary.fact(Topic::Why.always(message("compare-no-larger")));
         }
-        let floor = floor(compared, decision, index, language);
+        let floor = floor_sentence(compared, decision, index, language);
         has_floor = floor.is_some();
         summary.add_facts(Topic::Why, Shown::Always, floor);
         summary.add_facts(
@@ -86,7 +84,7 @@ fn add_missed_target(summary: &mut Summary, decision: &Decision, subject: &Desig
 }
 
 /// The part of the downtime of a size that no larger one removes, and its largest cause.
-fn floor(
+fn floor_sentence(
     compared: &Compared<'_>,
     decision: &Decision,
     index: usize,
@@ -95,27 +93,13 @@ fn floor(
     let subject = &decision.designs[index];
     let is_size = subject.size.is_some() || subject.group_size.is_some();
     let total = (subject.downtime_s_per_year).filter(|_| is_size && !decision.is_by_requests)?;
-    // These risks strike all nodes, but how long they last can still depend on the size.
-    let records = decision.designs.iter().zip(compared.designs);
-    let not_smaller = records.filter(|(design, _)| design.cost_per_year >= subject.cost_per_year);
-    let sums = not_smaller.map(|(_, record)| {
-        let risks = common_risks(record, &decision.service);
-        risks.map(|risk| risk.downtime_s_per_year.estimate).sum()
-    });
-    let floor_s: f64 = sums.reduce(f64::min)?;
-    let largest = common_risks(&compared.designs[index], &decision.service).next()?;
+    let floor_s = floor::seconds(decision, compared.designs, index)?;
+    let largest = floor::common_risks(&compared.designs[index], &decision.service).next()?;
     (floor_s >= NOTABLE_FLOOR * total.estimate).then(|| {
         message("compare-floor")
-            .value("floor", forecast::duration(floor_s.min(total.estimate)))
+            .value("floor", forecast::duration(floor_s))
             .value("cause", largest.text().get(language))
     })
-}
-
-/// The risks that strike all nodes at once, the largest first.
-fn common_risks<'a>(record: &'a RunOutcome, service: &str) -> impl Iterator<Item = &'a Risk> {
-    let risks = record.service(service).map(ServiceOutcome::expected_risks);
-    let risks = risks.unwrap_or_default().iter();
-    risks.filter(|risk| risk.is_common_to_all_nodes)
 }
 
 /// The software in which the choice differs from the design whose claim is refuted.

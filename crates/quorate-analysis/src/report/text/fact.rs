@@ -2,6 +2,14 @@
 
 use quorate_core::diagnostic::{Diagnostic, message};
 
+/// The columns and lines of a small terminal.
+pub(super) const SMALL_WIDTH: u16 = 80;
+pub(super) const SMALL_HEIGHT: usize = 24;
+/// The columns of a label, with its colon and a space.
+pub(super) const LABEL_WIDTH: usize = 9;
+/// The columns that a fact has for one line in a small terminal.
+pub(super) const FACT_WIDTH: usize = SMALL_WIDTH as usize - LABEL_WIDTH;
+
 /// What a fact is about. It gives the label, and facts are shown in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Topic {
