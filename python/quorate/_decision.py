@@ -147,6 +147,12 @@ class DesignFigures:
     """A compared value that the software would refuse or replace."""
     is_default: bool = False
     """Whether the compared settings are at the values that they have anyway."""
+    systems: tuple[str, ...] = ()
+    """The names of the systems that it runs."""
+    witness_site: str | None = None
+    """With several sites: that of its witness."""
+    availability_target: float | None = None
+    """The availability that its deciding service must reach."""
 
     @staticmethod
     def read(raw: dict[str, Any]) -> DesignFigures:
@@ -169,6 +175,9 @@ class DesignFigures:
             size=raw.get("size"),
             group_size=_pair(raw.get("group_size")),
             has_witness=raw.get("has_witness", False),
+            witness_site=raw.get("witness_site"),
+            systems=tuple(raw.get("systems", ())),
+            availability_target=raw.get("availability_target"),
             is_ranked=raw.get("is_ranked", True),
             cost_at_least_per_year=raw.get("cost_at_least_per_year"),
             unpriced=tuple(raw.get("unpriced", ())),

@@ -126,6 +126,8 @@ pub fn decide(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<Decisi
         let candidate = &candidates[index];
         figures.set_size(candidate);
         let groups = candidate.description.nodes.iter();
+        let witness = groups.clone().find(|group| group.witness);
+        figures.witness_site = witness.and_then(|group| group.site.clone());
         figures.systems = distinct(groups.flat_map(|group| group.systems.clone()));
         if figures.is_ranked {
             let service = &decision.service;

@@ -185,6 +185,9 @@ pub struct DesignFigures {
     /// Whether that size was asked for with a witness, which it does not count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_witness: bool,
+    /// With several sites: that of its witness.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(crate) witness_site: Option<String>,
     /// The names of the systems that it runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) systems: Vec<String>,

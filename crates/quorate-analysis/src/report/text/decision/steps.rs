@@ -7,7 +7,7 @@ use crate::report::text::fact::{Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
 use quorate_core::diagnostic::{Diagnostic, Language, message};
 use quorate_core::sort::Sort;
-use quorate_engine::estimate::independent_difference;
+use quorate_engine::estimate::{Estimate, independent_difference};
 
 /// A design adds capacity if it lowers the utilisation below this share of the other's.
 const ADDS_CAPACITY: f64 = 0.99;
@@ -67,7 +67,7 @@ fn beyond_choice(
     let sentence = if saved.low > 0.0 {
         saving(decision, from, to, saved.estimate)?
     } else {
-        message("decision-step-unmeasured").value("capacity", false)
+        without_gain(from, to, saved)
     };
     Some(sentence.value("from", name(from)).value("to", name(to)))
 }
@@ -95,9 +95,7 @@ fn sentence(
     let from = decision
         .design(&step.from)
         .filter(|from| !from.lacks_capacity())?;
-    let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
-    let adds_capacity = loads.is_some_and(|(to, from)| to < ADDS_CAPACITY * from);
-    let (saved, factor) = (step.saved_s_per_year, to.judged_s() / from.judged_s());
+    let saved = step.saved_s_per_year;
     let sentence = match break_even(step, language) {
         // The band has the price at which it pays.
         Some(_) if decision.price_band.is_some() && is_next && saved.low > 0.0 => {
@@ -109,17 +107,24 @@ fn sentence(
         Some(price) => message("decision-step-pays")
             .value("price", price)
             .value("currency", &decision.currency),
-        None if saved.estimate != 0.0 && saved.high > 0.0 => {
-            message("decision-step-unmeasured").value("capacity", adds_capacity)
-        }
-        None if saved.high < 0.0 && factor.is_finite() && factor >= WORSE => {
-            message("decision-step-worse")
-                .value("capacity", adds_capacity)
-                .value("factor", forecast::number(factor))
-        }
-        None => message("decision-step-useless").value("capacity", adds_capacity),
+        None => without_gain(from, to, saved),
     };
     Some(sentence.value("from", name(from)).value("to", name(to)))
+}
+
+/// A step that is not shown to save any downtime.
+fn without_gain(from: &DesignFigures, to: &DesignFigures, saved: Estimate) -> Diagnostic {
+    let loads = to.utilisation_one_lost.zip(from.utilisation_one_lost);
+    let adds_capacity = loads.is_some_and(|(to, from)| to < ADDS_CAPACITY * from);
+    let factor = to.judged_s() / from.judged_s();
+    let sentence = if saved.estimate != 0.0 && saved.high > 0.0 {
+        message("decision-step-unmeasured")
+    } else if saved.high < 0.0 && factor.is_finite() && factor >= WORSE {
+        message("decision-step-worse").value("factor", forecast::number(factor))
+    } else {
+        message("decision-step-useless")
+    };
+    sentence.value("capacity", adds_capacity)
 }
 
 /// The best other design of the same price.

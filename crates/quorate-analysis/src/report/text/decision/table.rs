@@ -15,6 +15,7 @@ use crate::analysis::spread::Spread;
 use crate::report::text::forecast;
 use crate::report::text::layout::{NONE, listed};
 use crate::report::text::numbers::{self, trimmed_percent};
+#[cfg(feature = "pictures")]
 pub(crate) use costs::{price_of_downtime, total_cost};
 #[cfg(feature = "pictures")]
 pub(crate) use failovers::failover;

@@ -46,6 +46,8 @@ pub(super) fn add(
         add_outages(summary, subject);
         summary.add_facts(Topic::Data, Shown::Always, rare_losses(subject));
         summary.add_facts(Topic::Data, Shown::IfRoom, partial_loss(decision));
+        let site = subject.witness_site.as_ref();
+        summary.add_findings(site.map(|site| message("compare-witness-site").value("site", site)));
         let witness = record.diagnostics.iter();
         let witness = witness.filter(|note| note.is("board-witness-added"));
         summary.add_facts(Topic::Note, Shown::IfRoom, witness);

@@ -12,8 +12,8 @@ use quorate_core::sort::Sort;
 
 /// The designs that stand side by side in a small terminal.
 const SIDE_BY_SIDE: usize = 4;
-/// Up to this many stand side by side if none can be left out. More get a row each.
-const MAX_COLUMNS: usize = 6;
+/// Up to this many designs that the user has named are all shown.
+const MAX_NAMED: usize = 6;
 
 /// The indices of the designs that the summary shows, in their order.
 pub(super) fn shown_designs(compared: &Compared<'_>, decision: &Decision) -> Vec<usize> {
@@ -45,7 +45,7 @@ pub(super) fn shown_designs(compared: &Compared<'_>, decision: &Decision) -> Vec
     }
     // A design that the user has named is no size that may be skipped.
     let is_size = |design: &DesignFigures| design.size.is_some() || design.group_size.is_some();
-    let has_room = all.len() <= MAX_COLUMNS && !decision.designs.iter().all(is_size);
+    let has_room = all.len() <= MAX_NAMED && !decision.designs.iter().all(is_size);
     if shown.is_empty() || has_room && decision.cases.is_empty() {
         return all;
     }
@@ -106,7 +106,8 @@ pub(super) fn add(summary: &mut Summary, decision: &Decision, shown: &[usize]) {
     let mut table = Table::new(header.collect(), figures.into_iter().map(line).collect());
     let legend = left_out(decision, shown).filter(|_| decision.cases.is_empty());
     table.legend = Vec::from_iter(legend.map(|text| sentences(&[text], wording)));
-    if shown.len() > MAX_COLUMNS {
+    // Many designs fit better with a row each.
+    if shown.len() > SIDE_BY_SIDE.max(table.rows.len()) {
         table = table.transposed();
         summary.keep_row(chosen);
     } else {
