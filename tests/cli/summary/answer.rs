@@ -22,12 +22,15 @@ fn sizes_that_lose_clearly_are_named_and_the_choice_is_marked() {
     let text = answer("galera");
     let header = cells(&text, "Service: write");
     assert_eq!(header, ["1 node", "2 nodes", "[2 + witness]", "3 nodes"]);
-    assert_eq!(cells(&text, "Outage if one server dies")[2..], ["32 s"; 2]);
+    assert_eq!(
+        cells(&text, "Usual outage if a server dies")[2..],
+        ["32 s"; 2]
+    );
     for part in [
         "Choose 2 nodes and a witness (a small machine that only votes).",
         "4 nodes and 5 nodes would cost more",
         "of failovers an operator must act",
-        "so keep backups",
+        "Keep backups",
         "A server fails every 2 years; downtime costs 5,000 EUR/h",
     ] {
         assert!(unwrapped(&text).contains(part), "{part}: {text}");
@@ -38,8 +41,8 @@ fn sizes_that_lose_clearly_are_named_and_the_choice_is_marked() {
 fn no_larger_size_has_less_downtime_than_more_nodes_are_said_to_leave() {
     let line = ["compare", "galera", "--effort", "quick"];
     let text = unwrapped(&run(&line).stdout);
-    let (_, rest) = text.split_once("Even with more nodes, ").unwrap();
-    let minutes: f64 = rest.split_once(" min").unwrap().0.parse().unwrap();
+    let (before, _) = text.split_once(" min a year hit all nodes").unwrap();
+    let minutes: f64 = before.rsplit(' ').next().unwrap().parse().unwrap();
     let json = run(&[&line[..], &["--format", "json"]].concat()).stdout;
     let result: Value = serde_json::from_str(&json).unwrap();
     let common_minutes = |design: &Value| {
@@ -65,6 +68,14 @@ fn a_missed_target_is_given_as_a_downtime() {
 }
 
 #[test]
+fn a_cheaper_design_that_is_unsafe_is_shown_with_its_reason() {
+    let line = "compare mongodb --downtime-cost 20000/h --effort quick";
+    let text = unwrapped(&run(&Vec::from_iter(line.split(' '))).stdout);
+    assert!(text.contains("Ruled out: 2 + witness saves"), "{text}");
+    assert!(text.contains("Settings put data at risk"), "{text}");
+}
+
+#[test]
 fn the_costs_at_a_stated_price_add_up() {
     let text = answer("pair --downtime-cost 20000/h");
     let amounts = |title| {
@@ -79,7 +90,7 @@ fn the_costs_at_a_stated_price_add_up() {
 #[test]
 fn the_permanent_loss_stays_in_a_comparison_of_settings() {
     let text = answer("ceph --set ceph.size=2,3 --set ceph.min_size=1,2");
-    assert_eq!(cells(&text, "All copies lost, chance").len(), 4, "{text}");
+    assert_eq!(cells(&text, "All copies lost, chance a").len(), 4, "{text}");
 }
 
 #[test]

@@ -11,7 +11,7 @@ mod steps;
 pub(crate) mod table;
 mod verdict;
 
-pub(crate) use safety::loses_writes_often;
+pub(crate) use safety::{is_tempting, loses_writes_often};
 
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::document::{Details, Document};

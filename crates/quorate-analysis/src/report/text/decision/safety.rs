@@ -19,6 +19,9 @@ const AVOIDS: f64 = 4.0;
 /// A permanent loss that is less likely than this in a year is not worth another server.
 const REMOTE_PER_YEAR: f64 = 1e-5;
 
+/// A design with up to this many times the total cost of the choice looks as good in a table.
+const TEMPTING: f64 = 1.25;
+
 /// The risks of the subject with their fixes, and what the riskier designs would save.
 pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Fact> {
     let mut facts = Vec::new();
@@ -64,9 +67,10 @@ pub(super) fn risks(decision: &Decision, subject: &DesignFigures) -> Vec<Fact> {
 }
 
 /// Whether the figures of a design would lead a reader to prefer it to the `subject`.
-pub(super) fn is_tempting(design: &DesignFigures, subject: &DesignFigures) -> bool {
+pub(crate) fn is_tempting(design: &DesignFigures, subject: &DesignFigures) -> bool {
     let totals = design.total_cost_per_year.zip(subject.total_cost_per_year);
-    design.judged_s() <= subject.judged_s() || totals.is_none_or(|(own, other)| own <= other)
+    design.judged_s() <= subject.judged_s()
+        || totals.is_none_or(|(own, other)| own <= TEMPTING * other)
 }
 
 /// Adds the name of a design, and what it saves beside another.

@@ -6,6 +6,8 @@ mod load;
 mod lost_writes;
 mod recovery;
 
+pub(crate) use lost_writes::lost_writes_decide;
+
 use super::Weight::{self, Decisive, Detail, Digest, Plain};
 use super::{Row, label, name, safety};
 use crate::analysis::decision::{
@@ -132,14 +134,16 @@ pub(super) fn rules(decision: &Decision) -> Vec<Diagnostic> {
         return vec![of_earlier_release, message("decision-rule-earlier")];
     };
     let mut rules = vec![rule(prices, is_stated, has_targets, &decision.currency)];
-    if decision.rule == DecisionRule::Targets && has_data_costs(decision) {
-        let price = numbers::money_in(
-            numbers::rounded(prices.lost_writes_per_hour, 3),
-            &decision.currency,
-        );
-        rules.push(message("decision-rule-data").value("price", price));
-    }
+    rules.extend(prices_of_data(decision));
     rules
+}
+
+/// What lost data is taken to be worth, if that shows in any total.
+pub(crate) fn prices_of_data(decision: &Decision) -> Option<Diagnostic> {
+    let prices = decision.prices.filter(|_| has_data_costs(decision))?;
+    let money = |amount| numbers::money_in(numbers::rounded(amount, 3), &decision.currency);
+    let sentence = message("decision-rule-data").value("price", money(prices.lost_writes_per_hour));
+    Some(sentence.value("all", money(prices.data_loss)))
 }
 
 /// Whether lost data adds a visible amount to the total of any design.
@@ -369,11 +373,18 @@ impl FigureRows<'_> {
                 Some(interval).filter(|text| !text.is_empty())
             });
         }
-        self.add(Decisive, both(message("column-availability")), |design| {
-            Some(numbers::availability(
-                &downtime(design)?.scaled(1.0 / Nanos::SECONDS_PER_YEAR),
-            ))
-        });
+        // Beside failed requests, it must not be taken for the share of those that succeed.
+        let by_time =
+            message("decision-availability").value("by_time", self.decision.is_by_requests);
+        self.add(
+            Decisive,
+            [message("column-availability"), by_time],
+            |design| {
+                Some(numbers::availability(
+                    &downtime(design)?.scaled(1.0 / Nanos::SECONDS_PER_YEAR),
+                ))
+            },
+        );
         let titles = [
             message("decision-by-requests"),
             message("column-failed-requests"),

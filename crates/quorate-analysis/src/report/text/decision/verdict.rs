@@ -1,10 +1,13 @@
 //! The sentences of a decision: the choice, the prices at which it holds, and the remedy.
 
 use super::{Standing, Verdict, band, capacity, label, name, safety, steps};
-use crate::analysis::decision::{Decision, DecisionRule, DesignFigures, TargetStatus};
+use crate::analysis::decision::{
+    Decision, DecisionRule, DesignFigures, TargetStatus, downtime_cost,
+};
 use crate::report::changes;
 use crate::report::text::fact::{Fact, Shown, Topic};
 use crate::report::text::{forecast, numbers};
+use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_runner::record::crash_outages::FailoverObstacle;
 
@@ -218,18 +221,25 @@ fn remedy(decision: &Decision, language: Language) -> Option<Fact> {
         return (design.targets == Some(TargetStatus::Missed) && !design.is_overloaded())
             .then(|| Topic::Improve.always(message("decision-try-plan")));
     };
-    let (sentence, shown) = match decision.recommended {
-        Some(_) => (message("decision-better-than-node"), Shown::IfRoom),
-        None => (message("decision-would-help"), Shown::Always),
+    let saved = remedy.saved_s_per_year?;
+    let money = |amount| numbers::money_in(amount, &decision.currency);
+    let sentence = |text: Diagnostic| {
+        let text = text.value("change", changes::title(&remedy.id, &remedy.set, language)?);
+        Some(
+            text.value("saved", numbers::duration(&saved))
+                .value("cost", money(remedy.cost_per_year)),
+        )
     };
-    let sentence = sentence
-        .value("change", changes::title(&remedy.id, &remedy.set, language)?)
-        .value("saved", numbers::duration(&remedy.saved_s_per_year?))
-        .value(
-            "cost",
-            numbers::money_in(remedy.cost_per_year, &decision.currency),
-        );
-    Some(Topic::Improve.with(shown, sentence))
+    if decision.recommended.is_none() {
+        return Some(Topic::Improve.always(sentence(message("decision-would-help"))?));
+    }
+    // It beats the next size, which does not mean that it pays.
+    let hours = downtime_cost(1.0, saved.estimate / Nanos::SECONDS_PER_YEAR);
+    let break_even = remedy.cost_per_year / hours;
+    let pays = (decision.prices).is_some_and(|prices| prices.downtime_per_hour >= break_even);
+    let text =
+        message("decision-better-than-node").value("price", money(numbers::rounded(break_even, 2)));
+    Some(Topic::Improve.with(Shown::always_if(pays, Shown::IfRoom), sentence(text)?))
 }
 
 /// Two services that prefer different designs.

@@ -156,8 +156,9 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     add_verdict(&mut summary, compared, decision, &verdict);
     let shown = table::shown_designs(compared, decision);
     table::add(&mut summary, decision, &shown);
-    facts::add(&mut summary, compared, decision, verdict.facts);
-    cautions::add(&mut summary, compared, &decision.restricted_to(&shown));
+    let in_table = decision.restricted_to(&shown);
+    facts::add(&mut summary, compared, decision, &in_table, verdict.facts);
+    cautions::add(&mut summary, compared, &in_table);
     summary
 }
 
@@ -178,6 +179,17 @@ fn add_verdict(
         Standing::Missed => Tone::Bad,
     };
     summary.add_verdicts(tone, &verdict.lead);
+    // Nobody should take the choice for a cluster that survives any one failure.
+    if let Some((_, subject)) = decision.featured()
+        && subject.size > Some(1)
+        && subject.failures_tolerated == Some(0)
+    {
+        let sentence = match &subject.weakest_tier {
+            Some(tier) => message("compare-weak-tier").value("tier", tier),
+            None => message("decision-needs-operator").value("design", name(subject)),
+        };
+        summary.verdict(Tone::Undecided, &sentence);
+    }
     let mut remarks = compared.designs.iter().flat_map(RunOutcome::remarks);
     if remarks.any(|note| note.is("compare-spared-causes")) {
         summary.verdict(tone, &message("compare-unequal-causes"));

@@ -102,8 +102,25 @@ pub(crate) fn total_cost(decision: &Decision, design: &DesignFigures) -> Option<
     Some(cost_of_losses(decision, design)? + design.cost()?.per_year)
 }
 
-/// The cost of downtime and lost data, rounded to the digits that its interval supports.
+/// The cost of downtime and lost data, rounded no further than keeps the order of the totals.
 fn cost_of_losses(decision: &Decision, design: &DesignFigures) -> Option<f64> {
+    let rough_total =
+        |one: &DesignFigures| Some(rough_losses(decision, one)? + one.cost()?.per_year);
+    let is_reordered = decision.featured().is_some_and(|(_, chosen)| {
+        decision.designs.iter().any(|other| {
+            other.total_cost_per_year > chosen.total_cost_per_year
+                && rough_total(other) <= rough_total(chosen)
+        })
+    });
+    if is_reordered {
+        let losses = design.total_cost_per_year? - design.cost()?.per_year;
+        return Some(numbers::rounded(losses, 3));
+    }
+    rough_losses(decision, design)
+}
+
+/// The same with the digits that its interval supports.
+fn rough_losses(decision: &Decision, design: &DesignFigures) -> Option<f64> {
     let mut cases = decision.cases.iter().map(|case| &case.decision);
     let decision = cases
         .find(|case| case.design(&design.name).is_some())

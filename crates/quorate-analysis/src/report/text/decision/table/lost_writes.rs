@@ -1,8 +1,7 @@
 //! The rows of a decision on lost writes: how often, and the usual and the large loss.
 
 use super::{FigureRows, Plain, Weight, both, safety};
-use crate::analysis::decision::DesignFigures;
-use crate::analysis::decision::loses_clearly_more;
+use crate::analysis::decision::{Decision, DesignFigures, loses_clearly_more};
 use crate::report::text::{lost_writes, numbers};
 use quorate_core::diagnostic::message;
 use quorate_core::grouping::distinct;
@@ -25,16 +24,18 @@ fn decides_against(design: &DesignFigures, other: &DesignFigures) -> bool {
         && design.rpo_status().is_none()
 }
 
+/// Whether lost writes set the featured design apart from another, which gives them a row in the summary.
+pub(crate) fn lost_writes_decide(decision: &Decision) -> bool {
+    decision.featured().is_some_and(|(_, subject)| {
+        let differs = |design| decides_against(design, subject) || decides_against(subject, design);
+        decision.designs.iter().any(differs)
+    })
+}
+
 impl FigureRows<'_> {
     pub(super) fn add_lost_writes(&mut self) {
-        let (wording, designs) = (self.wording, &self.decision.designs);
-        let subject = self.decision.featured().map(|(_, design)| design);
-        let decides = designs.iter().any(|design| {
-            subject.is_some_and(|subject| {
-                decides_against(design, subject) || decides_against(subject, design)
-            })
-        });
-        let weight = Weight::decisive_if(decides);
+        let wording = self.wording;
+        let weight = Weight::decisive_if(lost_writes_decide(self.decision));
         self.add(weight, both(message("decision-lost-writes")), |design| {
             let text = match design.lost_writes_per_year? {
                 per_year if per_year.estimate > 0.0 => numbers::brief_frequency(&per_year),

@@ -4,7 +4,9 @@ use super::Compared;
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::causes;
 use crate::report::ranking::ClaimStatus;
-use crate::report::text::decision::table::{clients_s, manual_share, partial_loss};
+use crate::report::text::decision::table::{
+    clients_s, lost_writes_decide, manual_share, partial_loss, prices_of_data,
+};
 use crate::report::text::decision::{floor, loses_writes_often, name, reversals};
 use crate::report::text::summary::{Fact, Shown, Summary, Topic, run};
 use crate::report::text::{crashes, forecast, numbers};
@@ -16,11 +18,12 @@ use quorate_runner::record::main_service::MAIN;
 /// A smaller share of the downtime that no node removes is not worth a line.
 const NOTABLE_FLOOR: f64 = 0.1;
 
-/// `of_decision` are the facts of the verdict.
+/// `in_table` is the part of the decision that the table shows, and `of_decision` are the facts of the verdict.
 pub(super) fn add(
     summary: &mut Summary,
     compared: &Compared<'_>,
     decision: &Decision,
+    in_table: &Decision,
     mut of_decision: Vec<Fact>,
 ) {
     let language = summary.language();
@@ -31,6 +34,11 @@ pub(super) fn add(
     if let Some((index, subject)) = decision.featured() {
         let record = &compared.designs[index];
         add_missed_target(summary, decision, subject);
+        summary.add_facts(
+            Topic::Revisit,
+            Shown::Always,
+            lower_goals(decision, subject),
+        );
         let is_larger = |design: &DesignFigures| design.cost_per_year > subject.cost_per_year;
         if decision.recommended.is_some() && !decision.designs.iter().any(is_larger) {
             summary.fact(Topic::Why.always(message("compare-no-larger")));
@@ -44,7 +52,7 @@ pub(super) fn add(
             change(compared, decision, subject),
         );
         add_outages(summary, subject);
-        summary.add_facts(Topic::Data, Shown::Always, rare_losses(subject));
+        summary.add_facts(Topic::Data, Shown::Always, rare_losses(subject, in_table));
         summary.add_facts(Topic::Data, Shown::IfRoom, partial_loss(decision));
         let site = subject.witness_site.as_ref();
         summary.add_findings(site.map(|site| message("compare-witness-site").value("site", site)));
@@ -56,6 +64,7 @@ pub(super) fn add(
     let shown = Shown::always_if(needs_cause, Shown::IfRoom);
     add_main_cause(summary, compared, shown);
     summary.add_findings(main_services(compared, decision));
+    summary.add_facts(Topic::Assumed, Shown::IfRoom, prices_of_data(decision));
     summary.has_room_for_search = decision.recommended.is_some();
     summary.found = reversals::brief(decision, language);
 }
@@ -64,6 +73,24 @@ pub(super) fn add(
 fn refuted_design(compared: &Compared<'_>) -> Option<usize> {
     let (design, claim) = *compared.claims().first()?;
     (claim.status == ClaimStatus::Fails).then_some(design)
+}
+
+/// What decides a choice that no price of downtime limits: the goal that rules out the next cheaper design.
+fn lower_goals(decision: &Decision, subject: &DesignFigures) -> Option<Diagnostic> {
+    if decision.recommended.is_none() || decision.price_band.is_some() {
+        return None;
+    }
+    let cost = |design: &&DesignFigures| design.cost_per_year.unwrap_or_default();
+    let designs = decision.designs.iter();
+    let cheaper =
+        designs.filter(|design| design.is_ranked && design.cost_per_year < subject.cost_per_year);
+    let rival = cheaper.max_by(|a, b| cost(a).total_cmp(&cost(b)))?;
+    if rival.lacks_capacity() {
+        return Some(message("compare-if-lower-demand"));
+    }
+    let saving = numbers::money_in(cost(&subject) - cost(&rival), &decision.currency);
+    let sentence = message("compare-if-lower-targets").value("design", name(rival));
+    (!rival.meets_targets()).then(|| sentence.value("saving", saving))
 }
 
 /// How far the closest design is from its availability target.
@@ -140,9 +167,6 @@ fn add_outages(summary: &mut Summary, subject: &DesignFigures) {
     if subject.survives_site_loss == Some(false) {
         add(Shown::Always, message("decision-site-stops"));
     }
-    if subject.size > Some(1) && subject.failures_tolerated == Some(0) {
-        add(Shown::Always, message("decision-needs-operator"));
-    }
     let Some(clients) = clients_s(subject) else {
         return;
     };
@@ -165,15 +189,15 @@ fn add_outages(summary: &mut Summary, subject: &DesignFigures) {
     }
 }
 
-/// That writes are seldom or never lost, and that only failed servers count. Frequent losses have a
-/// sentence in the decision.
-fn rare_losses(subject: &DesignFigures) -> Vec<Diagnostic> {
+/// That writes are seldom or never lost, unless the table says so, and that only failed servers count.
+/// Frequent losses have a sentence in the decision.
+fn rare_losses(subject: &DesignFigures, in_table: &Decision) -> Vec<Diagnostic> {
     let events = subject.lost_writes_per_year;
     if events.is_none() && subject.disaster_recovery.is_empty() {
         return vec![message("compare-no-data")];
     }
     let writes = events
-        .filter(|_| !loses_writes_often(subject))
+        .filter(|_| !loses_writes_often(subject) && !lost_writes_decide(in_table))
         .map(|events| {
             if events.estimate == 0.0 {
                 return message("compare-no-lost-writes");

@@ -4,7 +4,7 @@ use super::Compared;
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::document::{Cell, Table, Tone};
 use crate::report::text::decision::table::rows;
-use crate::report::text::decision::{Row, Weight, label, name, sentences};
+use crate::report::text::decision::{Row, Weight, is_tempting, label, name, sentences};
 use crate::report::text::layout::listed;
 use crate::report::text::summary::{Summary, design};
 use quorate_core::diagnostic::{Diagnostic, message};
@@ -60,8 +60,14 @@ fn loses_clearly(compared: &Compared<'_>, decision: &Decision, index: usize) -> 
     let is_dearer = |(_, subject): (usize, &DesignFigures)| {
         subject.cost_per_year.is_some() && design.cost_per_year > subject.cost_per_year
     };
-    // What the user can see in the table must not come as a surprise in the details.
-    let is_passed_over = design.loses_by_lost_writes;
+    // A reader will ask about a cheaper design that loses only by its data.
+    let is_cheap_but_unsafe = |(_, subject): (usize, &DesignFigures)| {
+        !design.data_risks.is_empty()
+            && design.cost_per_year < subject.cost_per_year
+            && is_tempting(design, subject)
+    };
+    let is_passed_over =
+        design.loses_by_lost_writes || decision.featured().is_some_and(is_cheap_but_unsafe);
     !is_passed_over
         && (!design.is_sound()
             || !design.meets_targets()
@@ -131,7 +137,9 @@ fn left_out(decision: &Decision, shown: &[usize]) -> Option<Diagnostic> {
     let sentence = if others.iter().all(is_useless) {
         message("compare-left-out-useless")
     } else {
-        message("compare-left-out").value("has_choice", decision.recommended.is_some())
+        let is_eligible = |design: &DesignFigures| design.is_sound() && design.meets_targets();
+        let lose_by_cost = others.iter().all(|(_, design)| is_eligible(design));
+        message("compare-left-out").value("by_cost", lose_by_cost && decision.recommended.is_some())
     };
     let names = Vec::from_iter(others.iter().map(|(_, design)| name(design)));
     (!names.is_empty()).then(|| sentence.value("designs", listed(&names)))
