@@ -82,10 +82,10 @@ fn one_server_is_the_least_safe_and_the_result_says_what_needs_backups() {
     let said = unwrapped(&ask("compare", &scenario, &["--nodes=1,3", "--replications=10"]).stdout);
     // 1 - exp(-0.05)
     assert!(
-        said.contains("Permanent loss of tables per year 4.9%"),
+        said.contains("All copies lost, chance a year 4.9%"),
         "{said}"
     );
-    assert!(said.contains("Fire and mistakes need backups"), "{said}");
+    assert!(said.contains("Keep backups: losses by fire"), "{said}");
     let gate = ask("gate", &scenario, &["--nodes=1", "--rpo=1d"]);
     assert_eq!(gate.code, Some(1));
     assert!(
@@ -355,7 +355,7 @@ fn technologies_share_one_row_of_permanent_loss() {
     let said = crate::program::succeeds(&options);
     let rows = said
         .lines()
-        .filter(|line| line.starts_with("Permanent loss") && line.contains('%'));
+        .filter(|line| line.starts_with("All copies lost") && line.contains('%'));
     assert_eq!(rows.count(), 1, "{said}");
 }
 

@@ -21,9 +21,10 @@ fn lost_writes_are_weighed_against_downtime_unless_an_rpo_forbids_them() {
         &[
             "Choose pg.synchronous_mode=false",
             "pg loses 5 s of",
-            "To lose fewer",
+            "against pg.synchronous_mode=true",
         ],
     );
+    place.says(&format!("compare {MODES} --details"), &["To lose fewer"]);
     place.says(
         &format!("compare {MODES} --rpo 0"),
         &["Choose pg.synchronous_mode=true", "not modelled"],
