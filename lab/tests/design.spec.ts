@@ -57,7 +57,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   ]);
   await expect(page.locator(".comparison h3")).toHaveText(names);
   await expect(estimate(page)).toContainText("Cost: 27,300 EUR");
-  await expect(estimate(page)).toContainText("Cause: ");
+  await expect(estimate(page)).toContainText("Main cause: ");
 
   const file = await saved(page, "Save");
   const run = JSON.parse(

@@ -150,7 +150,7 @@ test("how many nines, side by side, and a guess", async ({ page }) => {
   await page.getByRole("button", { name: "with 5" }).click({ timeout: 60_000 });
   await expect(page.locator("article")).toHaveCount(2, { timeout: 60_000 });
   await expect(page.locator("article").first()).toContainText(/\d\.\d+ nines/);
-  await expect(page.locator("article").first()).toContainText("Cause: ");
+  await expect(page.locator("article").first()).toContainText("Main cause: ");
   await expect(page.locator("article").first()).toContainText("ended in a failover");
   await page.getByLabel("Your guess in seconds").first().fill("1,5");
   await expect(page.locator("article").first()).toContainText(
