@@ -2,7 +2,8 @@
 
 usage: terminal.py COLUMNS stdout|stderr PROGRAM [ARGUMENT...]
 
-The named stream goes to the terminal. The other is passed on, with the two swapped if that is stdout.
+The named stream goes to the terminal.
+The other is passed on, with the two swapped if that is stdout.
 """
 
 import fcntl
