@@ -160,6 +160,11 @@ fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> 
 }
 
 impl DesignFigures {
+    /// Whether it is one size of a design, or of a group of its nodes.
+    pub(crate) fn is_size(&self) -> bool {
+        self.size.is_some() || self.group_size.is_some()
+    }
+
     /// What its name is made of.
     pub(crate) fn set_size(&mut self, candidate: &ComparedDesign<'_>) {
         self.size = candidate.size;

@@ -441,6 +441,11 @@ impl Decision {
             .find(|(_, design)| design.name == *name)
     }
 
+    pub(crate) fn recommended_index(&self) -> Option<usize> {
+        let name = self.recommended.as_ref()?;
+        self.designs.iter().position(|design| design.name == *name)
+    }
+
     /// The same decision with the figures of only some designs, by their indices.
     pub(crate) fn restricted_to(&self, indices: &[usize]) -> Decision {
         fn picked<T: Clone>(all: &[T], indices: &[usize]) -> Vec<T> {

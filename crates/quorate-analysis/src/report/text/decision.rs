@@ -122,8 +122,6 @@ pub struct DecisionText {
 
 impl DecisionText {
     pub fn of(decision: &Decision, wording: Wording) -> DecisionText {
-        let is_chosen =
-            |design: &DesignFigures| Some(&design.name) == decision.recommended.as_ref();
         let mut rows = table::rows(decision, wording);
         rows.retain(|row| row.weight != Weight::Digest);
         let names = decision
@@ -134,7 +132,7 @@ impl DecisionText {
             verdict: Verdict::of(decision, wording).into_sentences(),
             service: label(&decision.service, &decision.label, wording.language()),
             designs: names.collect(),
-            chosen: decision.designs.iter().position(is_chosen),
+            chosen: decision.recommended_index(),
             rows,
             legend: [
                 table::rules(decision),

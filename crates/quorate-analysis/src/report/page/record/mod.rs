@@ -11,7 +11,7 @@ use super::first::{Composer, Designs};
 use super::results::Design;
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::decision::Decision;
-use crate::report::text::decision::{DecisionText, name};
+use crate::report::text::decision::{label, name};
 use crate::report::text::summary::Parts;
 use crate::report::text::summary::compare::{self, Compared};
 use failures::FailureTable;
@@ -121,7 +121,7 @@ impl ChosenDesign {
         let has_no_servers = run.header.design.is_some() && described.is_none();
         let diagram_title = titled(message("report-record-diagram"));
 
-        let label = DecisionText::of(decision, words.0).service;
+        let label = label(&decision.service, &decision.label, words.language());
         let title = titled(message("report-record-failures").value("service", label));
         let service = designs.outcomes[index].own_name(&decision.service);
         let failures = match page.results.failures_of(&run.header, service) {

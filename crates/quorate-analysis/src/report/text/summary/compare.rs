@@ -155,8 +155,8 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     let verdict = Verdict::of(decision, wording);
     add_verdict(&mut summary, compared, decision, &verdict);
     let shown = table::shown_designs(compared, decision);
-    table::add(&mut summary, decision, &shown);
     let in_table = decision.restricted_to(&shown);
+    table::add(&mut summary, decision, &in_table, &shown);
     facts::add(&mut summary, compared, decision, &in_table, verdict.facts);
     cautions::add(&mut summary, compared, &in_table);
     summary

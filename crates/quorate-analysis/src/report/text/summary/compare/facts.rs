@@ -120,8 +120,8 @@ fn floor_sentence(
     language: Language,
 ) -> Option<Diagnostic> {
     let subject = &decision.designs[index];
-    let is_size = subject.size.is_some() || subject.group_size.is_some();
-    let total = (subject.downtime_s_per_year).filter(|_| is_size && !decision.is_by_requests)?;
+    let total =
+        (subject.downtime_s_per_year).filter(|_| subject.is_size() && !decision.is_by_requests)?;
     let floor_s = floor::seconds(decision, compared.designs, index)?;
     let largest = floor::common_risks(&compared.designs[index], &decision.service).next()?;
     (floor_s >= NOTABLE_FLOOR * total.estimate).then(|| {

@@ -44,8 +44,7 @@ pub(super) fn shown_designs(compared: &Compared<'_>, decision: &Decision) -> Vec
         shown.extend(others);
     }
     // A design that the user has named is no size that may be skipped.
-    let is_size = |design: &DesignFigures| design.size.is_some() || design.group_size.is_some();
-    let has_room = all.len() <= MAX_NAMED && !decision.designs.iter().all(is_size);
+    let has_room = all.len() <= MAX_NAMED && !decision.designs.iter().all(DesignFigures::is_size);
     if shown.is_empty() || has_room && decision.cases.is_empty() {
         return all;
     }
@@ -75,15 +74,15 @@ fn loses_clearly(compared: &Compared<'_>, decision: &Decision, index: usize) -> 
             || compared.is_far_behind(index))
 }
 
-pub(super) fn add(summary: &mut Summary, decision: &Decision, shown: &[usize]) {
-    let (wording, part) = (summary.wording, decision.restricted_to(shown));
+/// `part` is the decision with only the `shown` designs.
+pub(super) fn add(summary: &mut Summary, decision: &Decision, part: &Decision, shown: &[usize]) {
+    let wording = summary.wording;
     let names = Vec::from_iter(
         part.designs
             .iter()
             .map(|design| summary.text(&name(design))),
     );
-    let is_chosen = |design: &DesignFigures| Some(&design.name) == decision.recommended.as_ref();
-    let chosen = part.designs.iter().position(is_chosen);
+    let chosen = part.recommended_index();
     let name_cell = |(index, name): (usize, String)| {
         let tone = if chosen == Some(index) {
             Tone::Chosen
@@ -99,7 +98,7 @@ pub(super) fn add(summary: &mut Summary, decision: &Decision, shown: &[usize]) {
         .value("has_label", service != decision.service);
     let header = [corner.into()].into_iter().chain(names.map(name_cell));
 
-    let mut figures = rows(&part, wording);
+    let mut figures = rows(part, wording);
     figures.retain(|row| matches!(row.weight, Weight::Decisive | Weight::Digest));
     let line = |row: Row| {
         let cells = if row.narrow.is_empty() {
