@@ -1,14 +1,12 @@
 //! `quorate compare`: several designs on the same random numbers.
 
+use super::decision_record::Finished;
 use super::next::Next;
 use super::options::{EffortOptions, Format, OutputOptions, ScenarioOptions, ServiceOptions};
 use super::presentation::{self, Presenter};
 use super::progress::Progress;
 use super::run::ending_of;
-use super::{
-    Invocation, Outcome, common_inputs, decision_record, designs, downtime_cost, output, say,
-    terminal,
-};
+use super::{Invocation, Outcome, common_inputs, designs, downtime_cost, output, say, terminal};
 use crate::api::{self, CompareOptions, Compared, Comparison, Design};
 use clap::Args;
 use quorate_analysis::analysis::decision::ComparedDesign;
@@ -130,47 +128,48 @@ pub(super) fn execute(arguments: &CompareArguments, invocation: &Invocation) -> 
         search.run(compared, &progress);
         progress.clear();
     };
-    if matches!(format, Format::Human | Format::Md) {
+    let is_brief = !invocation.wants_details;
+    let next = |compared: &Compared| {
         let shown = summary::Compared {
             designs: &comparison.designs,
             decision: compared.decision.as_ref(),
         };
-        let next = next(arguments, &compared.designs, &shown, invocation);
-        let summary = compared.summary(invocation.wording());
-        if format == Format::Human && !invocation.wants_details {
+        next(arguments, &compared.designs, &shown, invocation)
+    };
+    match format {
+        Format::Human if is_brief => {
             // The search takes longer than the comparison, so the table does not wait for it.
+            let summary = compared.summary(invocation.wording());
             let summary = invocation.completed(summary, &compared.assumed);
             output::print(&summary.opening(terminal::stdout()))?;
             add_reversals(&mut compared);
             let decisions = compared.decision.iter();
             let found = decisions.flat_map(|one| reversals::brief(one, invocation.language));
-            let (found, next) = (Vec::from_iter(found), next.map(|next| next.to_string()));
+            let found = Vec::from_iter(found);
+            let next = next(&compared).map(|next| next.to_string());
             output::print(&summary.closing(&found, next.as_deref(), terminal::stdout()))?;
-        } else if !invocation.wants_details {
-            add_reversals(&mut compared);
-            let out = arguments.output.out.as_deref();
-            decision_record::print(&compared, &comparison.designs, out, invocation)?;
-        } else {
-            add_reversals(&mut compared);
+        }
+        // The table of replications has no place for reversals.
+        Format::Csv if arguments.output.out.is_none() => {}
+        _ => add_reversals(&mut compared),
+    }
+    let finished = Finished::new(&compared, &comparison.designs, invocation);
+    match format {
+        Format::Md if is_brief => finished.print(arguments.output.out.as_deref())?,
+        Format::Human | Format::Md if !is_brief => {
+            let summary = compared.summary(invocation.wording());
             let cautions = summary.parts().cautions;
             let details: [&dyn Details; 3] = [&compared.decision, &cautions, &comparison];
-            presenter.text(&details, &compared.assumed, |_| summary, || next)?;
+            presenter.text(&details, &compared.assumed, |_| summary, || next(&compared))?;
         }
-    } else if format != Format::Csv || arguments.output.out.is_some() {
-        // The table of replications has no place for reversals.
-        add_reversals(&mut compared);
+        _ => {}
     }
     presenter.json("compare.json", &compared)?;
     presenter.csv("replications.csv", || {
         csv::replications(&compared.comparison.designs)
     })?;
     if let Some(output) = presenter.save()? {
-        let saved = decision_record::Saved {
-            compared: &compared,
-            shown: &comparison.designs,
-            json: presenter.saved_json(),
-        };
-        saved.write_to(output, invocation)?;
+        finished.write_to(output, presenter.saved_json())?;
     }
     Ok(ending_of(
         compared.is_interrupted(),

@@ -8,39 +8,47 @@ use super::record_files::{FIGURES, MARKDOWN, REPORT};
 use super::{Failure, Invocation, report, retention, say};
 use crate::api::{Compared, Comparison, Diagnostic, RunOutcome};
 
-use quorate_analysis::report::page::{self, FigureFiles, Results, SavedFailures};
+use quorate_analysis::report::page::{self, FigureFiles, Record, Results, SavedFailures};
 use quorate_analysis::report::pictures;
 use quorate_runner::execution::NoProgress;
 use quorate_runner::experiments::failure_table;
+use std::cell::OnceCell;
 use std::path::Path;
 
-/// Prints the record as Markdown. `out` is the folder that will get its fault scripts.
-pub(super) fn print(
-    compared: &Compared,
-    shown: &[RunOutcome],
-    out: Option<&Path>,
-    invocation: &Invocation,
-) -> Result<(), Failure> {
-    let record = Saved {
-        compared,
-        shown,
-        json: &marked_json(compared),
-    };
-    let results = record.results(record.failures(invocation), out)?;
-    output::print(&record.markdown(&results, None, invocation))
-}
-
 /// A finished comparison.
-pub(super) struct Saved<'a> {
-    pub compared: &'a Compared,
+pub(super) struct Finished<'a> {
+    compared: &'a Compared,
     /// The result of each design, with only the services that are shown.
-    pub shown: &'a [RunOutcome],
-    pub json: &'a str,
+    shown: &'a [RunOutcome],
+    invocation: &'a Invocation,
+    /// They are replayed when the record is first printed or saved.
+    failures: OnceCell<Option<SavedFailures>>,
 }
 
-impl Saved<'_> {
-    pub fn write_to(&self, output: &Output, invocation: &Invocation) -> Result<(), Failure> {
-        let decision = self.compared.decision.as_ref();
+impl<'a> Finished<'a> {
+    pub fn new(
+        compared: &'a Compared,
+        shown: &'a [RunOutcome],
+        invocation: &'a Invocation,
+    ) -> Finished<'a> {
+        Finished {
+            compared,
+            shown,
+            invocation,
+            failures: OnceCell::new(),
+        }
+    }
+
+    /// Prints the record as Markdown. `out` is the folder that will get its fault scripts.
+    pub fn print(&self, out: Option<&Path>) -> Result<(), Failure> {
+        let results = self.results(&marked_json(self.compared), out)?;
+        let record = page::saved_record(&results, self.invocation.wording());
+        output::print(&self.markdown(record.as_ref(), None))
+    }
+
+    /// `json` is the result as it was saved.
+    pub fn write_to(&self, output: &Output, json: &str) -> Result<(), Failure> {
+        let (decision, invocation) = (self.compared.decision.as_ref(), self.invocation);
         let chart =
             decision.and_then(|choice| pictures::decision::chart(choice, invocation.language));
         output.figure(pictures::decision::NAME, chart.as_ref())?;
@@ -52,43 +60,35 @@ impl Saved<'_> {
             retention::remove_scripts(folder, &earlier);
             output::forget(&folder.join(SavedFailures::FILE))?;
         }
-        let failures = self.failures(invocation);
-        if let Some(failures) = &failures {
+        if let Some(failures) = self.failures() {
             output.text(SavedFailures::FILE, &marked_json(failures))?;
             for (file, row) in failures.scripts() {
                 output.text(&file, &row.script)?;
             }
         }
-        let results = self.results(failures, Some(folder))?;
+        let results = self.results(json, Some(folder))?;
         let page = report::of_comparison(&results, folder, invocation.language);
         output.text(REPORT, &page)?;
-        let markdown = self.markdown(&results, Some(&FIGURES), invocation);
+        let record = page::saved_record(&results, invocation.wording());
+        let markdown = self.markdown(record.as_ref(), Some(&FIGURES));
         output.marked_text(MARKDOWN, Some(markdown))?;
-        let diagram = page::diagram_of_choice(&results, invocation.wording());
-        output.marked_text(FIGURES.diagram, diagram)
+        let diagram = record.as_ref().and_then(Record::diagram);
+        output.marked_text(FIGURES.diagram, diagram.map(str::to_owned))
     }
 
     /// The record is composed from the JSON, so that `report` gives the same.
-    fn results(
-        &self,
-        failures: Option<SavedFailures>,
-        folder: Option<&Path>,
-    ) -> Result<Results, Failure> {
+    fn results(&self, json: &str, folder: Option<&Path>) -> Result<Results, Failure> {
         let mut results = Results::default();
-        results.add("compare", self.json)?;
-        if let Some(failures) = failures {
-            results.add_failures(failures, folder);
+        results.add("compare", json)?;
+        if let Some(failures) = self.failures() {
+            results.add_failures(failures.clone(), folder);
         }
         Ok(results)
     }
 
-    fn markdown(
-        &self,
-        results: &Results,
-        files: Option<&FigureFiles<'_>>,
-        invocation: &Invocation,
-    ) -> String {
-        let compared = self.compared;
+    /// Without a record, only the details.
+    fn markdown(&self, record: Option<&Record>, files: Option<&FigureFiles<'_>>) -> String {
+        let (compared, invocation) = (self.compared, self.invocation);
         let comparison = Comparison {
             designs: self.shown.to_vec(),
             ..compared.comparison.clone()
@@ -103,11 +103,18 @@ impl Saved<'_> {
                 &compared.assumed,
             ],
         );
-        page::markdown(results, files, &details, invocation.wording()).unwrap_or(details)
+        match record {
+            Some(record) => record.markdown(files, &details, invocation.wording()),
+            None => details,
+        }
+    }
+
+    fn failures(&self) -> Option<&SavedFailures> {
+        self.failures.get_or_init(|| self.replay()).as_ref()
     }
 
     /// Replays the failures of the recommended or closest design.
-    fn failures(&self, invocation: &Invocation) -> Option<SavedFailures> {
+    fn replay(&self) -> Option<SavedFailures> {
         let decision = self.compared.decision.as_ref()?;
         let (index, _) = decision.featured()?;
         let (design, run) = (
@@ -130,7 +137,7 @@ impl Saved<'_> {
             profile: design.options().profile.clone(),
             set: design.options().set.clone(),
         };
-        let command = Next::new("replay", invocation)
+        let command = Next::new("replay", self.invocation)
             .scenario(Path::new(design.source().name()), &options)
             .options("service", (design.services().len() > 1).then_some(service))
             .without_language();

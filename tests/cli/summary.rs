@@ -26,7 +26,7 @@ mod terminal;
 mod tiers;
 mod timeline;
 
-use crate::support::program::{Ran, quorate, run};
+use crate::support::program::{Ran, quorate, run, unwrapped};
 use std::path::Path;
 use unicode_width::UnicodeWidthStr;
 
@@ -117,11 +117,6 @@ fn assert_colour(arguments: &[&str]) {
         with(&["CLICOLOR_FORCE", "NO_COLOR"]),
         format!("{start}{rest}")
     );
-}
-
-/// A text on one line, so that a search does not depend on where lines wrap.
-fn unwrapped(text: &str) -> String {
-    text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 /// Writes a scratch file and returns its path. Tests run in parallel, so each needs its own name.

@@ -16,7 +16,7 @@ mod unused;
 mod vms;
 mod zones;
 
-use program::{Ran, with_input};
+use program::{Ran, unwrapped, with_input};
 use serde_json::Value;
 
 /// Runs a command on a scenario that comes through the pipe.
@@ -47,10 +47,4 @@ fn in_listed_sites(name: &str, group: &str, sites: &[&[usize]]) -> String {
         )
     };
     template(name, &["--nodes=3"]) + &String::from_iter((1..).zip(sites).map(site))
-}
-
-/// A message without its line breaks and the frame around it.
-fn unwrapped(text: &str) -> String {
-    let words = text.split_whitespace().filter(|word| *word != "│");
-    words.collect::<Vec<_>>().join(" ")
 }

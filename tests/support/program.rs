@@ -34,6 +34,12 @@ impl From<Output> for Ran {
     }
 }
 
+/// An output without its line breaks, and without the frame around a message.
+pub fn unwrapped(text: &str) -> String {
+    let words = text.split_whitespace().filter(|word| *word != "│");
+    Vec::from_iter(words).join(" ")
+}
+
 /// Runs the program to its end.
 pub fn run(arguments: &[&str]) -> Ran {
     Ran::from(quorate(arguments).output().expect("starts"))

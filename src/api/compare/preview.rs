@@ -96,8 +96,7 @@ impl<'a> Preview<'a> {
         if counted.iter().any(|(name, _)| Some(name) == main) {
             counted.retain(|(name, _)| Some(name) == main);
         }
-        // Without its forecast, a service with ranges has only its figure at the central values.
-        counted.retain(|(_, service)| !service.has_ranges || service.forecast.is_some());
+        counted.retain(|(_, service)| !service.lacks_forecast());
         let downtimes = counted
             .iter()
             .map(|(_, service)| service.expected_s_per_year());

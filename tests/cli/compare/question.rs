@@ -1,6 +1,7 @@
 //! Choices, conditions and goals mean the same in any spelling, in any order and through any front end.
 
 use super::{folder, result, run, succeeds};
+use crate::support::program::unwrapped;
 use proptest::prelude::*;
 use quorate::api::{self, CompareOptions, Design, NoProgress, Source, SweepValues};
 use serde_json::{Value, json};
@@ -12,9 +13,8 @@ pub(super) fn decision(arguments: &[&str]) -> Value {
     result(&[&["compare"], arguments, &PLAIN].concat())["decision"].take()
 }
 
-pub(super) fn unwrapped(arguments: &[&str]) -> String {
-    let text = succeeds(&[&["compare"], arguments, &PLAIN].concat());
-    Vec::from_iter(text.split_whitespace()).join(" ")
+pub(super) fn answer(arguments: &[&str]) -> String {
+    unwrapped(&succeeds(&[&["compare"], arguments, &PLAIN].concat()))
 }
 
 /// The conditions and the choice of each case.
@@ -42,7 +42,7 @@ fn a_list_of_conditions_gets_a_verdict_for_each_value() {
             [{ "peak": "1500/s" }, "nodes=3 peak=1500/s"],
         ])
     );
-    let text = unwrapped(&line);
+    let text = answer(&line);
     assert!(
         text.contains("With peak demand 1500/s: Choose 3 nodes."),
         "{text}"
@@ -67,7 +67,7 @@ fn a_template_gets_its_sizes_for_each_goal_and_price() {
 
 #[test]
 fn conditions_alone_are_no_choice() {
-    let text = unwrapped(&["server", "--nodes=2", "--mtbf=90d,5y"]);
+    let text = answer(&["server", "--nodes=2", "--mtbf=90d,5y"]);
     assert!(
         text.contains("there is nothing to choose") && !text.contains("Choose"),
         "{text}"

@@ -1,6 +1,7 @@
 //! The values at which `compare` says that its choice changes, against closed forms and further comparisons.
 
 use super::workspace::Workspace;
+use crate::support::program::unwrapped;
 use crate::support::shards::shard;
 use quorate::api::{self, CompareOptions, Design, Progress};
 use quorate::scenario::template::TEMPLATES;
@@ -177,7 +178,7 @@ fn the_summary_gains_one_sentence_unless_the_search_is_left_out() {
     let (table, next) = without.split_once("Next: ").unwrap();
     let added = with.strip_prefix(table).unwrap();
     let added = added.strip_suffix(&format!("Next: {next}")).unwrap();
-    let added = Vec::from_iter(added.split_whitespace()).join(" ");
+    let added = unwrapped(added);
     assert!(added.starts_with("Revisit: If the "), "{added}");
     assert!(added.contains("choose 2 nodes: with 1 node,"), "{added}");
     assert_eq!(added.matches("If the ").count(), 1, "{added}");

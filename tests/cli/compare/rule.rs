@@ -1,6 +1,6 @@
 //! The lowest total cost among the safe designs that meet the goals, against arithmetic.
 
-use super::question::{decision, unwrapped};
+use super::question::{answer, decision};
 use super::{folder, result, succeeds};
 use proptest::prelude::*;
 use quorate::api::{self, CompareDecision, CompareOptions, Design, NoProgress};
@@ -47,7 +47,7 @@ fn without_a_price_the_example_applies_and_the_verdict_has_its_band() {
         let price = format!("--downtime-cost={:.0}/h", factor * boundary);
         assert_eq!(decision(&["server", &price])["recommended"], winner);
     }
-    let text = unwrapped(&["server"]);
+    let text = answer(&["server"]);
     assert!(
         text.contains("Below that, choose 1 node") && text.contains("downtime costs 5,000 EUR/h"),
         "{text}"
@@ -82,7 +82,7 @@ fn a_target_removes_the_price_of_downtime_but_not_that_of_data() {
         0.01,
     );
     assert_eq!(found["recommended"], "nodes=2+witness");
-    let text = unwrapped(&["galera", "--nodes=1,2+witness", "--target=99%"]);
+    let text = answer(&["galera", "--nodes=1,2+witness", "--target=99%"]);
     assert!(
         text.contains("Less safe: 1 node saves 3,800 EUR a year"),
         "{text}"
@@ -138,7 +138,7 @@ fn the_sizes_lie_around_what_the_demand_needs() {
     );
     let without_spare = [&demand[..], &["--lost=0", "--downtime-cost=1/h"]].concat();
     assert_eq!(decision(&without_spare)["recommended"], "nodes=7");
-    let text = unwrapped(&[&demand[..], &["--nodes=5,6"]].concat());
+    let text = answer(&[&demand[..], &["--nodes=5,6"]].concat());
     assert!(
         text.contains("None of these designs will do") && text.contains("That takes 8 nodes"),
         "{text}"
@@ -147,7 +147,7 @@ fn the_sizes_lie_around_what_the_demand_needs() {
 
 #[test]
 fn a_demand_that_one_server_carries_alone_needs_a_larger_one() {
-    let text = unwrapped(&[
+    let text = answer(&[
         "pair",
         "--nodes=2,3",
         "--peak=1800/s",
@@ -185,7 +185,7 @@ fn a_template_gets_the_setting_that_its_rpo_needs() {
             .to_string()
             .contains("synchronous_mode=true")
     );
-    let text = unwrapped(&line);
+    let text = answer(&line);
     assert!(text.contains("For the RPO, it needs pg.synchronous_mode=true"));
     assert!(text.contains("Only 3 nodes were given that setting"));
 }
@@ -317,7 +317,7 @@ proptest! {
 
 #[test]
 fn a_missed_limit_on_failovers_leads_to_a_plan_with_that_limit() {
-    let text = unwrapped(&["patroni", "--nodes=3,5", "--failover=1s"]);
+    let text = answer(&["patroni", "--nodes=3,5", "--failover=1s"]);
     let (_, next) = text.split_once("Next: ").expect("a command");
     assert!(
         next.starts_with("quorate plan") && next.contains("failover"),
@@ -341,10 +341,10 @@ fn a_missed_limit_on_failovers_names_its_obstacle() {
             "shorten the timeouts of the clients",
         ),
     ] {
-        let text = unwrapped(&line);
+        let text = answer(&line);
         assert!(text.contains(obstacle), "{text}");
     }
-    let text = unwrapped(&["patroni", "--nodes=2+witness,3", "--failover=1s"]);
+    let text = answer(&["patroni", "--nodes=2+witness,3", "--failover=1s"]);
     assert!(
         text.contains("2+witness") && !text.contains("witness=false"),
         "{text}"
@@ -370,14 +370,14 @@ fn the_price_of_a_witness_that_follows_that_of_a_server_is_named() {
 
 #[test]
 fn a_list_of_conditions_keeps_the_limit_on_failovers_in_the_next_command() {
-    let text = unwrapped(&["patroni", "--nodes=3,5", "--mtbf=1y,5y", "--failover=1s"]);
+    let text = answer(&["patroni", "--nodes=3,5", "--mtbf=1y,5y", "--failover=1s"]);
     let (_, next) = text.split_once("Next: ").expect("a command");
     assert!(next.contains("--failover 1s"), "{next}");
 }
 
 #[test]
 fn a_site_that_stops_only_another_service_is_named() {
-    let text = unwrapped(&["kubernetes", "--nodes=3", "--sites=2,3"]);
+    let text = answer(&["kubernetes", "--nodes=3", "--sites=2,3"]);
     assert!(
         text.contains("If one site is lost api down recovers"),
         "{text}"
@@ -386,7 +386,7 @@ fn a_site_that_stops_only_another_service_is_named() {
 
 #[test]
 fn a_size_that_cannot_carry_the_peak_is_not_shown_as_meeting_the_targets() {
-    let text = unwrapped(&[
+    let text = answer(&[
         "server",
         "--nodes=4,5",
         "--peak=2500/s",

@@ -1,6 +1,6 @@
 //! The causes of lost writes, and the fault script of the large loss.
 
-use crate::support::program::{folder, succeeds};
+use crate::support::program::{folder, succeeds, unwrapped};
 use serde_json::Value;
 use std::path::Path;
 
@@ -16,10 +16,6 @@ fn json(arguments: &[&[&str]]) -> Value {
 
 fn number(value: &Value) -> f64 {
     value.as_f64().expect("a number")
-}
-
-fn unwrapped(text: &str) -> String {
-    Vec::from_iter(text.split_whitespace()).join(" ")
 }
 
 /// Runs `explain` into a folder. Returns its summary, and its first store.

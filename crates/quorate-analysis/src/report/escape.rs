@@ -16,6 +16,15 @@ pub(crate) fn without_controls(text: &str) -> Cow<'_, str> {
     escape_controls(text, &['\n', '\t'])
 }
 
+/// Escapes a text for an element or an attribute of an SVG file. Control characters become spaces.
+pub(crate) fn svg(text: &str) -> String {
+    text.replace(char::is_control, " ")
+        .replace('&', "&amp;")
+        .replace('<', "&lt;")
+        .replace('>', "&gt;")
+        .replace('"', "&quot;")
+}
+
 fn escape_controls<'a>(text: &'a str, kept: &[char]) -> Cow<'a, str> {
     let is_harmful = |c: char| is_control(c) && !kept.contains(&c);
     if !text.contains(is_harmful) {

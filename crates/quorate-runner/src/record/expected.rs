@@ -27,6 +27,12 @@ impl ServiceOutcome {
         }
     }
 
+    /// Whether it has ranges, but only its figures at the central values, which are no means.
+    #[doc(hidden)]
+    pub fn lacks_forecast(&self) -> bool {
+        self.has_ranges && self.forecast.is_none()
+    }
+
     /// The expected unavailability, or share of failed requests.
     #[doc(hidden)]
     pub fn expected_share(&self, by_requests: bool) -> Estimate {
@@ -49,7 +55,7 @@ impl ServiceOutcome {
     }
 
     fn unbounded_without_forecast(&self, mut share: Estimate) -> Estimate {
-        if self.has_ranges && self.forecast.is_none() {
+        if self.lacks_forecast() {
             share.high = 1.0;
         }
         share

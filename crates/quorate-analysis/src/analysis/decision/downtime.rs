@@ -58,9 +58,7 @@ impl<'a> Downtimes<'a> {
             let is_known = |share: &Estimate| !share.estimate.is_nan();
             let of = |run: &RunOutcome| {
                 let result = run.service(service)?;
-                // Without its forecast, it has only the figure at the central values, which is no mean.
-                let is_unfinished =
-                    run.interrupted && result.has_ranges && result.forecast.is_none();
+                let is_unfinished = run.interrupted && result.lacks_forecast();
                 Some(result.expected_share(by_requests))
                     .filter(|share| !is_unfinished && is_known(share))
             };

@@ -3,6 +3,7 @@
 //! It needs no font, so that the lab's reports have it too.
 
 use super::sheet::Words;
+use crate::report::escape;
 use quorate_core::diagnostic::message;
 use quorate_core::grouping::{distinct, group_entry};
 use quorate_runner::design::description::Nodes;
@@ -95,7 +96,7 @@ pub fn svg(title: &str, nodes: &[Nodes], shared: &str, words: Words) -> String {
     for (index, note) in notes.iter().enumerate() {
         body += &label(note, 0..width, notes_top + index * ROW);
     }
-    let (title, height) = (escaped(title), notes_top + notes.len() * ROW + 1);
+    let (title, height) = (escape::svg(title), notes_top + notes.len() * ROW + 1);
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
          viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{title}\">\n<style>{STYLE}</style>\n\
@@ -221,14 +222,7 @@ fn label(text: &str, across: Range<usize>, top: usize) -> String {
         shown.push('…');
     }
     let (x, y) = (across.start.midpoint(across.end), top + ROW - 5);
-    format!("<text x=\"{x}\" y=\"{y}\">{}</text>\n", escaped(&shown))
-}
-
-fn escaped(text: &str) -> String {
-    let text = text.replace(char::is_control, " ").replace('&', "&amp;");
-    text.replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    format!("<text x=\"{x}\" y=\"{y}\">{}</text>\n", escape::svg(&shown))
 }
 
 #[cfg(test)]

@@ -22,7 +22,7 @@ mod sheet;
 pub mod study;
 mod uncertain;
 
-pub use record::{FigureFiles, SavedFailures};
+pub use record::{FigureFiles, Record, SavedFailures};
 #[cfg(feature = "terminal")]
 pub use results::kinds;
 pub use results::{KINDS, Results};
@@ -30,7 +30,6 @@ pub use results::{KINDS, Results};
 use document::Document;
 use quorate_core::diagnostic::{Language, Wording};
 use quorate_core::scenario::advice::Costs;
-use record::Record;
 use serde_json::{Value, json};
 
 /// The languages of a page.
@@ -92,23 +91,8 @@ pub fn data_with(
     Value::Object(data)
 }
 
-/// The decision record of a comparison as Markdown, with an `appendix` that is Markdown already.
-pub fn markdown(
-    results: &Results,
-    files: Option<&FigureFiles<'_>>,
-    appendix: &str,
-    wording: Wording,
-) -> Option<String> {
-    Some(saved_record(results, wording)?.markdown(files, appendix, wording))
-}
-
-/// The diagram of the design that a comparison recommends, or of the closest one, as SVG.
-pub fn diagram_of_choice(results: &Results, wording: Wording) -> Option<String> {
-    Some(saved_record(results, wording)?.diagram()?.to_owned())
-}
-
-/// The record of the decision as it was saved.
-fn saved_record(results: &Results, wording: Wording) -> Option<Record> {
+/// The decision record of a comparison, as it was saved. None without a decision among several designs.
+pub fn saved_record(results: &Results, wording: Wording) -> Option<Record> {
     Record::of(&first::Composer {
         results,
         words: sheet::Words(wording),

@@ -4,9 +4,8 @@ use super::failures::FailureTable;
 use super::{ChosenDesign, Record};
 use crate::report::document::{Cell, Document};
 use crate::report::escape::{markdown_cell, table_row};
-use crate::report::text::summary::LabelledLine;
+use crate::report::text::summary::{LabelledLine, TableTexts};
 use quorate_core::diagnostic::{Wording, message};
-use serde_json::Value;
 
 /// The names of the saved figures, which lie beside the record.
 pub struct FigureFiles<'a> {
@@ -56,7 +55,7 @@ impl Record {
         if let Some(table) = &self.answer.table {
             blocks.extend([
                 answer_table(table, wording),
-                paragraph(&texts(&table["legend"]).join(" ")),
+                paragraph(&table.legend.join(" ")),
             ]);
         }
         let fact = |fact: &LabelledLine| format!("- **{}:** {}", fact.label, paragraph(&fact.text));
@@ -104,23 +103,14 @@ fn list(items: &[String], wording: Wording) -> String {
     document.markdown()
 }
 
-fn texts(list: &Value) -> Vec<&str> {
-    let items = list.as_array().into_iter().flatten();
-    items.filter_map(Value::as_str).collect()
-}
-
 /// The chosen column is marked in words.
-fn answer_table(table: &Value, wording: Wording) -> String {
-    let mut header = Vec::from_iter(texts(&table["header"]).into_iter().map(markdown_cell));
-    if let Some(chosen) = table["chosen"]
-        .as_u64()
-        .and_then(|at| header.get_mut(at as usize))
-    {
-        *chosen += &format!(" ({})", message("page-recommended").text(wording));
+fn answer_table(table: &TableTexts, wording: Wording) -> String {
+    let mut header = Vec::from_iter(table.header.iter().map(|cell| markdown_cell(cell)));
+    if let Some(chosen) = table.chosen {
+        header[chosen] += &format!(" ({})", message("page-recommended").text(wording));
     }
     let mut text = escaped_row(&header) + &table_row(vec!["---"; header.len()]);
-    let rows = table["rows"].as_array().into_iter().flatten();
-    text.extend(rows.map(|row| table_row(texts(row))));
+    text.extend(table.rows.iter().map(table_row));
     text
 }
 

@@ -21,7 +21,7 @@ use serde::Serialize;
 
 /// The record in one language. Field names are the keys that the script reads.
 #[derive(Serialize)]
-pub(super) struct Record {
+pub struct Record {
     kind: String,
     answer: Parts,
     /// That the results predate a correction of a model, or are not paired.
@@ -58,7 +58,7 @@ struct List {
 
 impl Record {
     /// None unless the results have a decision among several designs.
-    pub fn of(page: &Composer<'_>) -> Option<Record> {
+    pub(super) fn of(page: &Composer<'_>) -> Option<Record> {
         let (words, designs) = (page.words, Designs::new(page));
         let decision = designs.decision.as_ref()?;
         let shown = compare::shown(&designs.outcomes, &designs.requested);
@@ -86,6 +86,7 @@ impl Record {
         })
     }
 
+    /// The recommended or closest design, as SVG.
     pub fn diagram(&self) -> Option<&str> {
         self.chosen.as_ref()?.diagram.as_deref()
     }

@@ -261,8 +261,9 @@ impl DecisionMap {
             height: page.flexible([520.0, 300.0, 260.0, 210.0][columns - 1], 130.0),
         };
         let (windows, key_top) = grid.draw(&mut scene, page, top);
+        let fills = self.fills();
         for (panel, window) in self.panels.iter().zip(&windows) {
-            panel.draw_regions(&mut scene, *window, &|winner| self.fill(winner));
+            panel.draw_regions(&mut scene, *window, &fills);
             self.draw_ticks(&mut scene, *window);
             panel.draw_scenario(&mut scene, *window);
         }
@@ -271,15 +272,15 @@ impl DecisionMap {
         page.finish(scene, &key, key_top)
     }
 
-    /// A design has the same colour whichever others appear.
-    fn fill(&self, winner: Winner) -> Colour {
-        match winner {
-            Winner::Clear(design) | Winner::Close(design) => {
-                match series_styles::of_sizes(&self.designs) {
-                    Some(styles) => tint(Style::of(styles[design]).colour),
-                    None => ranked(design as f64 / (self.designs.len().max(3) - 1) as f64),
-                }
-            }
+    /// The fill of each region. A design has the same colour whichever others appear.
+    fn fills(&self) -> impl Fn(Winner) -> Colour {
+        let styles = series_styles::of_sizes(&self.designs);
+        let last_rank = (self.designs.len().max(3) - 1) as f64;
+        move |winner| match winner {
+            Winner::Clear(design) | Winner::Close(design) => match &styles {
+                Some(styles) => tint(Style::of(styles[design]).colour),
+                None => ranked(design as f64 / last_rank),
+            },
             Winner::NoneWillDo => NONE_WILL_DO,
             Winner::Unknown => PAPER,
         }
@@ -308,10 +309,11 @@ impl DecisionMap {
     /// Returns the key of the regions. One that is too small for its name gets a letter.
     fn name_regions(&self, scene: &mut Scene, windows: &[Window]) -> Key {
         let none = text!("figure-map-none", scene.language);
+        let fills = self.fills();
         let designs = (0..).map(Winner::Clear).zip(&self.designs);
         let (mut key, mut letters) = (Key::default(), ('A'..).peekable());
         for (winner, name) in designs.chain([(Winner::NoneWillDo, &none)]) {
-            let fill = self.fill(winner);
+            let fill = fills(winner);
             let letter = *letters
                 .peek()
                 .filter(|_| winner != Winner::NoneWillDo)

@@ -189,8 +189,9 @@ impl Panels {
             } else {
                 window
             };
+            let style = Style::among(&self.series, number);
             let joined = dots.chunk_by(|a, b| self.x.is_continuous() && !a.is_bound && !b.is_bound);
-            runs.extend(joined.map(|run| (run, window, Style::among(&self.series, number))));
+            runs.extend(joined.map(|run| (run, window, style)));
         }
         for &(run, window, style) in runs.iter().filter(|(run, ..)| !run[0].is_bound) {
             let upper = run.iter().map(|dot| self.at(window, dot.x, dot.high));

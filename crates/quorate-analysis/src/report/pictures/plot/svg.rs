@@ -5,6 +5,7 @@ use super::font::{self, Weight};
 use super::palette::{Colour, PAPER};
 use super::scene::{Anchor, BAND_OPACITY, Label, Mark, Point, Scene};
 use super::size::Size;
+use crate::report::escape;
 use plotters::backend::SVGBackend;
 use plotters::coord::Shift;
 use plotters::drawing::{DrawingArea, DrawingAreaErrorKind, IntoDrawingArea};
@@ -31,7 +32,7 @@ pub(super) fn document(scene: &Scene, title: &str, shown: Size) -> Result<String
         "width=\"{}\" height=\"{}\" role=\"img\" aria-label=\"{}\"",
         shown.shown(scene.width),
         shown.shown(scene.height),
-        escaped(title)
+        escape::svg(title)
     );
     Ok(with_lines_joined(&text).replacen(&drawn, &shown, 1))
 }
@@ -55,14 +56,6 @@ fn with_lines_joined(document: &str) -> String {
         last_style = line.map(|(style, _)| style);
     }
     joined
-}
-
-fn escaped(text: &str) -> String {
-    text.replace(char::is_control, " ")
-        .replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
 }
 
 fn paint(scene: &Scene, area: &Area<'_>) -> Drawn {

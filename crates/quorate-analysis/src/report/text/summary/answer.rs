@@ -9,7 +9,6 @@ use crate::report::text::fact::{Fact, Shown, Topic, without_rule_code};
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::sort::Sort;
 use serde::Serialize;
-use serde_json::{Value, json};
 use std::borrow::Borrow;
 
 /// The rows of a table in a terminal, unless the command sets another limit.
@@ -21,14 +20,23 @@ const GRAVE_CAUTIONS: usize = 3;
 pub struct Parts {
     pub tone: Tone,
     pub verdict: Vec<String>,
-    /// Its `header`, `rows` and `legend` as texts, the indices of its `numeric` columns, and that of the
-    /// `chosen` one.
-    pub table: Option<Value>,
+    pub table: Option<TableTexts>,
     /// The lines below the table, as a terminal shows them, but with every improvement.
     pub facts: Vec<LabelledLine>,
     /// All facts but the cautions, each after its label.
     pub findings: Vec<String>,
     pub cautions: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct TableTexts {
+    pub header: Vec<String>,
+    pub rows: Vec<Vec<String>>,
+    /// The indices of the columns that hold numbers.
+    pub numeric: Vec<usize>,
+    /// The index of the column of the chosen design.
+    pub chosen: Option<usize>,
+    pub legend: Vec<String>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -239,14 +247,12 @@ impl Summary {
 
     /// All of it as finished text.
     pub fn parts(&self) -> Parts {
-        let table = |table: &Table| {
-            json!({
-                "header": self.cell_texts(&table.header),
-                "rows": Vec::from_iter(table.rows.iter().map(|row| self.cell_texts(row))),
-                "numeric": table.numeric,
-                "chosen": table.header.iter().position(|cell| cell.tone == Tone::Chosen),
-                "legend": table.legend,
-            })
+        let table = |table: &Table| TableTexts {
+            header: self.cell_texts(&table.header),
+            rows: table.rows.iter().map(|row| self.cell_texts(row)).collect(),
+            numeric: table.numeric.clone(),
+            chosen: (table.header.iter()).position(|cell| cell.tone == Tone::Chosen),
+            legend: table.legend.clone(),
         };
         let line = |fact: &Fact| LabelledLine {
             label: self.text(&fact.topic.label()),

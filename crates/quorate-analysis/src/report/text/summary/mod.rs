@@ -49,5 +49,5 @@ pub mod verify;
 
 pub use super::fact::{Fact, Shown, Topic};
 use answer::AssumptionStyle;
-pub use answer::{LabelledLine, Parts, Summary};
+pub use answer::{LabelledLine, Parts, Summary, TableTexts};
 pub use screen::Screen;
