@@ -162,7 +162,10 @@ def test_all_three_give_the_same_decision(tmp_path, executable, text, rate, says
     lab = json.loads(run("lab", "--ask", json.dumps({"ask": "compare", "designs": designs})))
 
     assert says in str(decision)
-    assert str(decision).startswith(lab["says"])
+    # Python has all sentences, as the details do; a summary leads with the first of them.
+    assert " ".join(run("compare", *texts, "--details").split()).startswith(f"{decision} ")
+    lead = lab["summary"]["verdict"]
+    assert [f"{sentence}." for sentence in decision.verdict[: len(lead)]] == lead
     assert terminal.startswith(lab["says"])
     assert list(decision.designs) == lab["names"]
     cautions = [f"Caution: {caution}." for caution in decision.cautions]

@@ -186,6 +186,10 @@ fn a_comparison_names_machines_and_sites_and_shows_the_loss_of_a_site() {
     let table = &compared["summary"]["table"];
     assert_eq!(table["header"][4], "etcd (4 nodes, 3 sites)");
     contains(&json!(table["rows"].to_string()), "If one site is lost");
+    // Losses that decide nothing have a line in place of a row.
+    let facts = compared["summary"]["facts"].as_array().expect("a list");
+    let data = facts.iter().find(|fact| fact["label"] == "Data");
+    contains(&data.expect("a line on data")["text"], "writes");
 }
 
 #[test]

@@ -52,11 +52,16 @@ fn the_operator_on_call_restores_a_lost_quorum() {
 
 #[test]
 fn a_summary_says_that_the_packaged_garbd_needs_an_operator() {
-    let line = "run galera --nodes 2+witness --engine simulate --replications 2 --horizon 30d";
-    assert!(text(line).contains("As packaged, garbd has no WORK_DIR"));
-    assert!(
-        !text(&format!("{line} --set galera.garbd.work_dir=/var/lib/garb")).contains("As packaged")
-    );
+    // The summary of a comparison has no room for it.
+    for command in [
+        "run --nodes 2+witness",
+        "compare --nodes 2+witness,3 --details",
+    ] {
+        let line = format!("{command} galera --engine simulate --replications 2 --horizon 30d");
+        assert!(text(&line).contains("s packaged, garbd has no WORK_DIR"));
+        let with_folder = format!("{line} --set galera.garbd.work_dir=/var/lib/garb");
+        assert!(!text(&with_folder).contains("garbd has no WORK_DIR"));
+    }
 }
 
 #[test]
