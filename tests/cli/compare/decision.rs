@@ -290,7 +290,10 @@ fn every_presentation_has_the_same_verdict_and_figures() {
             web(250),
             "The peak demand overloads 2 nodes even with all nodes up",
         ),
-        (patroni, "a year, but pg loses 10 ms of acknowledged writes"),
+        (
+            patroni,
+            "With 3 nodes, pg loses 10 ms of acknowledged writes",
+        ),
     ] {
         let out = std::path::Path::new(&path).with_file_name("out");
         let out = out.to_str().unwrap();
