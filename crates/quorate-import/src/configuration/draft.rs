@@ -1,6 +1,7 @@
 //! A scenario while it is written: tables in their order, each value with the place that it comes
 //! from, and what no file says.
 
+mod data_sets;
 pub mod guesses;
 mod instances;
 mod nodes;
@@ -120,6 +121,12 @@ impl Table {
     /// `protocol.keepalived`
     pub fn header(&self) -> &str {
         &self.header
+    }
+
+    /// The value of a key without its quotes; empty if it has none.
+    fn value(&self, key: &str) -> &str {
+        let line = self.lines.iter().find(|line| line.key == key);
+        line.map_or("", |line| line.value.trim_matches('"'))
     }
 
     /// What it says, but for these keys: tables that say the same are the same.
@@ -545,6 +552,7 @@ impl<'a> Draft<'a> {
         let nodes = self.machine_count();
         let inherited = nodes::with_bases(profile_text);
         self.write_machines(&inherited);
+        self.write_data_sets();
         self.assume_defaults();
         let runs = inherited
             .contains_key("environment")

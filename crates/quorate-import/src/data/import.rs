@@ -18,6 +18,7 @@ pub(crate) struct ImportData {
     pub secrets: Secrets,
     containers: Containers,
     placement: Placement,
+    database: Database,
     sample: Vec<Sample>,
     store: Vec<Store>,
     format: BTreeMap<String, Format>,
@@ -29,6 +30,22 @@ pub(crate) struct ImportData {
     sign: BTreeMap<String, Sign>,
     pub replication: BTreeMap<String, Replication>,
     settings: BTreeMap<String, Vec<Setting>>,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+struct Database {
+    kinds: String,
+}
+
+/// Whether a protocol of this kind keeps the data of a database.
+pub(crate) fn is_database(kind: &str) -> bool {
+    all().any(|data| {
+        data.database
+            .kinds
+            .split_whitespace()
+            .any(|one| one == kind)
+    })
 }
 
 /// A setting of a daemon that its model has; `models/common/import.toml` explains the fields.

@@ -1,17 +1,10 @@
 //! Compares the finished scenario with the input, so that what an importer has missed becomes a guess.
 
-use super::{Draft, Table};
+use super::Draft;
 use crate::configuration::assumption::Assumption;
 use crate::configuration::intake::abridged;
 use crate::data::import;
 use std::collections::{BTreeMap, BTreeSet};
-
-impl Table {
-    fn value(&self, key: &str) -> &str {
-        let line = self.lines.iter().find(|line| line.key == key);
-        line.map_or("", |line| line.value.trim_matches('"'))
-    }
-}
 
 impl Draft<'_> {
     /// `evidence` names the ways of replicating that the files show.
