@@ -213,14 +213,16 @@ fn next(
             Next::new(command, invocation)
                 .scenario(designs::path_of(design, paths, designs), &options)
         };
-        // `advise` does not judge failovers.
-        let misses_failover = designs[design].scenario().criteria.failover.is_some()
+        // `advise` tries one change at a time, and does not judge failovers.
+        let scenario = designs[design].scenario();
+        let has_goal = scenario.criteria.failover.is_some() || scenario.targets.contains_key(name);
+        let misses_goal = has_goal
             && compared
                 .first_case()
                 .is_some_and(|decision| decision.closest.is_some());
         match service.failures_beyond_downtime() {
             Some(_) => about("load"),
-            None if misses_failover => about("plan").option("service", name).keeping(prices),
+            None if misses_goal => about("plan").option("service", name).keeping(prices),
             None => about("advise")
                 .option("service", name)
                 .keeping(&["effort"])

@@ -24,14 +24,14 @@ fn lost_writes_are_weighed_against_downtime_unless_an_rpo_forbids_them() {
             "against pg.synchronous_mode=true",
         ],
     );
-    place.says(&format!("compare {MODES} --details"), &["To lose fewer"]);
+    place.says(&format!("compare {MODES} --details"), &["loses fewer, but"]);
     place.says(
         &format!("compare {MODES} --rpo 0"),
         &["Choose pg.synchronous_mode=true", "not modelled"],
     );
     place.says(
         "compare pg.toml --set nodes=3,4",
-        &["set pg.synchronous_mode=true; that adds latency"],
+        &["pg.synchronous_mode=true loses fewer, but adds latency"],
     );
     let allowed = place.decision(&format!("{MODES} --set service.write.rpo=1min"));
     assert_eq!(allowed["designs"][0]["loses_by_lost_writes"], false);

@@ -187,7 +187,7 @@ fn a_template_gets_the_setting_that_its_rpo_needs() {
     );
     let text = answer(&line);
     assert!(text.contains("For the RPO, it needs pg.synchronous_mode=true"));
-    assert!(text.contains("Only 3 nodes were given that setting"));
+    assert!(text.contains("The figures of 3 nodes include the settings for the RPO"));
 }
 
 #[test]

@@ -144,3 +144,26 @@ fn stated_nodes_keep_the_name_of_a_workload_and_must_fit_its_pods() {
         assert!(case.text().contains("[service.kubernetes_api]"));
     }
 }
+
+#[test]
+fn a_guess_is_in_the_answer_and_not_only_on_stderr() {
+    let file = folder("guess-in-answer").join("mine.toml");
+    let scenario = r#"
+schema = 1
+name = "mine"
+node = [{ name = "web", count = 2, mtbf = "1y", mttr = "8h" }]
+service.web.up = "any(node.up)"
+guess = [{ key = "fatal-mistake", text = "The daemons start" }]
+"#;
+    std::fs::write(&file, scenario).expect("written");
+    let file = file.to_str().expect("UTF-8");
+    for command in [
+        &["run"][..],
+        &["explain"],
+        &["advise"],
+        &["compare", "--nodes=2,3"],
+    ] {
+        let text = succeeds(&[command, &[file, "--effort=quick"]].concat());
+        assert!(text.contains("guess: The daemons start"), "{text}");
+    }
+}

@@ -41,7 +41,7 @@ fn sizes_that_lose_clearly_are_named_and_the_choice_is_marked() {
 fn no_larger_size_has_less_downtime_than_more_nodes_are_said_to_leave() {
     let line = ["compare", "galera", "--effort", "quick"];
     let text = unwrapped(&run(&line).stdout);
-    let (before, _) = text.split_once(" min a year hit all nodes").unwrap();
+    let (before, _) = text.split_once(" min a year remain at any size").unwrap();
     let minutes: f64 = before.rsplit(' ').next().unwrap().parse().unwrap();
     let json = run(&[&line[..], &["--format", "json"]].concat()).stdout;
     let result: Value = serde_json::from_str(&json).unwrap();
@@ -64,7 +64,70 @@ fn a_missed_target_is_given_as_a_downtime() {
         text.contains("The target of 99.999% allows 5.3 min"),
         "{text}"
     );
-    assert!(text.contains("Revisit: If a target below 99.9"), "{text}");
+    let words = unwrapped(&text);
+    assert!(words.contains(" and accept 99.9"), "{text}");
+    assert!(words.contains("which no number of nodes reaches"), "{text}");
+    assert!(words.contains("Next: quorate plan pair"), "{text}");
+    assert!(
+        words.contains("may do instead, and saves 3,500 EUR a year"),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_remedy_for_lost_writes_and_their_price_are_never_left_out() {
+    let text = answer("patroni");
+    for part in [
+        "pg.synchronous_mode=true loses fewer, but adds latency",
+        "losing all data as 200 h of it",
+    ] {
+        assert!(unwrapped(&text).contains(part), "{part}: {text}");
+    }
+}
+
+#[test]
+fn the_largest_size_has_a_limit_on_what_a_larger_one_can_save() {
+    let text = unwrapped(&answer("pair --nodes 1,2 --downtime-cost 20000/h"));
+    let amount = |text: &str| text.replace(',', "").parse::<f64>().unwrap();
+    let after = |words: &str| text.split_once(words).expect(&text).1.split(' ');
+    let limit = amount(after("can pay only if it costs under ").next().unwrap());
+    let losses = amount(after("+ downtime ").nth(1).unwrap());
+    let before = text.split_once(" min a year remain").expect(&text).0;
+    let remaining = amount(before.rsplit(' ').next().unwrap()) / 60.0 * 20_000.0;
+    assert!(((limit + remaining) / losses - 1.0).abs() < 0.15, "{text}");
+    assert!(
+        text.contains("needed for 2 nodes to survive the loss of one"),
+        "{text}"
+    );
+
+    let text = answer("pair --nodes 1,2 --target 99.9%");
+    assert!(text.contains("a larger design is not needed"), "{text}");
+}
+
+#[test]
+fn a_comparison_of_settings_does_not_speak_of_larger_designs() {
+    let text = answer("pair --nodes 2 --set process.nginx.start=1s,5s");
+    assert!(
+        text.contains("Choose") && !text.contains("larger"),
+        "{text}"
+    );
+}
+
+#[test]
+fn of_equally_overloaded_sizes_the_closest_does_not_depend_on_the_seed() {
+    for seed in 1..=3 {
+        let text = answer(&format!(
+            "pair --peak 3000/s --per-server 1000/s --seed {seed}"
+        ));
+        assert!(text.contains("the closest is 2 nodes"), "{text}");
+    }
+}
+
+#[test]
+fn a_design_without_data_says_so() {
+    let text = unwrapped(&answer("pair --mtbf 1y"));
+    assert!(text.contains("describes no stored data"), "{text}");
+    assert!(text.contains("A server fails once a year"), "{text}");
 }
 
 #[test]
@@ -114,4 +177,35 @@ fn the_bare_program_shows_examples_and_the_everyday_commands() {
     assert_eq!(ran.stderr.matches("  quorate compare ").count(), 3);
     assert!(ran.stderr.contains("  explain ") && !ran.stderr.contains("backtest"));
     assert!(run(&["--help"]).stdout.contains("backtest"));
+}
+
+#[test]
+fn the_reference_design_has_its_changes_and_what_more_servers_would_do() {
+    let line = ["compare", "full-copy", "--effort", "quick"];
+    let text = unwrapped(&run(&line).stdout);
+    for part in [
+        "ruled out, because they cannot carry the peak demand",
+        "More servers do not help 4-node: it has ",
+        "runs HAProxy and Redis Sentinel, and no Redis Cluster",
+        "It spreads the load over its servers",
+        "dead disks, fire and deletion are not in these figures",
+        "If a design that survives two lost servers costs under ",
+    ] {
+        assert!(text.contains(part), "{part}: {text}");
+    }
+    // With 14 days of downtime a year, no demand would make the others the better buy.
+    assert!(!text.contains("If your peak demand is lower"), "{text}");
+}
+
+#[test]
+fn advice_that_pays_by_saved_writes_says_so() {
+    let line = [
+        "advise",
+        "redis-sentinel",
+        "--nodes=2+witness",
+        "--effort=quick",
+    ];
+    let text = unwrapped(&run(&line).stdout);
+    assert!(text.starts_with("Log every write to disk"), "{text}");
+    assert!(text.contains("for data that is no longer lost"), "{text}");
 }

@@ -246,6 +246,12 @@ impl Decision {
                 |offer: &Offer| Some((100.0 * figures(offer).utilisation?).round() as u64);
             let least = offers.iter().map(percent).min();
             offers.retain(|offer| Some(percent(offer)) == least);
+            // These fail the same share of requests, whose sampling error would outweigh any server.
+            for offer in &mut offers {
+                let by_time = judged.iter().filter_map(|it| it.by_time(offer.design));
+                offer.share = by_time.map(|share| share.estimate).fold(0.0, f64::max);
+            }
+            return self.exact_rule().choose(&offers);
         }
         self.with_rule(judged, |rule| rule.choose(&offers))
     }

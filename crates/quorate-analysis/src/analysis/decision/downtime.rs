@@ -97,6 +97,11 @@ impl<'a> Downtimes<'a> {
         self.by_requests.as_ref().unwrap_or(&self.by_time)[design]
     }
 
+    /// The expected share of time that it is down.
+    pub fn by_time(&self, design: usize) -> Option<Estimate> {
+        self.by_time[design]
+    }
+
     /// The share to display: of failed requests if downtime hides them, otherwise of time.
     pub fn shown(&self, design: usize) -> Option<Estimate> {
         if self.hides_failures {

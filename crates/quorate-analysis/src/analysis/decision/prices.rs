@@ -64,6 +64,13 @@ impl Prices {
         stated_per_hour.or(example.filter(|price| *price > 0.0))
     }
 
+    /// The hours of downtime that cost as much as losing all data, if all prices follow that of downtime.
+    pub(crate) fn data_loss_hours(&self) -> Option<f64> {
+        let is_listed =
+            self.listed.lost_writes_per_hour.is_some() || self.listed.data_loss.is_some();
+        (!is_listed && self.downtime_per_hour > 0.0).then_some(DATA_LOSS_HOURS)
+    }
+
     /// What is left of them if downtime is free: the prices that the list fixes.
     pub(super) fn fixed_part(&self) -> Prices {
         Prices::new(Some(0.0), self.listed, false)

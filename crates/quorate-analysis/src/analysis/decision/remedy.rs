@@ -26,6 +26,8 @@ use std::sync::atomic::AtomicBool;
 /// A remedy is worth a sentence if it saves this share of the downtime, and this many seconds a year.
 const NOTABLE_SHARE: f64 = 0.01;
 const NOTABLE_S: f64 = 60.0;
+/// The cause, in the advice catalogue, of a tier that has only one server.
+const LONE_SERVER: &str = "lone_server";
 
 /// The changes that would make a design lose fewer writes, and are as safe, each with the design that it gives.
 /// The cheapest come first.
@@ -182,7 +184,10 @@ impl RemedySearch<'_> {
             .flatten();
         if let Some(step) = step {
             let service = self.outcomes[index].own_name(&decision.service);
-            decision.remedy = self.of_main_cause(index, design, service, &step, progress)?;
+            decision.remedy = match self.for_lone_server(index, design)? {
+                Some(change) => self.if_it_saves(index, change, service, progress)?,
+                None => self.of_main_cause(index, design, service, &step, progress)?,
+            };
         }
         decision.lost_writes_remedy = of_losses;
         decision.servers_needed = servers_needed;
@@ -212,6 +217,33 @@ impl RemedySearch<'_> {
         })
     }
 
+    /// A substitute for the server that alone stops the service. No size of the other tier would help.
+    fn for_lone_server(
+        &self,
+        index: usize,
+        design: &DesignFigures,
+    ) -> Result<Option<(Remedy, Scenario)>, RunError> {
+        if design.failures_tolerated != Some(0) || design.weakest_tier.is_none() {
+            return Ok(None);
+        }
+        Ok(self.cheapest(index, self.addressing(index, LONE_SERVER)?))
+    }
+
+    /// The remedy with its saving, if that is notable beyond doubt.
+    fn if_it_saves(
+        &self,
+        index: usize,
+        (mut remedy, changed): (Remedy, Scenario),
+        service: &str,
+        progress: &dyn ProgressObserver,
+    ) -> Result<Option<Remedy>, RunError> {
+        let changed = Design::new(&changed, self.designs[index].files);
+        let saved = self.saving(&self.outcomes[index], changed, service, progress)?;
+        let saved_s = saved.scaled(Nanos::SECONDS_PER_YEAR);
+        remedy.saved_s_per_year = Some(saved_s);
+        Ok((saved_s.low > NOTABLE_S).then_some(remedy))
+    }
+
     fn of_main_cause(
         &self,
         index: usize,
@@ -220,7 +252,7 @@ impl RemedySearch<'_> {
         step: &ValueToBeat,
         progress: &dyn ProgressObserver,
     ) -> Result<Option<Remedy>, RunError> {
-        let (Design { scenario, files }, before) = (self.designs[index], &self.outcomes[index]);
+        let (scenario, before) = (self.designs[index].scenario, &self.outcomes[index]);
         let Some(result) = before.service(service) else {
             return Ok(None);
         };
@@ -255,12 +287,16 @@ impl RemedySearch<'_> {
         let candidate = self.cheapest(index, changes).filter(|(remedy, _)| {
             remedy.cost_per_year <= step.cost && beats_step(max_saving) && pays(remedy, max_saving)
         });
-        let Some((mut remedy, changed)) = candidate else {
+        let Some(change) = candidate else {
             return Ok(None);
         };
-        let saved = self.saving(before, Design::new(&changed, files), service, progress)?;
-        remedy.saved_s_per_year = Some(saved.scaled(Nanos::SECONDS_PER_YEAR));
-        Ok((beats_step(saved.low) && pays(&remedy, saved.estimate)).then_some(remedy))
+        let is_worthwhile = |remedy: &Remedy| {
+            let saved =
+                (remedy.saved_s_per_year).map(|it| it.scaled(1.0 / Nanos::SECONDS_PER_YEAR));
+            saved.is_some_and(|saved| beats_step(saved.low) && pays(remedy, saved.estimate))
+        };
+        let remedy = self.if_it_saves(index, change, service, progress)?;
+        Ok(remedy.filter(is_worthwhile))
     }
 
     /// The expected share of downtime or failed requests that a change saves.

@@ -98,15 +98,7 @@ pub(crate) fn brief(assumed: &Assumed, of_clients: Shown, wording: Wording) -> V
 /// `price` of an hour of downtime.
 pub(crate) fn one_line(assumed: &Assumed, price: Option<&str>, wording: Wording) -> Vec<Fact> {
     let rates = match (mtbf_of_servers(assumed), source_of_rates(assumed)) {
-        (Some(mtbf_s), _) => {
-            let time = match mtbf_s / Nanos::SECONDS_PER_YEAR {
-                years @ 1.0.. => {
-                    message("horizon-years").value("years", numbers::rounded(years, 2))
-                }
-                _ => message("horizon-short").value("time", forecast::duration(mtbf_s)),
-            };
-            Some(message("assumptions-server-fails").value("time", time))
-        }
+        (Some(mtbf_s), _) => Some(server_fails(mtbf_s)),
         (None, source) => source.map(|source| message("assumptions-rates").value("source", source)),
     };
     let price = price.map(|price| message("assumptions-price").value("price", price));
@@ -122,6 +114,15 @@ pub(crate) fn one_line(assumed: &Assumed, price: Option<&str>, wording: Wording)
         .chain(costly_defaults(assumed).map(|text| Topic::Improve.if_room(text)))
         .chain(optional.map(|text| Topic::Assumed.if_room(text)))
         .collect()
+}
+
+fn server_fails(mtbf_s: f64) -> Diagnostic {
+    let time = match numbers::rounded(mtbf_s / Nanos::SECONDS_PER_YEAR, 2) {
+        1.0 => return message("assumptions-server-fails-yearly"),
+        years @ 1.0.. => message("horizon-years").value("years", years),
+        _ => message("horizon-short").value("time", forecast::duration(mtbf_s)),
+    };
+    message("assumptions-server-fails").value("time", time)
 }
 
 /// The central MTBF, if all servers of all designs have the same.

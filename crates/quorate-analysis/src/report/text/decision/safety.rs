@@ -127,20 +127,24 @@ pub(super) fn lost_writes(
         _ if subject.rpo_status() == Some(TargetStatus::Met) => {
             message("decision-loses-within-rpo")
         }
-        Some(safer) => with_savings(message("decision-trade"), decision, subject, safer)
-            .value("other", name(safer)),
-        None => message("decision-loses-writes"),
+        Some(safer) if is_tempting(safer, subject) => {
+            with_savings(message("decision-trade"), decision, subject, safer)
+                .value("other", name(safer))
+        }
+        _ => message("decision-loses-writes"),
     };
     if let Some(sentence) = with_loss(sentence, subject) {
         // The summary gives a rare loss a shorter sentence.
         let is_needed = safer.is_some() || loses_writes_often(subject);
-        facts.push(Topic::Data.with(Shown::always_if(is_needed, Shown::InDetails), sentence));
+        let shown = Shown::always_if(is_needed, Shown::InDetails);
+        facts.push(Topic::Data.with(shown, sentence));
         facts.extend(decision.lost_writes_remedy.as_ref().map(|remedy| {
             let sentence = match changes::risk(&remedy.id, language) {
                 Some(effect) => message("decision-limit-losses-with").value("effect", effect),
                 None => message("decision-limit-losses"),
             };
-            Topic::Data.if_room(sentence.value("set", settings(remedy)))
+            let sentence = sentence.value("count", remedy.set.len());
+            Topic::Data.with(shown, sentence.value("set", settings(remedy)))
         }));
     }
     facts.extend(avoided_losses(decision, subject).map(|text| Topic::Data.if_room(text)));

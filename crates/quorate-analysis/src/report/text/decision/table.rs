@@ -139,15 +139,24 @@ pub(super) fn rules(decision: &Decision) -> Vec<Diagnostic> {
 }
 
 /// What lost data is taken to be worth, if that shows in any total.
-pub(crate) fn prices_of_data(decision: &Decision) -> Option<Diagnostic> {
+fn prices_of_data(decision: &Decision) -> Option<Diagnostic> {
     let prices = decision.prices.filter(|_| has_data_costs(decision))?;
     let money = |amount| numbers::money_in(numbers::rounded(amount, 3), &decision.currency);
     let sentence = message("decision-rule-data").value("price", money(prices.lost_writes_per_hour));
     Some(sentence.value("all", money(prices.data_loss)))
 }
 
+/// The same in hours of downtime, if these prices follow that of downtime. The band of prices rests on that.
+pub(crate) fn brief_prices_of_data(decision: &Decision) -> Option<Diagnostic> {
+    let in_money = prices_of_data(decision)?;
+    Some(match decision.prices?.data_loss_hours() {
+        Some(hours) => message("compare-data-as-downtime").value("hours", hours),
+        None => in_money,
+    })
+}
+
 /// Whether lost data adds a visible amount to the total of any design.
-pub(super) fn has_data_costs(decision: &Decision) -> bool {
+pub(crate) fn has_data_costs(decision: &Decision) -> bool {
     /// A total has at most three digits.
     const VISIBLE: f64 = 0.001;
     decision.designs.iter().any(|design| {

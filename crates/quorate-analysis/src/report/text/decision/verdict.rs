@@ -97,10 +97,13 @@ fn answer(decision: &Decision, language: Language) -> (Verdict, Option<&DesignFi
 
 /// What makes the choice the best, where no band of prices says so.
 fn rule(decision: &Decision) -> Diagnostic {
-    let ranked = decision.designs.iter().filter(|design| design.is_ranked);
-    let sound = ranked.filter(|design| design.is_sound()).count();
+    let mut ranked = decision.designs.iter().filter(|design| design.is_ranked);
+    let sound = ranked.clone().filter(|design| design.is_sound()).count();
     match decision.rule {
-        _ if sound == 1 => message("decision-only-one-left"),
+        _ if sound == 1 => {
+            let is_by_load = ranked.all(|design| design.is_sound() || design.lacks_capacity());
+            message("decision-only-one-left").value("is_by_load", is_by_load)
+        }
         DecisionRule::TotalCost => message("decision-by-total"),
         DecisionRule::Targets => message("decision-by-targets"),
         DecisionRule::Value => message("decision-rule-value"),
@@ -239,6 +242,7 @@ fn remedy(decision: &Decision, language: Language) -> Option<Fact> {
     let pays = (decision.prices).is_some_and(|prices| prices.downtime_per_hour >= break_even);
     let text =
         message("decision-better-than-node").value("price", money(numbers::rounded(break_even, 2)));
+    let text = text.value("pays", pays);
     Some(Topic::Improve.with(Shown::always_if(pays, Shown::IfRoom), sentence(text)?))
 }
 

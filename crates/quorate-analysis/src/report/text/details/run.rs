@@ -191,6 +191,11 @@ fn add_differences(document: &mut Document, comparison: &Comparison) {
         "heading-in-failed-requests",
     ]);
     header.truncate(rows.iter().map(Vec::len).max().unwrap_or(0));
+    // Tables of means stand between this one and the first of its kind.
+    let mut services = comparison.designs.iter().flat_map(|run| &run.services);
+    if !rows.is_empty() && services.any(|(_, service)| service.forecast.is_some()) {
+        document.line(super::at_central_values());
+    }
     document.table(header, rows);
 }
 

@@ -23,6 +23,8 @@ use quorate_runner::design::description::Description;
 const ROWS: usize = 4;
 /// Changes that get a sentence on the input that decides whether they help, at most.
 const CONDITIONAL: usize = 2;
+/// Saved data gets a line if it is worth this share of the saved downtime.
+const NOTABLE_DATA: f64 = 0.1;
 
 pub fn of(report: &AdviceReport, wording: Wording) -> Summary {
     let design = &report.design.clone().unwrap_or_default();
@@ -239,6 +241,7 @@ impl Advice<'_> {
                     Tone::Neutral,
                     &self.with_price(verdict.value("net", net), price),
                 );
+                summary.add_facts(Topic::Data, Shown::Always, self.saved_data(change, price));
             }
             (None, Some(price))
                 if best.cost_per_year.is_none() && best.helps() && best.is_safe() =>
@@ -265,6 +268,14 @@ impl Advice<'_> {
         if featured.helps() && featured.is_safe() {
             self.add_saving_and_cost(summary, featured);
         }
+    }
+
+    /// The part of a net saving that the downtime in the table does not explain.
+    fn saved_data(&self, change: &ChangeReport, price: f64) -> Option<Diagnostic> {
+        let worth = change.data_saving_per_year?.estimate;
+        let is_notable = worth > NOTABLE_DATA * downtime_cost(price, change.saved_share()).max(1.0);
+        let worth = numbers::money_in(numbers::rounded(worth, 2), &self.report.currency);
+        is_notable.then(|| message("advise-saves-data").value("worth", worth))
     }
 
     fn with_price(&self, sentence: Diagnostic, per_hour: f64) -> Diagnostic {

@@ -56,6 +56,7 @@ pub(super) enum AssumptionStyle {
     OneLine {
         /// The price of an hour of downtime, if that is assumed.
         price: Option<String>,
+        price_of_data: Option<Fact>,
         /// The design that the answer is about. The limits of the others can wait for the details.
         design: Option<String>,
     },
@@ -64,6 +65,7 @@ pub(super) enum AssumptionStyle {
 impl AssumptionStyle {
     pub const ONE_LINE: AssumptionStyle = AssumptionStyle::OneLine {
         price: None,
+        price_of_data: None,
         design: None,
     };
 }
@@ -289,10 +291,15 @@ impl Summary {
                 assumptions::brief(assumed, Shown::IfRoom, self.wording),
                 None,
             ),
-            AssumptionStyle::OneLine { price, design } => (
-                assumptions::one_line(assumed, price.as_deref(), self.wording),
-                design.clone(),
-            ),
+            AssumptionStyle::OneLine {
+                price,
+                price_of_data,
+                design,
+            } => {
+                let mut facts = assumptions::one_line(assumed, price.as_deref(), self.wording);
+                facts.extend(price_of_data.clone());
+                (facts, design.clone())
+            }
         };
         for limit in assumptions::effects(assumed, design.as_deref()) {
             self.grave_caution(&limit);

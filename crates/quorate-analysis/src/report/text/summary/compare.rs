@@ -1,15 +1,19 @@
 //! The summary of `compare`: a claim and the choice, a small table, and the facts that a reader needs to act.
 
 mod cautions;
+mod change;
 mod facts;
+mod larger;
 pub mod rough;
 mod table;
+mod weak_point;
 
 use super::claim::{Claim, to_explain};
-use super::{AssumptionStyle, Shown, Summary, Topic};
+use super::{AssumptionStyle, Fact, Shown, Summary, Topic};
 use crate::analysis::decision::{Decision, DecisionRule, DesignFigures};
 use crate::report::document::Tone;
 use crate::report::ranking::ClaimStatus;
+use crate::report::text::decision::table::brief_prices_of_data;
 use crate::report::text::decision::{Standing, Verdict, name};
 use crate::report::text::layout::listed;
 use crate::report::text::numbers;
@@ -44,14 +48,19 @@ impl<'a> Compared<'a> {
         }
     }
 
+    /// The design of the most important claim, if that does not hold.
+    fn refuted_design(&self) -> Option<usize> {
+        let (design, claim) = *self.claims().first()?;
+        (claim.status == ClaimStatus::Fails).then_some(design)
+    }
+
     /// The design whose downtime needs explaining: that of a refuted claim, else the best.
     fn focus(&self) -> Option<(usize, &'a (String, ServiceOutcome))> {
-        if let Some((index, claim)) = self.claims().first()
-            && claim.status == ClaimStatus::Fails
-        {
-            return Some((*index, to_explain(claim.design, &claim.services())?));
-        }
-        self.best()
+        let Some(index) = self.refuted_design() else {
+            return self.best();
+        };
+        let claim = Claim::of(&self.designs[index])?;
+        Some((index, to_explain(claim.design, &claim.services())?))
     }
 
     /// The recommended or closest design, else the most available one.
@@ -150,13 +159,14 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     };
     let mut summary = Summary::new(wording).with_assumptions(AssumptionStyle::OneLine {
         price: example_price(decision),
+        price_of_data: price_of_data(decision),
         design: decision.featured().map(|(_, design)| design.name.clone()),
     });
     let verdict = Verdict::of(decision, wording);
     add_verdict(&mut summary, compared, decision, &verdict);
     let shown = table::shown_designs(compared, decision);
     let in_table = decision.restricted_to(&shown);
-    table::add(&mut summary, decision, &in_table, &shown);
+    table::add(&mut summary, compared, decision, &in_table, &shown);
     facts::add(&mut summary, compared, decision, &in_table, verdict.facts);
     cautions::add(&mut summary, compared, &in_table);
     summary
@@ -179,17 +189,7 @@ fn add_verdict(
         Standing::Missed => Tone::Bad,
     };
     summary.add_verdicts(tone, &verdict.lead);
-    // Nobody should take the choice for a cluster that survives any one failure.
-    if let Some((_, subject)) = decision.featured()
-        && subject.size > Some(1)
-        && subject.failures_tolerated == Some(0)
-    {
-        let sentence = match &subject.weakest_tier {
-            Some(tier) => message("compare-weak-tier").value("tier", tier),
-            None => message("decision-needs-operator").value("design", name(subject)),
-        };
-        summary.verdict(Tone::Undecided, &sentence);
-    }
+    summary.add_verdicts(Tone::Undecided, weak_point::sentence(compared, decision));
     let mut remarks = compared.designs.iter().flat_map(RunOutcome::remarks);
     if remarks.any(|note| note.is("compare-spared-causes")) {
         summary.verdict(tone, &message("compare-unequal-causes"));
@@ -200,6 +200,16 @@ fn add_verdict(
     let also = (!refuted.is_empty())
         .then(|| message("compare-other-claims").value("list", listed(&refuted)));
     summary.add_facts(Topic::Note, Shown::IfRoom, also);
+}
+
+/// What lost data is taken to cost. A reader needs it wherever money decides.
+fn price_of_data(decision: &Decision) -> Option<Fact> {
+    let has_rivals = decision.designs.iter().filter(|it| it.is_sound()).count() > 1;
+    let is_by_total = decision.rule == DecisionRule::TotalCost && decision.recommended.is_some();
+    let decides =
+        is_by_total && has_rivals || decision.designs.iter().any(|it| it.loses_by_lost_writes);
+    let shown = Shown::always_if(decides, Shown::IfRoom);
+    Some(Topic::Assumed.with(shown, brief_prices_of_data(decision)?))
 }
 
 /// The price of an hour of downtime, if the choice rests on one that the user has not stated.

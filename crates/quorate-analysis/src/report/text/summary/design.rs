@@ -35,6 +35,20 @@ pub(super) fn is_unplaced_demand(warning: &Diagnostic) -> bool {
     warning.is("design-demand-unplaced")
 }
 
+/// Whether a warning repeats a guess of `import`. The figures rest on it, so summaries repeat it too.
+pub(super) fn is_guess(warning: &Diagnostic) -> bool {
+    warning.is("design-guess")
+}
+
+/// Whether that guess is that a broken configuration works.
+pub(super) fn is_fatal_guess(warning: &Diagnostic) -> bool {
+    is_guess(warning)
+        && warning
+            .values
+            .get("key")
+            .is_some_and(|key| key == "fatal-mistake")
+}
+
 /// A name for a table. A long one loses its middle, because names tend to differ at their ends.
 pub fn shortened(name: &str) -> String {
     clipped(name, NAME_WIDTH)
@@ -264,12 +278,16 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
     };
     // The verdict says that a run was interrupted.
     let remarks = design.remarks().filter(|note| !note.is("run-interrupted"));
-    let unplaced = design
-        .diagnostics
-        .iter()
-        .filter(|note| is_unplaced_demand(note));
+    let of_input =
+        |test: fn(&Diagnostic) -> bool| design.diagnostics.iter().filter(move |it| test(it));
+    let grave = of_input(|note| is_unplaced_demand(note) || is_fatal_guess(note));
+    let guesses = of_input(|note| is_guess(note) && !is_fatal_guess(note));
     let remarks = remarks.filter(|note| !is_superseded(note, design));
-    let merged = merge_by_code(unplaced.chain(remarks).filter(is_shown).filter(matters));
+    let merged = merge_by_code(
+        (grave.chain(remarks).chain(guesses))
+            .filter(is_shown)
+            .filter(matters),
+    );
     let shorten = |remark: Diagnostic| {
         let services = design
             .services

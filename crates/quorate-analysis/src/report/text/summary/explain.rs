@@ -233,6 +233,7 @@ fn cautions(explanation: &Explanation, service: &str) -> Vec<Diagnostic> {
     };
     let is_warning = |note: &&Diagnostic| {
         let is_repeated = !note.is_about_input()
+            || design::is_guess(note)
             || design::is_unplaced_demand(note) && note.concerns(&explanation.service);
         note.severity != Severity::Note && is_repeated && !note.is("run-interrupted")
     };

@@ -56,8 +56,10 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
-    let (unplaced, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_unplaced_demand);
-    summary.add_cautions(unplaced);
+    let is_grave =
+        |note: &Diagnostic| design::is_unplaced_demand(note) || design::is_fatal_guess(note);
+    let (grave, cautions): (Vec<_>, Vec<_>) = cautions.partition(is_grave);
+    summary.add_cautions(grave);
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", numbers::percentage(&delayed)));
     }

@@ -2,7 +2,7 @@
 
 use super::{Digest, FigureRows, Plain, both, flag};
 use crate::analysis::decision::DesignFigures;
-use crate::report::text::crashes;
+use crate::report::text::{crashes, forecast};
 use quorate_core::diagnostic::{Wording, message};
 use quorate_engine::estimate::Estimate;
 
@@ -109,8 +109,12 @@ impl FigureRows<'_> {
         self.add(Digest, both(message("decision-outage")), |design| {
             let cell = match (clients_s(design), manual_share(design)) {
                 // Some server has no substitute, so this time holds only for the others.
-                (Some(_), _) if design.failures_tolerated == Some(0) => {
-                    let time = clients_cell(design, wording);
+                (Some(seconds), _) if design.failures_tolerated == Some(0) => {
+                    let time = if seconds.estimate == 0.0 {
+                        forecast::duration(0.0)
+                    } else {
+                        clients_cell(design, wording)
+                    };
                     message("decision-or-longer")
                         .value("time", time)
                         .text(wording)

@@ -1,11 +1,12 @@
 //! The labelled lines of a comparison that its decision alone does not give.
 
-use super::Compared;
+use super::weak_point::LoneServer;
+use super::{Compared, change, larger};
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::causes;
-use crate::report::ranking::ClaimStatus;
+use crate::report::document::Tone;
 use crate::report::text::decision::table::{
-    clients_s, lost_writes_decide, manual_share, partial_loss, prices_of_data,
+    clients_s, lost_writes_decide, manual_share, partial_loss,
 };
 use crate::report::text::decision::{floor, loses_writes_often, name, reversals};
 use crate::report::text::summary::{Fact, Shown, Summary, Topic, run};
@@ -33,15 +34,20 @@ pub(super) fn add(
     let mut has_floor = false;
     if let Some((index, subject)) = decision.featured() {
         let record = &compared.designs[index];
-        add_missed_target(summary, decision, subject);
+        let floor_s = floor::seconds(decision, compared.designs, index);
+        add_missed_target(summary, decision, subject, floor_s);
         summary.add_facts(
             Topic::Revisit,
             Shown::Always,
             lower_goals(decision, subject),
         );
-        let is_larger = |design: &DesignFigures| design.cost_per_year > subject.cost_per_year;
-        if decision.recommended.is_some() && !decision.designs.iter().any(is_larger) {
-            summary.fact(Topic::Why.always(message("compare-no-larger")));
+        summary.add_facts(
+            Topic::Why,
+            Shown::Always,
+            larger::is_worse(compared, decision),
+        );
+        for fact in larger::not_compared(compared, decision) {
+            summary.fact(fact);
         }
         let floor = floor_sentence(compared, decision, index, language);
         has_floor = floor.is_some();
@@ -49,7 +55,7 @@ pub(super) fn add(
         summary.add_facts(
             Topic::Change,
             Shown::Always,
-            change(compared, decision, subject),
+            change::sentences(compared, decision, subject),
         );
         add_outages(summary, subject);
         summary.add_facts(Topic::Data, Shown::Always, rare_losses(subject, in_table));
@@ -60,19 +66,14 @@ pub(super) fn add(
         let witness = witness.filter(|note| note.is("board-witness-added"));
         summary.add_facts(Topic::Note, Shown::IfRoom, witness);
     }
-    let needs_cause = !has_floor || refuted_design(compared).is_some();
+    // The verdict names a lone server.
+    let has_cause = has_floor || LoneServer::of(compared, decision).is_some();
+    let needs_cause = !has_cause || compared.refuted_design().is_some();
     let shown = Shown::always_if(needs_cause, Shown::IfRoom);
     add_main_cause(summary, compared, shown);
     summary.add_findings(main_services(compared, decision));
-    summary.add_facts(Topic::Assumed, Shown::IfRoom, prices_of_data(decision));
     summary.has_room_for_search = decision.recommended.is_some();
     summary.found = reversals::brief(decision, language);
-}
-
-/// The design of the most important claim, if that does not hold.
-fn refuted_design(compared: &Compared<'_>) -> Option<usize> {
-    let (design, claim) = *compared.claims().first()?;
-    (claim.status == ClaimStatus::Fails).then_some(design)
 }
 
 /// What decides a choice that no price of downtime limits: the goal that rules out the next cheaper design.
@@ -80,21 +81,49 @@ fn lower_goals(decision: &Decision, subject: &DesignFigures) -> Option<Diagnosti
     if decision.recommended.is_none() || decision.price_band.is_some() {
         return None;
     }
-    let cost = |design: &&DesignFigures| design.cost_per_year.unwrap_or_default();
-    let designs = decision.designs.iter();
-    let cheaper =
-        designs.filter(|design| design.is_ranked && design.cost_per_year < subject.cost_per_year);
-    let rival = cheaper.max_by(|a, b| cost(a).total_cmp(&cost(b)))?;
+    let rival = next_cheaper(decision, subject)?;
     if rival.lacks_capacity() {
-        return Some(message("compare-if-lower-demand"));
+        // Less demand does not help a design that would lose by its downtime anyway.
+        let share = rival.downtime_s_per_year?.estimate / Nanos::SECONDS_PER_YEAR;
+        let total = rival.cost_per_year? + decision.prices?.of_downtime(share);
+        let could_win = Some(total) < subject.total_cost_per_year;
+        return could_win.then(|| message("compare-if-lower-demand"));
     }
-    let saving = numbers::money_in(cost(&subject) - cost(&rival), &decision.currency);
     let sentence = message("compare-if-lower-targets").value("design", name(rival));
+    let saving = saving(decision, rival, subject)?;
     (!rival.meets_targets()).then(|| sentence.value("saving", saving))
 }
 
-/// How far the closest design is from its availability target.
-fn add_missed_target(summary: &mut Summary, decision: &Decision, subject: &DesignFigures) {
+/// The dearest design that costs less than the `subject`.
+fn next_cheaper<'a>(decision: &'a Decision, subject: &DesignFigures) -> Option<&'a DesignFigures> {
+    let cost = |design: &DesignFigures| design.cost_per_year.unwrap_or_default();
+    let designs = decision.designs.iter();
+    let cheaper =
+        designs.filter(|design| design.is_ranked && design.cost_per_year < subject.cost_per_year);
+    cheaper.max_by(|a, b| cost(a).total_cmp(&cost(b)))
+}
+
+fn saving(decision: &Decision, cheaper: &DesignFigures, dearer: &DesignFigures) -> Option<String> {
+    let amount = dearer.cost_per_year? - cheaper.cost_per_year?;
+    Some(numbers::money_in(amount, &decision.currency))
+}
+
+/// The availability at which a cheaper design would do in place of the closest one.
+fn lower_target(decision: &Decision, subject: &DesignFigures) -> Option<Diagnostic> {
+    let rival = next_cheaper(decision, subject).filter(|rival| rival.is_sound())?;
+    let share = (rival.downtime_s_per_year?).scaled(1.0 / Nanos::SECONDS_PER_YEAR);
+    let sentence = message("compare-lower-target").value("design", name(rival));
+    let sentence = sentence.value("availability", numbers::availability(&share));
+    Some(sentence.value("saving", saving(decision, rival, subject)?))
+}
+
+/// How far the closest design is from its availability target. `floor_s` is the downtime that any size has.
+fn add_missed_target(
+    summary: &mut Summary,
+    decision: &Decision,
+    subject: &DesignFigures,
+    floor_s: Option<f64>,
+) {
     let Some((target, downtime)) = subject.availability_target.zip(subject.downtime_s_per_year)
     else {
         return;
@@ -103,13 +132,19 @@ fn add_missed_target(summary: &mut Summary, decision: &Decision, subject: &Desig
     if decision.is_by_requests || share.low <= 1.0 - target {
         return;
     }
+    let advice = message("compare-start-from").value("design", name(subject));
+    let advice = advice.value("availability", numbers::availability(&share));
+    summary.verdict(Tone::Bad, &advice);
     let allowed = message("compare-target-allows")
         .value("target", numbers::trimmed_percent(target))
         .value("time", forecast::downtime(1.0 - target));
-    summary.fact(Topic::Why.always(allowed));
-    let lower =
-        message("compare-lower-target").value("availability", numbers::availability(&share));
-    summary.fact(Topic::Revisit.always(lower.value("design", name(subject))));
+    let is_beyond_nodes = floor_s > Some((1.0 - target) * Nanos::SECONDS_PER_YEAR);
+    summary.fact(Topic::Why.always(allowed.value("is_beyond_nodes", is_beyond_nodes)));
+    summary.add_facts(
+        Topic::Revisit,
+        Shown::Always,
+        lower_target(decision, subject),
+    );
 }
 
 /// The part of the downtime of a size that no larger one removes, and its largest cause.
@@ -129,33 +164,6 @@ fn floor_sentence(
             .value("floor", forecast::duration(floor_s))
             .value("cause", largest.text().get(language))
     })
-}
-
-/// The software in which the choice differs from the design whose claim is refuted.
-fn change(
-    compared: &Compared<'_>,
-    decision: &Decision,
-    chosen: &DesignFigures,
-) -> Option<Diagnostic> {
-    let claimed = &decision.designs[refuted_design(compared)?];
-    let only_in = |design: &DesignFigures, other: &DesignFigures| {
-        let mut systems = design.systems.clone();
-        systems.retain(|system| !other.systems.contains(system));
-        systems
-    };
-    let (added, removed) = (only_in(chosen, claimed), only_in(claimed, chosen));
-    let sentence = match (added.is_empty(), removed.is_empty()) {
-        (true, true) => return None,
-        (false, true) => message("compare-adds-systems"),
-        (true, false) => message("compare-drops-systems"),
-        (false, false) => message("compare-swaps-systems"),
-    };
-    let sentence = sentence.value("added", added).value("removed", removed);
-    Some(
-        sentence
-            .value("design", name(chosen))
-            .value("claimed", name(claimed)),
-    )
 }
 
 /// What the usual outage in the table does not show.
@@ -209,7 +217,9 @@ fn rare_losses(subject: &DesignFigures, in_table: &Decision) -> Vec<Diagnostic> 
         .iter()
         .filter_map(|data| data.facts);
     let counts_disasters = facts.any(|facts| facts.counts_disasters);
-    let backups = (!counts_disasters).then(|| message("compare-backups"));
+    let has_data_set = (subject.disaster_recovery.iter()).any(|data| !data.is_of_service());
+    let backups = message("compare-backups").value("counts_disks", has_data_set);
+    let backups = (!counts_disasters).then_some(backups);
     writes.into_iter().chain(backups).collect()
 }
 

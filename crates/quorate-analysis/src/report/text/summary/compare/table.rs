@@ -1,6 +1,7 @@
 //! The table of a comparison: the designs that are worth a look, and the figures that decide.
 
 use super::Compared;
+use super::weak_point::LoneServer;
 use crate::analysis::decision::{Decision, DesignFigures};
 use crate::report::document::{Cell, Table, Tone};
 use crate::report::text::decision::table::rows;
@@ -8,7 +9,9 @@ use crate::report::text::decision::{Row, Weight, is_tempting, label, name, sente
 use crate::report::text::layout::listed;
 use crate::report::text::summary::{Summary, design};
 use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::grouping::distinct;
 use quorate_core::sort::Sort;
+use quorate_runner::record::RunOutcome;
 
 /// The designs that stand side by side in a small terminal.
 const SIDE_BY_SIDE: usize = 4;
@@ -75,7 +78,13 @@ fn loses_clearly(compared: &Compared<'_>, decision: &Decision, index: usize) -> 
 }
 
 /// `part` is the decision with only the `shown` designs.
-pub(super) fn add(summary: &mut Summary, decision: &Decision, part: &Decision, shown: &[usize]) {
+pub(super) fn add(
+    summary: &mut Summary,
+    compared: &Compared<'_>,
+    decision: &Decision,
+    part: &Decision,
+    shown: &[usize],
+) {
     let wording = summary.wording;
     let names = Vec::from_iter(
         part.designs
@@ -108,8 +117,16 @@ pub(super) fn add(summary: &mut Summary, decision: &Decision, part: &Decision, s
         };
         Vec::from_iter([row.brief].into_iter().chain(cells).map(Cell::new))
     };
-    let mut table = Table::new(header.collect(), figures.into_iter().map(line).collect());
+    let outage = summary.text(&message("decision-outage"));
+    let outage_row = figures.iter().position(|row| row.brief == outage);
+    let mut lines = Vec::from_iter(figures.into_iter().map(line));
+    if let Some((server, above)) = LoneServer::of(compared, decision).zip(outage_row) {
+        let runs = shown.iter().map(|index| &compared.designs[*index]);
+        lines.insert(above + 1, server.row(runs, wording.language()));
+    }
+    let mut table = Table::new(header.collect(), lines);
     let legend = left_out(decision, shown).filter(|_| decision.cases.is_empty());
+    let legend = legend.into_iter().chain(other_nodes(compared, decision));
     table.legend = Vec::from_iter(legend.map(|text| sentences(&[text], wording)));
     // Many designs fit better with a row each.
     if shown.len() > SIDE_BY_SIDE.max(table.rows.len()) {
@@ -120,6 +137,18 @@ pub(super) fn add(summary: &mut Summary, decision: &Decision, part: &Decision, s
         summary.max_rows = table.rows.len();
     }
     summary.table(table);
+}
+
+/// The nodes that every design has beside those in its name. Without them, its cost seems too high.
+fn other_nodes(compared: &Compared<'_>, decision: &Decision) -> Option<Diagnostic> {
+    let uncounted = |(design, run): (&DesignFigures, &RunOutcome)| {
+        let named = design.size? + u64::from(design.has_witness);
+        (run.nodes as u64).checked_sub(named)
+    };
+    match distinct(decision.designs.iter().zip(compared.designs).map(uncounted))[..] {
+        [Some(count @ 1..)] => Some(message("compare-other-nodes").value("count", count)),
+        _ => None,
+    }
 }
 
 /// Names the designs that the table leaves out.
