@@ -75,6 +75,16 @@ fn a_missed_target_is_given_as_a_downtime() {
 }
 
 #[test]
+fn a_lower_target_is_no_way_out_for_a_design_that_misses_another_goal() {
+    let text = unwrapped(&answer("pair --nodes 2,3 --target 99.999% --failover 1s"));
+    assert!(text.contains("The target of 99.999% allows"), "{text}");
+    assert!(
+        !text.contains("accept") && !text.contains("may do"),
+        "{text}"
+    );
+}
+
+#[test]
 fn the_remedy_for_lost_writes_and_their_price_are_never_left_out() {
     let text = answer("patroni");
     for part in [

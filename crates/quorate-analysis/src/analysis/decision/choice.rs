@@ -14,6 +14,8 @@ use std::slice;
 
 /// Stands for an unknown price at its highest.
 const PROHIBITIVE: f64 = 1e15;
+/// Overloaded designs whose failed requests differ by less than this factor are equally bad.
+const SAME_FAILURES: f64 = 1.01;
 
 /// What the rule needs of a design with the unavailability `share`; none without a cost.
 fn offer(design: usize, figures: &DesignFigures, share: f64) -> Option<Offer> {
@@ -246,6 +248,8 @@ impl Decision {
                 |offer: &Offer| Some((100.0 * figures(offer).utilisation?).round() as u64);
             let least = offers.iter().map(percent).min();
             offers.retain(|offer| Some(percent(offer)) == least);
+            let fewest_failed = offers.iter().map(|offer| offer.share).fold(1.0, f64::min);
+            offers.retain(|offer| offer.share <= SAME_FAILURES * fewest_failed);
             // These fail the same share of requests, whose sampling error would outweigh any server.
             for offer in &mut offers {
                 let by_time = judged.iter().filter_map(|it| it.by_time(offer.design));

@@ -2,7 +2,7 @@
 
 use super::weak_point::LoneServer;
 use super::{Compared, change, larger};
-use crate::analysis::decision::{Decision, DesignFigures};
+use crate::analysis::decision::{Decision, DesignFigures, TargetStatus};
 use crate::report::causes;
 use crate::report::document::Tone;
 use crate::report::text::decision::table::{
@@ -108,9 +108,21 @@ fn saving(decision: &Decision, cheaper: &DesignFigures, dearer: &DesignFigures) 
     Some(numbers::money_in(amount, &decision.currency))
 }
 
+/// Whether a design would do if its availability did.
+fn meets_other_goals(design: &DesignFigures) -> bool {
+    let recovery = design
+        .disaster_recovery
+        .iter()
+        .flat_map(|data| data.targets());
+    let statuses = recovery
+        .map(|(.., status)| status)
+        .chain(design.goals.worst());
+    design.is_sound() && statuses.max() <= Some(TargetStatus::Met)
+}
+
 /// The availability at which a cheaper design would do in place of the closest one.
 fn lower_target(decision: &Decision, subject: &DesignFigures) -> Option<Diagnostic> {
-    let rival = next_cheaper(decision, subject).filter(|rival| rival.is_sound())?;
+    let rival = next_cheaper(decision, subject).filter(|rival| meets_other_goals(rival))?;
     let share = (rival.downtime_s_per_year?).scaled(1.0 / Nanos::SECONDS_PER_YEAR);
     let sentence = message("compare-lower-target").value("design", name(rival));
     let sentence = sentence.value("availability", numbers::availability(&share));
@@ -134,7 +146,7 @@ fn add_missed_target(
     }
     let advice = message("compare-start-from").value("design", name(subject));
     let advice = advice.value("availability", numbers::availability(&share));
-    summary.verdict(Tone::Bad, &advice);
+    summary.add_verdicts(Tone::Bad, meets_other_goals(subject).then_some(advice));
     let allowed = message("compare-target-allows")
         .value("target", numbers::trimmed_percent(target))
         .value("time", forecast::downtime(1.0 - target));
