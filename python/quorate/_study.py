@@ -45,6 +45,7 @@ class Study:
     """
 
     def __init__(self, folder: Path, found: dict[str, Any]) -> None:
+        import pyarrow.csv
         import pyarrow.parquet
 
         with pyarrow.parquet.ParquetFile(folder / "sweep.parquet") as file:
@@ -70,6 +71,11 @@ class Study:
             for name in found["figures"]
         }
         """Figures by the names of their files, e.g. `study-1-orders`."""
+        files = {name: folder / f"{name}.data.csv" for name in self.figures}
+        self.figure_data: dict[str, pa.Table] = {
+            name: pyarrow.csv.read_csv(file) for name, file in files.items() if file.exists()
+        }
+        """The plotted numbers of each figure of a measure, by the same names."""
 
     def estimate(self, row: int, measure: str) -> Estimate:
         """Return one measure of a row (counted from 0), with its confidence interval and unit."""

@@ -35,11 +35,14 @@ def study(tmp_path, pair):
 def test_the_files_are_those_of_the_program(study, tmp_path, program):
     found = quorate.study(study, out=tmp_path / "a", seed=3)
     program("study", study, "--seed", 3, "--out", tmp_path / "b")
-    for name in ("sweep.csv", "study.html", "study-1-site.png"):
+    for name in ("sweep.csv", "study.html", "study-1-site.png", "study-1-site.data.csv"):
         assert (tmp_path / "a" / name).read_bytes() == (tmp_path / "b" / name).read_bytes()
     again = program("reproduce", tmp_path / "a", 2)["run"]["services"]["both"]
     assert found.estimate(3, "downtime_s_per_year").high == again["downtime_s_per_year"]["high"]
     assert list(found.figures) == ["study-1-site", "study-1-both"]
+    bars = found.figure_data["study-1-site"].to_pylist()
+    ends = [bar["values"] for bar in bars if bar["path"] == "node.web.repair"]
+    assert ends == ["2.7 d", "60 min"]
     continued = quorate.study(study, out=tmp_path / "b", seed=3)
     assert continued.notes == ["21 of 21 points were already computed"]
 

@@ -10,7 +10,7 @@ use quorate_analysis::report::files::replace::{replace, replace_with};
 use quorate_analysis::report::page::study::page_assuming;
 use quorate_analysis::report::pictures::plot::{Chart, Size};
 use quorate_analysis::report::pictures::study::Samples;
-use quorate_analysis::report::pictures::{self, survey};
+use quorate_analysis::report::pictures::{self, data, survey};
 use quorate_analysis::report::text::survey::sentences;
 use quorate_core::diagnostic::{Diagnostic, Language};
 use quorate_core::scenario::study::{FigureKind, FigureSpec, RECOMMENDED, Study};
@@ -69,7 +69,8 @@ pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Resu
     }
     for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
         let name = entry.file_name().to_string_lossy().into_owned();
-        let figure = name.strip_suffix(".svg").or(name.strip_suffix(".png"));
+        let endings = [".svg", ".png", data::ENDING];
+        let figure = endings.iter().find_map(|ending| name.strip_suffix(ending));
         let is_old = name == PAGE
             || (name == PARQUET && NO_PARQUET.is_some() && store.has_changed())
             || figure.is_some_and(|stem| is_figure(stem, store));
@@ -280,6 +281,10 @@ fn draw(
             .write_at(folder, name, size)
             .map_err(|error| format!("cannot draw {name}: {error}"))?;
         warnings.iter().for_each(|warning| host.tell(warning));
+        if let Some(csv) = chart.data() {
+            let path = folder.join(format!("{name}{}", data::ENDING));
+            replace(&path, csv.as_bytes()).map_err(|error| write_error(&path, error))?;
+        }
     }
     Ok(())
 }

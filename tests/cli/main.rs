@@ -28,6 +28,7 @@ mod exercise_grading;
 mod exercises;
 mod explain;
 mod failover_time;
+mod figure_data;
 mod figures;
 mod fit;
 mod fit_demand;

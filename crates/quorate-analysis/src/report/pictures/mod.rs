@@ -20,6 +20,7 @@ mod calendar;
 pub mod capacity;
 pub(crate) mod causes;
 pub(crate) mod claim;
+pub mod data;
 #[cfg(feature = "terminal")]
 pub mod decision;
 pub mod designs;

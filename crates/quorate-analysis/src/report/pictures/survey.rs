@@ -238,6 +238,7 @@ impl Figures<'_> {
                 .unwrap_or_else(|| text!("survey-map-title", language, design = self.name)),
         );
         fixed.iter().for_each(|fixed| caption.add(named(fixed)));
+        caption.subtitle = style.subtitle.clone().unwrap_or(caption.subtitle);
         let simulated = axes.map(|input| &inputs[input]).map(|input| {
             if input.is_continuous && !input.is_exact() {
                 positions(input)

@@ -1,7 +1,9 @@
 //! The figures of a sweep: lines over one swept path, heat maps over two.
 
+use super::data::{self, Column, Markers, NINES};
 use crate::analysis::assumptions::Assumed;
 use crate::analysis::spread::Spread;
+use crate::report::escape::csv_cell;
 use crate::report::files::sweep::Row;
 use crate::report::pictures::plot::{
     Caption, Chart, Heat, LinePoint, Lines, Runs, ServiceLine, Swept, confidence_interval,
@@ -37,18 +39,57 @@ pub fn all_in(
         .map(|(path, values)| swept(path, values, language))
         .collect();
     let services = by_service(values, rows, axes.len() == 1, language);
-    match axes.as_slice() {
-        [axis] => {
+    let columns = paths.iter().zip(values);
+    let columns = Vec::from_iter(columns.map(|(path, values)| Column::of(path, values)));
+    match (&axes[..], &columns[..]) {
+        ([axis], [column]) => {
+            let data = data_of_lines(column, first, &services);
             let services = services.into_iter().map(|(_, line)| line).collect();
             let chart = lines(axis, first, services, language).chart();
-            chart
-                .map(|chart| ("sweep".to_owned(), chart.in_language(language)))
-                .into_iter()
-                .collect()
+            let chart = chart.map(|chart| chart.in_language(language).with_data(data));
+            Vec::from_iter(chart.map(|chart| ("sweep".to_owned(), chart)))
         }
-        [down, across] => heats(down, across, first, services, language),
+        ([down, across], [rows, columns]) => {
+            let heat = |(stem, line): (String, ServiceLine)| {
+                let data = data_of_heat([rows, columns], across.labels.len(), first, &line);
+                let chart = heat(down, across, first, line, language)?;
+                Some((format!("sweep-{stem}"), chart.with_data(data)))
+            };
+            services.into_iter().filter_map(heat).collect()
+        }
         _ => Vec::new(),
     }
+}
+
+fn data_of_lines(column: &Column, first: &Row, lines: &[(String, ServiceLine)]) -> String {
+    let keys = ["service", column.name()];
+    let mut markers = Markers::new(keys, NINES, band(first, Language::English));
+    for (service, line) in lines {
+        for point in &line.points {
+            let keys = [csv_cell(service).into(), column.cell(point.value)];
+            markers.add(keys, data::in_nines(point));
+        }
+    }
+    markers.text()
+}
+
+/// The cells are counted row by row, with `width` in each.
+fn data_of_heat(
+    [down, across]: [&Column; 2],
+    width: usize,
+    first: &Row,
+    map: &ServiceLine,
+) -> String {
+    let keys = [down.name(), across.name()];
+    let mut markers = Markers::new(keys, NINES, interval(first, Language::English));
+    for cell in &map.points {
+        let keys = [
+            down.cell(cell.value / width),
+            across.cell(cell.value % width),
+        ];
+        markers.add(keys, data::in_nines(cell));
+    }
+    markers.text()
 }
 
 /// Says below each figure that only machines fail, if that is so at every point.
@@ -271,29 +312,24 @@ pub(super) fn scale(maps: &[ServiceLine]) -> (f64, f64) {
     })
 }
 
-fn heats(
+fn heat(
     down: &Swept,
     across: &Swept,
     first: &Row,
-    services: Vec<(String, ServiceLine)>,
+    line: ServiceLine,
     language: Language,
-) -> Vec<(String, Chart)> {
-    services
-        .into_iter()
-        .filter_map(|(stem, line)| {
-            let (design, service) = (first.scenario(), &line.service);
-            let title = text!("figure-heat-title", language, design, service);
-            let caption = caption(title, first, language);
-            // Services can be many nines apart, and a shared scale would flatten each map.
-            let scale = scale(std::slice::from_ref(&line));
-            let heat = Heat {
-                caption: with_basis(caption, first, !first.lacks_mean(), language),
-                rows: down.clone(),
-                columns: across.clone(),
-                cells: line.points,
-                scale,
-            };
-            Some((format!("sweep-{stem}"), heat.chart()?.in_language(language)))
-        })
-        .collect()
+) -> Option<Chart> {
+    let (design, service) = (first.scenario(), &line.service);
+    let title = text!("figure-heat-title", language, design, service);
+    let caption = caption(title, first, language);
+    // Services can be many nines apart, and a shared scale would flatten each map.
+    let scale = scale(std::slice::from_ref(&line));
+    let heat = Heat {
+        caption: with_basis(caption, first, !first.lacks_mean(), language),
+        rows: down.clone(),
+        columns: across.clone(),
+        cells: line.points,
+        scale,
+    };
+    Some(heat.chart()?.in_language(language))
 }

@@ -42,6 +42,8 @@ pub enum FigureKind {
 #[derive(Clone, Debug, Default)]
 pub struct FigureStyle {
     pub title: Option<String>,
+    /// An empty one leaves it out.
+    pub subtitle: Option<String>,
     pub labels: [Option<String>; 2],
     /// In the numbers of [`axis::number_in`].
     pub limits: [Option<[f64; 2]>; 2],
@@ -61,6 +63,7 @@ fn style(reader: &Reader<'_>, spec: &FigureSpec, study: &Study) -> Result<Figure
     let text = |key: &str| reader.text_if_any(key).map(|text| text.map(str::to_owned));
     let mut style = FigureStyle {
         title: text("title")?,
+        subtitle: text("subtitle")?,
         labels: [text("x_label")?, None],
         ..FigureStyle::default()
     };

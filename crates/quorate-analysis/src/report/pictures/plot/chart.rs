@@ -31,6 +31,8 @@ pub struct Chart {
     /// The layout on the default page.
     pub(super) scene: Scene,
     lay_out: Arc<dyn Fn(Page) -> Scene + Send + Sync + RefUnwindSafe>,
+    /// What it shows, as CSV.
+    data: Option<Arc<str>>,
 }
 
 impl fmt::Debug for Chart {
@@ -49,7 +51,22 @@ impl Chart {
             title: caption.title.clone(),
             scene: lay_out(Page::DEFAULT),
             lay_out: Arc::new(lay_out),
+            data: None,
         }
+    }
+
+    /// The same chart with the numbers that it shows, as CSV.
+    pub(crate) fn with_data(self, csv: String) -> Self {
+        Chart {
+            data: Some(csv.into()),
+            ..self
+        }
+    }
+
+    /// The numbers of a figure of a sweep or a study, as CSV.
+    #[doc(hidden)]
+    pub fn data(&self) -> Option<&str> {
+        self.data.as_deref()
     }
 
     /// The same chart with its axes and its key in this language. The texts in its data stay.
@@ -79,6 +96,7 @@ impl Chart {
                 ..Page::DEFAULT
             }),
             lay_out: Arc::new(lay_out),
+            data: self.data,
         }
     }
 

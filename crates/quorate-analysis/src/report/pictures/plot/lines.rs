@@ -59,7 +59,7 @@ impl LinePoint {
     }
 
     /// The unavailability that a marker stands for: the bound where nothing was seen.
-    pub(super) fn marked(&self) -> f64 {
+    pub(crate) fn marked(&self) -> f64 {
         if self.is_bound() {
             self.high
         } else {
@@ -67,7 +67,7 @@ impl LinePoint {
         }
     }
 
-    pub(super) fn is_bound(&self) -> bool {
+    pub(crate) fn is_bound(&self) -> bool {
         self.unavailability == 0.0
     }
 

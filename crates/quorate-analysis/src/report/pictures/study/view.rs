@@ -1,5 +1,7 @@
 //! One figure of a study for one service: lines, a heat map, a tornado or a Pareto front.
 
+mod data;
+
 use super::{FEW, Sample, Samples, is_nines};
 use crate::report::files::sweep::Row;
 use crate::report::pictures::measures::{described, described_in};
@@ -80,12 +82,16 @@ impl View<'_> {
             "lost_seconds_per_year",
         ];
         let is_mean = (is_nines(measure) || means.contains(&measure)) && !self.first.lacks_mean();
-        with_basis(
+        let caption = with_basis(
             caption,
             self.first,
             self.shows_forecast() || is_mean,
             language,
-        )
+        );
+        Caption {
+            subtitle: self.style.subtitle.clone().unwrap_or(caption.subtitle),
+            ..caption
+        }
     }
 
     /// The x (0) or y (1) axis, with the label and the limits that the study gives it.
@@ -107,6 +113,15 @@ impl View<'_> {
         let applies = is_nines(self.spec.measure) || self.spec.measure == "downtime_s_per_year";
         let is_heat = matches!(self.spec.kind, FigureKind::Heat { .. });
         self.first.is_among_forecasts() && applies && !is_heat
+    }
+
+    /// What the bands or bars around its values are.
+    fn bands(&self, language: Language) -> String {
+        if self.shows_forecast() {
+            band(self.first, language)
+        } else {
+            interval(self.first, language)
+        }
     }
 
     /// Panels of the measure against `x`.
@@ -143,11 +158,7 @@ impl View<'_> {
         let (words, y_unit) = described_in(spec.measure, language);
         Some(Panels {
             caption: self.caption(&text!("figure-measure-by", language, measure = words, name)),
-            interval: if has_forecast {
-                band(self.first, language)
-            } else {
-                interval(self.first, language)
-            },
+            interval: self.bands(language),
             x: self.scale(0, name, unit, &xs)?,
             y: self.scale(1, &words, y_unit, &ys)?,
             series,
@@ -170,10 +181,8 @@ impl View<'_> {
             bands: self.style.bands,
             ..PanelOptions::default()
         };
-        Some(
-            self.panels_against(&name, unit, &at, panels, !all.study.is_sampled)?
-                .chart_with(&options),
-        )
+        let panels = self.panels_against(&name, unit, &at, panels, !all.study.is_sampled)?;
+        Some(panels.chart_with(&options).with_data(self.data_of_lines()))
     }
 
     pub fn pareto(&self, unit: &str, costs: &[f64]) -> Option<Chart> {
@@ -217,7 +226,7 @@ impl View<'_> {
                 ),
             ));
         }
-        Some(panels.chart())
+        Some(panels.chart().with_data(self.data_of_pareto(costs, &front)))
     }
 
     /// The candidates that beat every cheaper one, the cheapest first.
@@ -260,7 +269,7 @@ impl View<'_> {
     pub fn tornado(&self) -> Option<Chart> {
         let language = self.all.language;
         let mut swings: Vec<Swing> = (0..self.all.values.len())
-            .filter_map(|path| self.swing(path))
+            .filter_map(|path| self.swing(path, language))
             .collect();
         let width = |swing: &Swing| swing.ends[1].0 - swing.ends[0].0;
         swings.order_by(|a, b| width(b).total_cmp(&width(a)));
@@ -277,7 +286,7 @@ impl View<'_> {
             more_is_better: more_is_better(self.spec.measure),
             swings,
         };
-        Some(tornado.chart())
+        Some(tornado.chart().with_data(self.data_of_tornado()))
     }
 
     fn mean(&self, samples: &[Sample]) -> f64 {
@@ -290,7 +299,7 @@ impl View<'_> {
 
     /// The lowest and highest mean among the values of a path, which are binned by rank if they
     /// are many. None where the path has one value only.
-    fn swing(&self, path: usize) -> Option<Swing> {
+    fn swing(&self, path: usize, language: Language) -> Option<Swing> {
         let (all, (amounts, unit)) = (self.all, self.all.axis(path));
         let index = |sample: &Sample| all.level(sample, Some(path));
         let mut order: Vec<usize> = (0..amounts.len()).collect();
@@ -310,13 +319,13 @@ impl View<'_> {
         for members in sorted.chunk_by(|a, b| group[index(a)] == group[index(b)]) {
             let [from, to] = [members.first()?, members.last()?]
                 .map(|sample| settings::value(all.value(path, index(sample))))
-                .map(|value| all.language.times(&value));
+                .map(|value| language.times(&value));
             means.push((
                 self.mean(members),
                 if from == to {
                     from
                 } else {
-                    numbers::range(&from, &to, all.language)
+                    numbers::range(&from, &to, language)
                 },
             ));
         }
@@ -388,7 +397,8 @@ impl View<'_> {
             } else {
                 heat.chart_of(&words, unit.clone())
             };
-            Some((name, chart?.in_language(language)))
+            let chart = chart?.in_language(language);
+            Some((name, chart.with_data(self.data_of_heat(number - 1))))
         };
         (1..).zip(maps).filter_map(map).collect()
     }
