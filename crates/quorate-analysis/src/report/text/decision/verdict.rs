@@ -160,11 +160,8 @@ fn designs_with_change(decision: &Decision, design: &DesignFigures) -> Option<Di
         (other.needed_change.as_ref()).is_some_and(|own| own.set == change.set)
     };
     let with_it = Vec::from_iter(decision.designs.iter().filter(has_it).map(name));
-    (with_it.len() < decision.designs.len()).then(|| {
-        message("decision-some-need-change")
-            .value("set", safety::settings(change))
-            .value("designs", with_it)
-    })
+    (with_it.len() < decision.designs.len())
+        .then(|| message("decision-some-need-change").value("designs", with_it))
 }
 
 fn others_stopped_by_site_loss(design: &DesignFigures) -> Option<Diagnostic> {

@@ -41,12 +41,17 @@ pub(super) fn is_guess(warning: &Diagnostic) -> bool {
 }
 
 /// Whether that guess is that a broken configuration works.
-pub(super) fn is_fatal_guess(warning: &Diagnostic) -> bool {
+fn is_fatal_guess(warning: &Diagnostic) -> bool {
     is_guess(warning)
         && warning
             .values
             .get("key")
             .is_some_and(|key| key == "fatal-mistake")
+}
+
+/// Whether a warning says that the figures may not apply at all, so that no summary leaves it out.
+pub(super) fn is_grave(warning: &Diagnostic) -> bool {
+    is_unplaced_demand(warning) || is_fatal_guess(warning)
 }
 
 /// A name for a table. A long one loses its middle, because names tend to differ at their ends.
@@ -280,7 +285,7 @@ pub(super) fn cautions(design: &RunOutcome, language: Language) -> Vec<Diagnosti
     let remarks = design.remarks().filter(|note| !note.is("run-interrupted"));
     let of_input =
         |test: fn(&Diagnostic) -> bool| design.diagnostics.iter().filter(move |it| test(it));
-    let grave = of_input(|note| is_unplaced_demand(note) || is_fatal_guess(note));
+    let grave = of_input(is_grave);
     let guesses = of_input(|note| is_guess(note) && !is_fatal_guess(note));
     let remarks = remarks.filter(|note| !is_superseded(note, design));
     let merged = merge_by_code(

@@ -56,9 +56,7 @@ pub fn of(outcome: &RunOutcome, wording: Wording) -> Summary {
     }
     other_findings(&mut summary, outcome);
     let cautions = design::cautions(outcome, language).into_iter();
-    let is_grave =
-        |note: &Diagnostic| design::is_unplaced_demand(note) || design::is_fatal_guess(note);
-    let (grave, cautions): (Vec<_>, Vec<_>) = cautions.partition(is_grave);
+    let (grave, cautions): (Vec<_>, Vec<_>) = cautions.partition(design::is_grave);
     summary.add_cautions(grave);
     if let Some(delayed) = design::delayed_without_limit(outcome) {
         summary.caution(&message("run-delayed").value("share", numbers::percentage(&delayed)));

@@ -99,11 +99,9 @@ pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: &Decisi
         line.value("text", caution)
     };
     // These say that the figures may not apply, or that the designs do not answer the same question.
-    let (unequal, others): (Vec<_>, Vec<_>) = cautions.into_iter().partition(|(note, _)| {
-        design::is_unplaced_demand(note)
-            || design::is_fatal_guess(note)
-            || UNEQUAL.iter().any(|code| note.is(code))
-    });
+    let (unequal, others): (Vec<_>, Vec<_>) = cautions
+        .into_iter()
+        .partition(|(note, _)| design::is_grave(note) || UNEQUAL.iter().any(|code| note.is(code)));
     unequal
         .iter()
         .for_each(|note| summary.grave_caution(&line(note)));
