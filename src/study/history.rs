@@ -10,6 +10,7 @@ use super::store::{Plan, Purpose, Store};
 use quorate_analysis::report::files::json;
 use quorate_analysis::report::files::replace::replace;
 use quorate_analysis::report::files::sweep::Columns;
+use quorate_analysis::report::files::version;
 use quorate_core::scenario::{meaning, read};
 use quorate_core::sort::Sort;
 use quorate_model::protocol::CATALOGUE;
@@ -94,7 +95,9 @@ impl Manifest {
     pub fn difference(&self, other: &Manifest) -> Option<String> {
         let differ = |a: &String, b: &String| a != b && meaning::of_text(a) != meaning::of_text(b);
         let mut faults = self.faults.iter().zip(&other.faults);
-        Some(if self.version != other.version {
+        let are_continued =
+            version::is_continued(&self.version) && version::is_continued(&other.version);
+        Some(if self.version != other.version && !are_continued {
             format!(
                 "the version of the program differs ({} and {})",
                 self.version, other.version

@@ -1,6 +1,7 @@
 //! All inputs of a study, saved as `study.json` beside its rows. They let a machine without the
 //! original files merge shards and reproduce any row.
 
+use quorate_analysis::report::files::version;
 use quorate_core::scenario::Files;
 use quorate_core::scenario::disk::{DiskFiles, read_text};
 use quorate_runner::execution::Failure;
@@ -128,13 +129,14 @@ impl Manifest {
         }
     }
 
-    /// Refuses a study of another program version, whose models may differ.
+    /// Refuses a study of a later version or of another series, whose models may differ.
     pub fn is_of_this_version(&self) -> Result<(), String> {
-        match (self.version.as_str(), env!("CARGO_PKG_VERSION")) {
-            (theirs, ours) if theirs == ours => Ok(()),
-            (theirs, ours) => Err(format!(
-                "this study was computed by version {theirs}, and this is {ours}: use that one"
-            )),
+        let (theirs, ours) = (&self.version, version::CURRENT);
+        if version::is_continued(theirs) {
+            return Ok(());
         }
+        Err(format!(
+            "this study was computed by version {theirs}, and this is {ours}: use that one"
+        ))
     }
 }

@@ -4,6 +4,7 @@ use crate::support::program;
 mod spelling;
 #[cfg(unix)]
 mod submit;
+mod versions;
 
 use crate::support::program::{folder, run, succeeds};
 use std::path::Path;

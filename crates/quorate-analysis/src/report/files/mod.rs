@@ -13,3 +13,5 @@ pub mod replace;
 pub mod sweep;
 pub mod sweep_extras;
 pub mod trace;
+#[doc(hidden)]
+pub mod version;

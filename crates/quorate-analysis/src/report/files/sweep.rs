@@ -7,6 +7,7 @@
 mod optional;
 
 use super::sweep_extras::{Extras, ends, ends_if_known};
+use super::version;
 use crate::analysis::figures::Sources;
 use crate::report::escape::{csv_cell, without_controls};
 pub use optional::Cells;
@@ -63,7 +64,7 @@ impl Provenance {
     /// Its cells, in the order of [`PROVENANCE`].
     fn cells(&self) -> [String; 10] {
         [
-            env!("CARGO_PKG_VERSION").to_owned(),
+            version::CURRENT.to_owned(),
             self.fingerprint.clone(),
             self.engine.to_owned(),
             self.generator.to_owned(),
@@ -525,8 +526,12 @@ impl Row {
 
     /// A cell that says how the row was made.
     pub fn made(&self, name: &str) -> &str {
-        let at = PROVENANCE.iter().position(|column| *column == name);
-        at.map_or("", |at| self.cell(FRONT.len() + self.paths + at))
+        self.made_at(name).map_or("", |at| self.cell(at))
+    }
+
+    fn made_at(&self, name: &str) -> Option<usize> {
+        let at = PROVENANCE.iter().position(|column| *column == name)?;
+        Some(FRONT.len() + self.paths + at)
     }
 
     /// The share of time in which the service is down.
@@ -560,7 +565,12 @@ impl Row {
             _ => replications == provenance.replications,
         };
         let mut expected = PROVENANCE.into_iter().zip(provenance.cells());
-        enough && expected.all(|(name, text)| name == "replications" || self.made(name) == text)
+        enough
+            && expected.all(|(name, text)| match name {
+                "replications" => true,
+                "version" => version::is_continued(self.made(name)),
+                _ => self.made(name) == text,
+            })
     }
 }
 

@@ -89,14 +89,15 @@ impl Row {
         is_filled && self.extra(PRICE_OF_DOWNTIME).is_none()
     }
 
-    /// Whether it equals a stored row, which lacks the optional figures that are newer than itself. What an
-    /// earlier rule made of the figures does not count.
+    /// Whether it equals a stored row, which lacks the optional figures that are newer than itself. The
+    /// version of the program does not count, nor what an earlier rule made of the figures.
     #[doc(hidden)]
     pub fn reproduces(&self, stored: &Row) -> bool {
-        let mut by_rule = Vec::from_iter(CHOICE.iter().filter_map(|name| self.extra_at(name)));
+        let mut ignored = Vec::from_iter(CHOICE.iter().filter_map(|name| self.extra_at(name)));
+        ignored.extend(self.made_at("version"));
         if stored.extra(PRICE_OF_DOWNTIME).is_none() {
             // The total has an interval.
-            by_rule.extend(
+            ignored.extend(
                 self.extra_at("total_cost_per_year")
                     .into_iter()
                     .flat_map(|at| at..at + 3),
@@ -104,7 +105,7 @@ impl Row {
         }
         let mut pairs = self.cells().zip(stored.cells()).enumerate();
         pairs.all(|(at, (cell, other))| {
-            cell == other || other.is_empty() && at > self.warnings_at() || by_rule.contains(&at)
+            cell == other || other.is_empty() && at > self.warnings_at() || ignored.contains(&at)
         })
     }
 
