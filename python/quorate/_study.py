@@ -75,7 +75,7 @@ class Study:
         self.figure_data: dict[str, pa.Table] = {
             name: pyarrow.csv.read_csv(file) for name, file in files.items() if file.exists()
         }
-        """The plotted numbers of each figure of a measure, by the same names."""
+        """The plotted numbers of each figure, by the same names."""
 
     def estimate(self, row: int, measure: str) -> Estimate:
         """Return one measure of a row (counted from 0), with its confidence interval and unit."""

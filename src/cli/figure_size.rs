@@ -1,17 +1,18 @@
-//! `--figure-width`, `--figure-height` and `--dpi` of the commands that write figures.
+//! `--figure-width`, `--figure-height`, `--dpi` and `--no-subtitle` of the commands that write figures.
 
 use super::{Failure, say};
-use clap::{Arg, ArgMatches};
+use clap::{Arg, ArgAction, ArgMatches};
 use quorate_analysis::report::pictures::plot::{Length, Size};
 use quorate_core::diagnostic::{Diagnostic, Wording};
 
 const WIDTH: &str = "figure-width";
 const HEIGHT: &str = "figure-height";
 const DPI: &str = "dpi";
+const NO_SUBTITLE: &str = "no-subtitle";
 
 /// The options, for `#[command(args = ...)]`. They are not fields, because programs fill in the
 /// structs of arguments.
-pub(super) fn options() -> [Arg; 3] {
+pub(super) fn options() -> [Arg; 4] {
     let option = |name: &'static str| {
         Arg::new(name)
             .long(name)
@@ -30,6 +31,9 @@ pub(super) fn options() -> [Arg; 3] {
             .value_name("N")
             .value_parser(clap::value_parser!(u16).range(72..=2400))
             .help("Resolution of PNG files [default: 300 for a size on paper, else 96]"),
+        option(NO_SUBTITLE)
+            .action(ArgAction::SetTrue)
+            .help("Leave out the line below the title, which has the method and its cautions"),
     ]
 }
 
@@ -43,6 +47,7 @@ pub(super) struct FigureOptions {
     width: Option<Length>,
     height: Option<Length>,
     dpi: Option<u16>,
+    omits_subtitle: bool,
 }
 
 impl FigureOptions {
@@ -52,12 +57,14 @@ impl FigureOptions {
             width: given.try_get_one(WIDTH).ok().flatten().copied(),
             height: given.try_get_one(HEIGHT).ok().flatten().copied(),
             dpi: given.try_get_one(DPI).ok().flatten().copied(),
+            omits_subtitle: given.try_get_one(NO_SUBTITLE).ok().flatten() == Some(&true),
         }
     }
 
     /// The size that the options ask for.
     pub fn size(self, wording: Wording) -> Result<Size, Failure> {
         Size::new(self.width, self.height, self.dpi.map(f64::from))
+            .map(|size| size.with_subtitle(!self.omits_subtitle))
             .map_err(|refusal| refusal.text(wording).into())
     }
 
@@ -67,6 +74,7 @@ impl FigureOptions {
             self.width.map(|_| WIDTH),
             self.height.map(|_| HEIGHT),
             self.dpi.map(|_| DPI),
+            self.omits_subtitle.then_some(NO_SUBTITLE),
         ];
         if let Some(option) = given.into_iter().flatten().next() {
             say::diagnostic(&Diagnostic::warning("figure-option-unused").value("name", option));

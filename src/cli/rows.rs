@@ -5,6 +5,7 @@ use super::progress::Progress;
 use super::sweep_json::JsonStream;
 use super::{Ending, Failure, Invocation, Outcome, options, output, say};
 use crate::api::{Columns, Error, FinishedRows, PointSink, Sweep, SweepPoint};
+use crate::render::asked_measures::AskedMeasures;
 use crate::render::sweep_summary;
 use clap::{Args, ValueEnum};
 use quorate_analysis::report::pictures::plot::Size;
@@ -135,6 +136,12 @@ impl Printer<'_> {
         };
         let scores = Scores::gather(space, &|visit| rows.each(visit))?;
         let is_decided = rows.survey().is_some_and(|survey| survey.leads());
+        let mut names = points.asked_measures();
+        names.retain(|name| is_decided || !scores.measure.shows(name));
+        let mut asked = AskedMeasures::new(names);
+        if !asked.is_empty() {
+            rows.each(&mut |point, row| asked.add(point, row))?;
+        }
         let next = scores
             .best_point()
             .filter(|_| !is_decided)
@@ -147,6 +154,7 @@ impl Printer<'_> {
             });
         let summary = |wording| {
             let mut summary = sweep_summary::of(&scores, rows.survey(), wording);
+            asked.add_to(&mut summary, &scores);
             if let Some(warning) = rows.earlier_model_warning() {
                 // Only the first caution is shown.
                 summary.finding(&message("sweep-caution").value("caution", warning));

@@ -1,6 +1,8 @@
 //! Results that this crate builds itself, and renderers that need the importer or the manual.
 //! All others are in `quorate-analysis`, which an edit to an importer or a page does not rebuild.
 
+#[cfg(feature = "terminal")]
+pub(crate) mod asked_measures;
 pub(crate) mod audit;
 pub(crate) mod audit_details;
 #[cfg(feature = "terminal")]

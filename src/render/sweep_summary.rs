@@ -22,7 +22,7 @@ use quorate_runner::design::description::is_static_model;
 use std::collections::BTreeSet;
 
 /// Rows that fit beside the other parts of the summary.
-const MAX_ROWS: usize = 14;
+pub(super) const MAX_ROWS: usize = 14;
 
 /// A setting with a longer text is named by the number of its point.
 const MAX_SETTING_BYTES: usize = 70;
@@ -519,7 +519,7 @@ fn unique_end<'a>(path: &'a str, paths: &[String]) -> &'a str {
         .unwrap_or(path)
 }
 
-fn capitalised(text: &str) -> String {
+pub(super) fn capitalised(text: &str) -> String {
     let mut characters = text.chars();
     let first = characters.next().into_iter().flat_map(char::to_uppercase);
     first.chain(characters).collect()

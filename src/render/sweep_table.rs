@@ -23,6 +23,8 @@ pub struct SweepTable {
     pub finished: usize,
     /// The number of all points.
     pub points: usize,
+    /// The measures that a study asks for.
+    pub(crate) asked: Vec<&'static str>,
 }
 
 impl Details for SweepTable {
@@ -31,7 +33,12 @@ impl Details for SweepTable {
             Some(row) => sweep::title(row, self.finished, self.points),
             None => message("details-sweep-none").value("total", self.points),
         });
-        sweep::add_measures(document, &self.columns, &Vec::from_iter(&self.rows));
+        sweep::add_measures_with(
+            document,
+            &self.columns,
+            &self.asked,
+            &Vec::from_iter(&self.rows),
+        );
         let demands = self
             .demands
             .iter()

@@ -28,6 +28,7 @@ impl Batch<'_> {
             shown: points.len(),
             finished,
             points: self.points.count(),
+            asked: self.points.asked_measures(),
         }
     }
 

@@ -1,8 +1,12 @@
 //! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
 //! set in it.
 
+use quorate_core::figures::optional_measures;
 use quorate_core::scenario::advice::assignments;
-use quorate_core::scenario::study::{FAULTS, FigureKind, PROFILE, RECOMMENDED, SCENARIO, Study};
+use quorate_core::scenario::study::{
+    FAULTS, FigureKind, MEASURES, PROFILE, RECOMMENDED, SCENARIO, SCRIPT_MEASURES, Study,
+};
+use std::collections::HashSet;
 
 /// All points, counted from 0.
 pub trait Points: Sync {
@@ -44,6 +48,12 @@ pub trait Points: Sync {
     #[doc(hidden)]
     fn asks_for(&self, _figure: &str) -> bool {
         false
+    }
+
+    /// The measures that the user wants to see.
+    #[doc(hidden)]
+    fn asked_measures(&self) -> Vec<&'static str> {
+        Vec::new()
     }
 
     /// Whether every size stands at the same values of the other paths, so that one can be recommended.
@@ -128,6 +138,23 @@ impl Points for Study {
 
     fn asks_for(&self, figure: &str) -> bool {
         self.names(figure)
+    }
+
+    /// Those of the figures, or without figures those that `measures` lists.
+    fn asked_measures(&self) -> Vec<&'static str> {
+        let mut asked = Vec::from_iter(self.figures.iter().map(|figure| figure.measure));
+        if asked.is_empty() {
+            let is_stated = self.measures != MEASURES && self.measures != SCRIPT_MEASURES;
+            let fixed = self.measures.iter().filter(|_| is_stated);
+            asked.extend(
+                fixed
+                    .chain(optional_measures())
+                    .filter(|name| self.names(name)),
+            );
+        }
+        let mut seen = HashSet::from([RECOMMENDED]);
+        asked.retain(|name| seen.insert(*name));
+        asked
     }
 
     fn is_grid(&self) -> bool {

@@ -165,3 +165,86 @@ figure = [{ x = "mttr" }, { x = "mttr", subtitle = "Mine" }, { x = "mttr", subti
     let texts = |svg: &str| svg.matches("<text").count();
     assert_eq!(texts(&none) + 1, texts(&own));
 }
+
+#[test]
+fn an_option_leaves_out_the_subtitle_of_every_figure() {
+    let text = format!("{GRID}figure = [{{ x = 'mttr' }}]");
+    let out = study(&folder("figure-no-subtitle"), &text, &["--no-subtitle"]);
+    let svg = std::fs::read_to_string(out.join("study-1-web.svg")).expect("a figure");
+    assert!(svg.contains("MTTR") && !svg.contains("4 points"), "{svg}");
+}
+
+/// One server costs 3,500 EUR a year. A second one removes nearly all of its 8.76 h of downtime.
+const BREAK_EVEN: f64 = 3500.0 / (YEAR_S / HOUR_S / 1001.0 * (1.0 - 1.0 / 1001.0));
+
+fn sweep_of_sizes(name: &str, lists: &[&str]) -> Vec<Row> {
+    let place = folder(&format!("figure-data-{name}"));
+    let file = place.join("server.toml");
+    std::fs::write(&file, SERVER).expect("written");
+    let (file, out) = (file.to_str().unwrap(), place.to_str().unwrap());
+    let line = [
+        "sweep",
+        file,
+        "--nodes=1,2",
+        "--downtime-cost=10/h,10k/h",
+        "--out",
+        out,
+    ];
+    succeeds(&[&line, lists].concat());
+    rows(&place.join(format!("{name}.data.csv")))
+}
+
+#[test]
+fn the_total_cost_of_each_size_has_the_values_of_the_formula() {
+    for row in sweep_of_sizes("total-cost", &[]) {
+        let servers = if row["size"] == "1 node" { 1 } else { 2 };
+        let hours = YEAR_S / HOUR_S / 1001.0_f64.powi(servers);
+        let total = 3500.0 * f64::from(servers) + hours * number(&row, "downtime_cost_per_h");
+        assert_close(number(&row, "total_cost_per_year"), total);
+    }
+}
+
+#[test]
+fn a_decision_map_changes_its_size_at_the_break_even_price() {
+    let mut rows = sweep_of_sizes("decision-map", &["--mttr=1h,8h"]);
+    rows.retain(|row| number(row, "mttr_s") == HOUR_S);
+    assert_eq!(rows.len(), 41);
+    for row in &rows {
+        let pays = number(row, "downtime_cost_per_h") > BREAK_EVEN;
+        assert_eq!(
+            row["recommended"],
+            if pays { "2 nodes" } else { "1 node" },
+            "{row:?}"
+        );
+    }
+}
+
+#[test]
+fn a_study_prints_the_measure_of_its_figure() {
+    let printed = |mtbfs: &str, options: &[&str]| {
+        let place = folder("figure-measure-printed");
+        std::fs::write(place.join("server.toml"), SERVER).expect("written");
+        let text = format!(
+            "schema = 1\nscenarios = ['server.toml']\nvary.mtbf = {mtbfs}\n\
+             figure = [{{ x = 'mtbf', measure = 'outages_per_year' }}]"
+        );
+        let file = place.join("study.toml");
+        std::fs::write(&file, text).expect("written");
+        let output = succeeds(&[&["study", file.to_str().unwrap()], options].concat());
+        Vec::from_iter(output.split_whitespace()).join(" ")
+    };
+    // A year has 8,766 h, and each cycle takes the MTBF and one hour.
+    let few = "['99h', '999h']";
+    let points = printed(few, &[]);
+    assert!(
+        points.contains("Outages per year 99h 87.7 999h 8.77"),
+        "{points}"
+    );
+    let details = printed(few, &["--details"]);
+    assert!(
+        details.contains("outages_per_year") && details.contains("87.7 (87.7..87.7)"),
+        "{details}"
+    );
+    let ends = printed("{ from = '99h', to = '999h', steps = 20 }", &[]);
+    assert!(ends.contains("Outages per year 8.77 20 87.7 1"), "{ends}");
+}

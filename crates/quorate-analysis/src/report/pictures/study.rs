@@ -62,7 +62,8 @@ fn is_nines(measure: &str) -> bool {
 
 /// A measure of a row; not a number if it is a percentile of a handful of failovers. Rows do not
 /// count failovers, but a small sample shows: its interval is wide, and ends at its largest value.
-fn estimate_of(row: &Row, measure: &str) -> Estimate {
+#[doc(hidden)]
+pub fn estimate_of(row: &Row, measure: &str) -> Estimate {
     let value = row.headline(measure);
     let largest = match measure {
         "request_availability" => return value.complement(),

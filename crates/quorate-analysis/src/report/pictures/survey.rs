@@ -1,5 +1,7 @@
 //! The figures of the recommended sizes: a map over two inputs, or their total costs over one.
 
+mod data;
+
 use super::measures::described_in;
 use super::plot::{
     Caption, Chart, DecisionMap, Dot, MapPanel, PanelOptions, Panels, Scale, Unit, Winner,
@@ -209,11 +211,15 @@ impl Figures<'_> {
                 (path, value) => settings::with_value(path, value, language),
             }
         };
-        let panel = |facet: Option<(usize, usize)>| {
+        let origin = |facet: Option<(usize, usize)>| {
             let mut at = vec![0.0; inputs.len()];
             for (input, value) in fixed.iter().chain(&facet) {
                 at[*input] = inputs[*input].coordinates[*value];
             }
+            at
+        };
+        let panel = |facet: Option<(usize, usize)>| {
+            let at = origin(facet);
             let scenario_at = axes.map(|input| Some(position(&inputs[input], inputs[input].own?)));
             let winner_at = |x, y| {
                 let mut at = at.clone();
@@ -225,12 +231,13 @@ impl Figures<'_> {
             let title = facet.as_ref().map(named).unwrap_or_default();
             MapPanel::trace(title, [&x, &y], scenario_at, &winner_at)
         };
-        let panels = match panels {
-            Some(input) => (0..inputs[input].values.len())
-                .map(|value| panel(Some((input, value))))
-                .collect(),
-            None => vec![panel(None)],
+        let facets = match panels {
+            Some(input) => {
+                Vec::from_iter((0..inputs[input].values.len()).map(|value| Some((input, value))))
+            }
+            None => vec![None],
         };
+        let panels = facets.iter().copied().map(panel).collect();
         let mut caption = self.caption(
             style
                 .title
@@ -254,23 +261,27 @@ impl Figures<'_> {
             simulated,
             panels,
         };
-        Some(self.with_reasons(map.chart(), fixed))
+        let data = data::of_map(self.survey, axes, facets.into_iter().map(origin));
+        Some(self.with_reasons(map.chart().with_data(data), fixed))
     }
 
     /// None without a price of downtime.
     fn total_cost(&self, input: &Input) -> Option<Chart> {
         let (survey, language) = (self.survey, self.language);
         let mut curves = vec![Vec::new(); survey.sizes.len()];
-        for at in curve_coordinates(input) {
+        let mut data = data::Costs::new(survey, input, interval(self.row, Language::English));
+        for at in curve_coordinates(input, PIECES) {
             for (size, candidate) in survey.candidates_at(&[at]).unwrap_or_default() {
                 let cost = candidate.total_cost()?;
-                curves[size].push(Dot {
+                let dot = Dot {
                     x: position(input, at),
                     y: cost.estimate,
                     low: cost.low,
                     high: cost.high,
                     is_bound: false,
-                });
+                };
+                data.add(at, size, dot);
+                curves[size].push(dot);
             }
         }
         let crossing = |(at, size): (f64, Option<usize>)| {
@@ -315,17 +326,17 @@ impl Figures<'_> {
             joined: true,
             front: Vec::new(),
         };
-        Some(self.with_reasons(panels.chart_with(&options), &[]))
+        Some(self.with_reasons(panels.chart_with(&options).with_data(data.text()), &[]))
     }
 }
 
-/// The values of an input, and enough between them for a smooth curve.
-fn curve_coordinates(input: &Input) -> Vec<f64> {
+/// The values of an input, and between them the ends of this many equal pieces of its axis.
+fn curve_coordinates(input: &Input, pieces: u32) -> Vec<f64> {
     let mut all = input.ascending();
     let [from, to] = [all[0], all[all.len() - 1]].map(|at| position(input, at));
-    let shares = (1..PIECES)
+    let shares = (1..pieces)
         .filter(|_| input.is_continuous)
-        .map(|piece| f64::from(piece) / f64::from(PIECES));
+        .map(|piece| f64::from(piece) / f64::from(pieces));
     let between = |share: f64| {
         if from > 0.0 {
             from * libm::pow(to / from, share)
@@ -335,5 +346,6 @@ fn curve_coordinates(input: &Input) -> Vec<f64> {
     };
     all.extend(shares.map(|share| from_position(input, between(share))));
     sort_numbers(&mut all);
+    all.dedup();
     all
 }

@@ -176,10 +176,11 @@ impl Chart {
                 width,
                 stretch,
                 language,
+                has_subtitle: size.has_subtitle,
             })
         };
         let Some(height) = size.page_height else {
-            return if width == self.scene.width {
+            return if width == self.scene.width && size.has_subtitle {
                 self.scene.clone()
             } else {
                 stretched(1.0)

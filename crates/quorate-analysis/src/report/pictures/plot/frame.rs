@@ -19,6 +19,7 @@ pub(super) struct Page {
     /// The factor by which data areas are taller than usual.
     pub(super) stretch: f64,
     pub(super) language: Language,
+    pub(super) has_subtitle: bool,
 }
 
 impl Page {
@@ -26,6 +27,7 @@ impl Page {
         width: 1200.0,
         stretch: 1.0,
         language: Language::English,
+        has_subtitle: true,
     };
     /// The least width for which every chart has a layout.
     pub(super) const NARROWEST: f64 = 520.0;
@@ -66,10 +68,12 @@ impl Page {
             scene.text(Label::new(line, MARGIN, y).px(title_px).bold());
         }
         y += 4.0;
-        for line in REGULAR
-            .sized(subtitle_px)
-            .wrap(&caption.subtitle, self.room())
-        {
+        let subtitle = if self.has_subtitle {
+            &caption.subtitle
+        } else {
+            ""
+        };
+        for line in REGULAR.sized(subtitle_px).wrap(subtitle, self.room()) {
             y += subtitle_px + 5.0;
             scene.text(
                 Label::new(line, MARGIN, y)

@@ -60,6 +60,7 @@ pub struct Size {
     pub(super) dpi: f64,
     /// Whether the size is one on paper, so that the SVG states it in millimetres.
     pub(super) is_physical: bool,
+    pub(super) has_subtitle: bool,
 }
 
 impl Size {
@@ -69,6 +70,7 @@ impl Size {
         scale: 1.0,
         dpi: SCREEN_DPI,
         is_physical: false,
+        has_subtitle: true,
     };
 
     /// Refuses a size at which text would not be legible, or that would take too much memory.
@@ -117,7 +119,17 @@ impl Size {
             scale,
             dpi,
             is_physical,
+            has_subtitle: true,
         })
+    }
+
+    /// The same size, with or without the line below the title.
+    #[must_use]
+    pub fn with_subtitle(self, has_subtitle: bool) -> Size {
+        Size {
+            has_subtitle,
+            ..self
+        }
     }
 
     /// A length of the layout as an attribute of an SVG.

@@ -56,8 +56,19 @@ fn after_values(row: &Row, cells: Vec<Cell>) -> Vec<Cell> {
 
 /// Adds nines and downtime, or the first two measures of a study that has not kept those.
 pub fn add_measures(document: &mut Document, columns: &Columns, rows: &[&Row]) {
+    add_measures_with(document, columns, &[], rows);
+}
+
+/// [`add_measures`], and the measures that a study has `asked` for.
+pub fn add_measures_with(
+    document: &mut Document,
+    columns: &Columns,
+    asked: &[&str],
+    rows: &[&Row],
+) {
+    const USUAL: [&str; 2] = ["unavailability", "downtime_s_per_year"];
     let measures = columns.measures();
-    if measures.contains(&"unavailability") && measures.contains(&"downtime_s_per_year") {
+    if USUAL.iter().all(|name| measures.contains(name)) {
         let figures = |row: &Row| {
             cells![
                 row.service(),
@@ -65,24 +76,43 @@ pub fn add_measures(document: &mut Document, columns: &Columns, rows: &[&Row]) {
                 intervals::duration(&row.headline("downtime_s_per_year"))
             ]
         };
-        return document.table(
+        document.table(
             after_paths(
                 columns,
                 headings(["heading-service", "heading-nines", "heading-downtime-year"]),
             ),
             rows.iter().map(|row| after_values(row, figures(row))),
         );
+        let others = Vec::from_iter(asked.iter().copied().filter(|name| !USUAL.contains(name)));
+        if !others.is_empty() {
+            add_named_measures(document, columns, &others, rows);
+        }
+        return;
     }
-    let shown = || measures.iter().copied().take(2);
+    let mut names = measures[..measures.len().min(2)].to_vec();
+    names.extend(
+        asked
+            .iter()
+            .filter(|name| !measures.iter().take(2).any(|shown| shown == *name)),
+    );
+    add_named_measures(document, columns, &names, rows);
+}
+
+/// Adds a table of these measures.
+fn add_named_measures(document: &mut Document, columns: &Columns, names: &[&str], rows: &[&Row]) {
     let rows = rows.iter().map(|row| {
         let mut cells = after_values(row, cells![row.service()]);
-        cells.extend(shown().map(|name| measured(name, &row.headline(name)).into()));
+        cells.extend(
+            names
+                .iter()
+                .map(|name| measured(name, &row.headline(name)).into()),
+        );
         cells
     });
     document.table(
         after_paths(columns, headings(["heading-service"]))
             .into_iter()
-            .chain(shown().map(Cell::from)),
+            .chain(names.iter().map(|name| Cell::from(*name))),
         rows,
     );
 }

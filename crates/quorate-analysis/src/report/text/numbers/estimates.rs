@@ -37,7 +37,7 @@ fn is_unknown(value: &Estimate) -> bool {
 }
 
 /// A non-negative number: `43`, `0.057`, `1,200`, `< 0.004`.
-pub(crate) fn number(value: &Estimate) -> String {
+pub fn number(value: &Estimate) -> String {
     if is_unknown(value) {
         return UNKNOWN.to_owned();
     }
@@ -54,7 +54,7 @@ fn supported_digits(value: &Estimate) -> String {
 }
 
 /// A share in percent: `24%`, `0.0012%`. Only an exact 1 is `100%`.
-pub(crate) fn percentage(share: &Estimate) -> String {
+pub fn percentage(share: &Estimate) -> String {
     match number(&share.scaled(100.0)).as_str() {
         UNKNOWN => UNKNOWN.to_owned(),
         "100" if share.low < 1.0 && share.low > 0.99 => "> 99%".to_owned(),
@@ -300,7 +300,7 @@ pub(crate) fn supported(value: f64, error: f64) -> f64 {
 }
 
 /// The estimate, or the upper bound where that is shown instead.
-pub(crate) fn shown_value(value: &Estimate) -> f64 {
+pub fn shown_value(value: &Estimate) -> f64 {
     if is_bound(value) {
         value.high
     } else {

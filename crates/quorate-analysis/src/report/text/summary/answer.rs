@@ -77,6 +77,8 @@ pub struct Summary {
     /// Each sentence with its tone. That of the first is the tone of the whole.
     pub(crate) verdict: Vec<(Tone, Diagnostic)>,
     pub(crate) table: Option<Table>,
+    /// Follows the table, with all its rows.
+    pub(super) second_table: Option<Table>,
     pub(super) max_rows: usize,
     pub(crate) kept_row: Option<usize>,
     /// In the order in which they were added.
@@ -95,6 +97,7 @@ impl Summary {
             wording,
             verdict: Vec::new(),
             table: None,
+            second_table: None,
             max_rows: USUAL_ROWS,
             kept_row: None,
             facts: Vec::new(),
@@ -143,6 +146,11 @@ impl Summary {
 
     pub fn table(&mut self, table: Table) {
         self.table = Some(table);
+    }
+
+    /// Sets a table that a terminal shows below the first.
+    pub fn second_table(&mut self, table: Table) {
+        self.second_table = Some(table);
     }
 
     /// Names the row of the table that must not be cut.

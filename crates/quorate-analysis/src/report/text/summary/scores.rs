@@ -56,6 +56,12 @@ impl Measure {
         self.0 == UNAVAILABILITY
     }
 
+    /// Whether a table of this measure tells the value of that one.
+    pub fn shows(self, name: &str) -> bool {
+        let is_downtime = |name| [UNAVAILABILITY, "downtime_s_per_year"].contains(&name);
+        self.0 == name || is_downtime(self.0) && is_downtime(name)
+    }
+
     pub fn is_of_requests(self) -> bool {
         self.0 == REQUESTS
     }

@@ -111,8 +111,8 @@ impl Summary {
         self.layout(SMALL_WIDTH).lines(&blocks).len()
     }
 
-    /// The lines of the verdict, the table and the facts.
-    fn sections(&self, facts: &[Fact], width: u16) -> [Vec<Line>; 3] {
+    /// The lines of the verdict, the tables and the facts.
+    fn sections(&self, facts: &[Fact], width: u16) -> [Vec<Line>; 4] {
         // Only the first sentence stands out: a paragraph in bold is as hard to scan as a plain one.
         let block = |(index, text)| Block::Verdict {
             tone: (index == 0).then(|| self.tone()),
@@ -122,6 +122,7 @@ impl Summary {
         [
             verdict.collect(),
             self.table_blocks(),
+            (self.second_table.clone()).map_or(Vec::new(), |table| table.into_blocks(None)),
             self.fact_blocks(facts),
         ]
         .map(|blocks| self.layout(width).lines(&blocks))
