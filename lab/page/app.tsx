@@ -5,6 +5,7 @@ import type { Problem as Failure, Menu } from "./answers";
 import { Course } from "./course/course";
 import { Design } from "./design/design";
 import { ask, latest } from "./engine";
+import { HAS_COURSE } from "./exercises/recorded";
 import { keep, type Results, results as storedResults } from "./exercises/results";
 import { Problem } from "./problem";
 import { Sandbox } from "./sandbox/sandbox";
@@ -19,7 +20,7 @@ function firstLanguage(): Code {
 }
 
 async function routeOf(hash: string): Promise<Route> {
-  const view = hash.slice(1);
+  const view = hash.slice(1) || (HAS_COURSE ? "course" : "");
   if (view === "course" || view === "design") {
     return { view };
   }

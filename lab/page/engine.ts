@@ -82,14 +82,16 @@ function overHttp(signal: AbortSignal | null): Transport {
 }
 
 const embedded = unpack();
+const recording = IS_RECORDED ? recorded() : undefined;
 
 async function connect(signal?: AbortSignal): Promise<Transport> {
   const engine = await embedded;
   if (engine) {
     return inWorker(engine, signal);
   }
-  return IS_RECORDED
-    ? async (request) => JSON.stringify(recorded(JSON.parse(request)))
+  const respond = await recording;
+  return respond
+    ? async (request) => JSON.stringify(respond(JSON.parse(request)))
     : overHttp(signal ?? null);
 }
 

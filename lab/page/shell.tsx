@@ -3,7 +3,7 @@
 import { type ComponentChildren, createContext } from "preact";
 import { useContext } from "preact/hooks";
 import type { Menu } from "./answers";
-import { IS_RECORDED } from "./exercises/recorded";
+import { HAS_COURSE, IS_RECORDED } from "./exercises/recorded";
 import type { Results } from "./exercises/results";
 import { Icon } from "./icons";
 import { kept } from "./save";
@@ -11,6 +11,8 @@ import type { Place, Task } from "./situation";
 import { type Code, useWords } from "./words";
 
 const VIEWS = ["course", "sandbox", "design"] as const;
+/** Without an engine, the sandbox shows only exercises. */
+const RECORDED_VIEWS = HAS_COURSE ? (["course", "sandbox"] as const) : (["sandbox"] as const);
 
 /** A view, and what it is to open. */
 export interface Route {
@@ -50,17 +52,18 @@ export function Header({
   const words = useWords();
   const { route, navigate, setLanguage } = useShell();
   const other = words.code === "en" ? "ko" : "en";
+  const views = IS_RECORDED ? RECORDED_VIEWS.filter((view) => view !== route.view) : VIEWS;
   return (
     <header class="top">
       <div class="buttons views">
-        {(IS_RECORDED ? [] : VIEWS).map((view) => (
+        {views.map((view) => (
           <button
             key={view}
             type="button"
             aria-current={view === route.view}
             onClick={() => view === route.view || navigate({ view })}
           >
-            {words.views[view]}
+            {IS_RECORDED && view === "sandbox" ? words.exercises : words.views[view]}
           </button>
         ))}
       </div>

@@ -17,7 +17,7 @@ export interface Situation {
 }
 
 /** The fault script, as `quorate replay` takes it. */
-export function script({ script = "", acts }: Situation): string {
+export function script({ script = "", acts }: Omit<Situation, "subject">): string {
   const faults = acts.map(({ at, fields }) => {
     // These values are written in TOML as in JSON.
     const lines = Object.entries(fields).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
@@ -80,7 +80,7 @@ export async function linked(hash: string): Promise<Target | { place: "broken" }
   }
   try {
     const text = decodeURIComponent(part);
-    const json = text.startsWith("{") ? text : await unpacked(text);
+    const json = text.startsWith("{") ? text : await inflated(text);
     const { task, ...place } = JSON.parse(json) as Partial<Place> & { task?: Task };
     if (typeof task?.name === "string") {
       return { task };
@@ -93,7 +93,8 @@ export async function linked(hash: string): Promise<Target | { place: "broken" }
   }
 }
 
-async function unpacked(text: string): Promise<string> {
+/** Decodes deflated text in base64 or base64url. */
+export async function inflated(text: string): Promise<string> {
   const letters = atob(text.replaceAll("-", "+").replaceAll("_", "/"));
   const bytes = Uint8Array.from(letters, (letter) => letter.charCodeAt(0));
   return new TextDecoder().decode(await through(bytes, new DecompressionStream("deflate-raw")));

@@ -4,18 +4,9 @@ import { readFileSync } from "node:fs";
 import { expect, type Page, test } from "@playwright/test";
 import type { Chapter } from "../page/course/answers";
 import { answer } from "./program";
+import { answerExercise, finishStepsAndExercises, press, ready, result, title } from "./student";
 
 test.use({ contextOptions: { reducedMotion: "reduce" } });
-
-const result = (page: Page) => page.locator(".lesson-result");
-const title = (page: Page) => page.locator(".lesson h2");
-/** Some steps show years of outages instead of the board. */
-const ready = (page: Page) =>
-  page.locator('.bench[aria-busy="false"], .bench > .years').waitFor({ timeout: 20_000 });
-
-async function press(page: Page, name: string | RegExp): Promise<void> {
-  await page.getByRole("button", { name, exact: true }).first().click();
-}
 
 async function act(page: Page, name: string | RegExp): Promise<void> {
   await press(page, name);
@@ -69,43 +60,12 @@ const SOLUTIONS: ((page: Page) => Promise<void>)[] = [
   },
 ];
 
-async function answerExercise(page: Page): Promise<void> {
-  await page.locator(".exercise .question").waitFor();
-  const input = page.locator(".exercise input").first();
-  if (await input.count()) {
-    await ((await input.getAttribute("type")) === "checkbox" ? input.check() : input.fill("2"));
-  }
-  await page.locator(".exercise button").first().click();
-  await page.locator(".judged").waitFor();
-}
-
 SOLUTIONS.forEach((solve, index) => {
   test(`chapter ${index + 1} can be finished @file`, async ({ page }) => {
     const chapter: Chapter = JSON.parse(answer({ ask: "course" })).chapters[index];
     await page.goto(`#course=${index + 1}`);
     await ready(page);
-    for (const step of chapter.steps) {
-      await page.keyboard.press("n");
-      await expect(title(page)).toHaveText(step.title);
-      await ready(page);
-      if (step.task) {
-        await press(page, `Power off ${step.faults?.at(-1)?.nodes}`);
-      } else if (step.result) {
-        await page.locator(".lesson-options button").first().press("Enter");
-      }
-      await page.getByText(step.result ?? step.text).waitFor();
-      await expect(page.locator(".lesson [colspan], .lesson-notice, .problem")).toHaveCount(0);
-      if (step.expect.up !== undefined) {
-        await expect(page.locator(".verdict .state")).toContainText(
-          step.expect.up ? /\b(up|answering)\b/i : /\bdown\b/i,
-        );
-      }
-    }
-    for (const number of chapter.exercises.keys()) {
-      await press(page, "Next");
-      await expect(page.locator(".lesson footer")).toContainText(`Exercise ${number + 1}/`);
-      await answerExercise(page);
-    }
+    await finishStepsAndExercises(page, chapter);
     await press(page, "Next");
     await judged(page, "Not yet");
     await solve(page);

@@ -108,6 +108,11 @@ test("the program alone packs exercises, and grades their answers alike @file", 
   // It would warn of another grade, or of a variation that the name does not select.
   expect(collected.stderr).toBe("");
   expect(collected.stdout).toContain("김민지");
+
+  await page.goto(`${pathToFileURL(packed)}#course=2`);
+  await expect(page.locator(".problem")).toContainText("without that part");
+  await press("Exercises");
+  await expect(page.getByRole("button", { name: /두 방/ }).last()).toBeVisible();
   expect(errors).toEqual([]);
 });
 

@@ -71,7 +71,7 @@ enum Action {
     Collect(CollectArguments),
     /// Print the answers to every variation, and solutions to the challenges of the course
     Sheet(sheet::SheetArguments),
-    /// Write one HTML file with the lab and your own exercises
+    /// Write one HTML file with the course or your own exercises
     Pack(pack::PackArguments),
 }
 

@@ -1,39 +1,60 @@
-//! Everything that a page without an engine needs for a teacher's exercises, computed in advance.
-//! `lab/page/exercises/recorded.ts` answers the page's requests from it.
+//! Everything that a page without an engine needs, computed in advance: exercises, and the course if
+//! it is wanted. `lab/page/exercises/recorded.ts` answers the page's requests from it.
 
 use super::answer::Answer;
-use super::exercise::{Ask, Exercise};
+use super::exercise::{self, Ask, Exercise};
 use super::failed::Failed;
 use super::key::Key;
 use super::language::Language;
 use super::loaded::{LoadedCluster, Subject};
 use super::opened::Readable;
-use super::quiz;
+use super::{course, quiz};
 use crate::api::NoProgress;
 use quorate_analysis::report::page::LANGUAGES;
+use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
 /// The minimum length of a playback, in seconds.
-const MIN_PLAYBACK_S: f64 = 3600.0;
+pub(super) const MIN_PLAYBACK_S: f64 = 3600.0;
 
-/// Precomputes each variation of these exercises, keyed by language and file name.
-pub(crate) fn recorded(files: &[(&str, &str)]) -> Result<Value, Failed> {
+/// An exercise under the name that links and saved answers give it.
+#[derive(Clone, Copy)]
+pub(crate) struct Named<'a> {
+    pub name: &'a str,
+    pub text: &'a str,
+}
+
+/// By language: each variation of these `exercises`, and the `responses` to the requests of the course.
+pub(crate) fn recorded(own: &[Named], has_course: bool) -> Result<Value, Failed> {
+    let mut files = own.to_vec();
+    if has_course {
+        files.extend(exercise::shipped()?.into_iter().filter_map(|(name, _)| {
+            let text = exercise::shipped_text(name)?;
+            Some(Named { name, text })
+        }));
+    }
     let mut all = json!({});
     for code in LANGUAGES {
         let language = Language::named(code)?;
-        for (name, text) in files {
-            let exercise = Exercise::read(name, text)?;
-            let variations = (1..=exercise.variations())
-                .map(|number| variation(name, text, &exercise, number, &language));
-            all[code][*name] = variations.collect::<Result<_, _>>()?;
+        let of_file = |file: &Named| Ok((file.name.to_owned(), variations(*file, &language)?));
+        let exercises: Result<Vec<_>, Failed> = files.par_iter().map(of_file).collect();
+        all[code]["exercises"] = Value::Object(Map::from_iter(exercises?));
+        if has_course {
+            all[code]["responses"] = course::recorded::responses(&language)?;
         }
     }
     Ok(all)
 }
 
+fn variations(file: Named, language: &Language) -> Result<Value, Failed> {
+    let exercise = Exercise::read(file.name, file.text)?;
+    (1..=exercise.variations())
+        .map(|number| variation(file, &exercise, number, language))
+        .collect()
+}
+
 fn variation(
-    name: &str,
-    text: &str,
+    Named { name, text }: Named,
     exercise: &Exercise,
     number: usize,
     language: &Language,

@@ -105,23 +105,30 @@ pub(crate) fn answer_with(
     opened: Option<&Opened>,
     progress: &dyn Progress,
 ) -> String {
-    let answer = serde_json::from_str::<Envelope>(question)
-        .map_err(|error| Failed::invalid_question(&error))
-        .and_then(|request| {
-            let context = Context {
-                language: &Language::named(&request.language)?,
-                profile: request
-                    .profile
-                    .as_deref()
-                    .unwrap_or(library::DEFAULT_PROFILE),
-                opened,
-                progress,
-            };
-            dispatch(&request.question, &context)
-        });
+    let answer = respond(question, opened, progress);
     let mut answer = answer.unwrap_or_else(|failed| json!({ "error": failed.told() }));
     answer["schema"] = SCHEMA.into();
     answer.to_string()
+}
+
+/// The response to a request, or its failure.
+pub(super) fn respond(
+    question: &str,
+    opened: Option<&Opened>,
+    progress: &dyn Progress,
+) -> Result<Value, Failed> {
+    let request = serde_json::from_str::<Envelope>(question)
+        .map_err(|error| Failed::invalid_question(&error))?;
+    let context = Context {
+        language: &Language::named(&request.language)?,
+        profile: request
+            .profile
+            .as_deref()
+            .unwrap_or(library::DEFAULT_PROFILE),
+        opened,
+        progress,
+    };
+    dispatch(&request.question, &context)
 }
 
 fn dispatch(question: &Question, context: &Context<'_>) -> Result<Value, Failed> {

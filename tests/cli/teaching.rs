@@ -1,6 +1,7 @@
 //! A teacher's commands: checking and packing exercise files, the answer sheet, and class scores.
 
 use crate::support::program::{Ran, folder, quorate, run, succeeds};
+use data_encoding::BASE64;
 use serde_json::{Value, json};
 use std::fs;
 use std::path::Path;
@@ -131,10 +132,12 @@ fn without_the_single_file_lab_a_page_has_the_results_of_every_variation() {
         ran.stderr
     );
     let page = fs::read_to_string(folder.join("class.html")).unwrap();
-    let recorded = page.split("id=\"quorate-recorded\">").nth(1).unwrap();
-    let recorded: Value = serde_json::from_str(recorded.split('<').next().unwrap()).unwrap();
+    let deflated = page.split("id=\"quorate-recorded\">").nth(1).unwrap();
+    let deflated = BASE64.decode(deflated.split('<').next().unwrap().as_bytes());
+    let recorded = miniz_oxide::inflate::decompress_to_vec(&deflated.unwrap()).unwrap();
+    let recorded: Value = serde_json::from_slice(&recorded).unwrap();
     for (variation, right, wrong) in [(0, "up", "down"), (1, "down", "up")] {
-        let one = &recorded["ko"]["mine.toml"][variation];
+        let one = &recorded["ko"]["exercises"]["mine.toml"][variation];
         assert_eq!(one["graded"][right]["correct"], true);
         assert_eq!(one["graded"][wrong]["correct"], false);
         let script = one["graded"][right]["show"]["faults"].as_str().unwrap();
@@ -160,6 +163,8 @@ fn nothing_is_packed_that_would_fail_in_class() {
             "a packed page cannot read",
         ),
         (EXERCISE, "-o class.html --lab cut.html", "not a complete"),
+        (EXERCISE, "--course --lab lab.html", "cannot be used with"),
+        (&broken, "--course -o class.html", "variation 2"),
         (EXERCISE, "-o mine.toml --lab lab.html", "names a TOML file"),
         (
             EXERCISE,

@@ -8,6 +8,8 @@ import type { Act } from "../situation";
 export type Permit = (...steps: Act["fields"][]) => boolean;
 
 export const ANYTHING: Permit = () => true;
+/** A page without an engine cannot play further faults. */
+export const NOTHING: Permit = () => false;
 export const Permitted = createContext(ANYTHING);
 
 export function usePermit(): Permit {

@@ -53,6 +53,12 @@ export interface Budget {
   choices: { label: string; options: { value: number; price: number }[] }[];
 }
 
+/** A recorded attempt at a challenge, with each fault in words. */
+export interface Offer {
+  faults: Fault[];
+  says: string[];
+}
+
 export interface Chapter {
   name: string;
   title: string;
@@ -67,6 +73,8 @@ export interface Chapter {
     hint: string;
     cluster: Cluster;
     rules: { faults: FaultRules } | { budget: Budget };
+    /** Only in a page without an engine. */
+    attempts?: Offer[];
   };
 }
 

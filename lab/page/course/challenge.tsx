@@ -5,8 +5,9 @@ import { useLayoutEffect, useState } from "preact/hooks";
 import { Problem } from "../problem";
 import type { Simulation } from "../stage/simulation";
 import { clock, useTexts, useWords } from "../words";
-import type { Attempt, Budget, Chapter, Judgement, Preview } from "./answers";
+import type { Attempt, Budget, Chapter, Judgement, Offer, Preview } from "./answers";
 import { Estimates, Focused, Title } from "./parts";
+import { actsOf } from "./script";
 import { useAnswer } from "./use-answer";
 import { TEXTS } from "./words";
 
@@ -21,7 +22,7 @@ interface Props {
 
 export function Challenge(props: Props) {
   const texts = useTexts(TEXTS);
-  const { title, task, hint, rules } = props.chapter.challenge;
+  const { title, task, hint, rules, attempts } = props.chapter.challenge;
   return (
     <>
       <Title>{title}</Title>
@@ -30,11 +31,9 @@ export function Challenge(props: Props) {
         <summary>{texts.hint}</summary>
         {hint}
       </details>
-      {"faults" in rules ? (
-        <Faults {...props} limit={rules.faults.limit} />
-      ) : (
-        <Choices {...props} budget={rules.budget} />
-      )}
+      {"budget" in rules && <Choices {...props} budget={rules.budget} />}
+      {"faults" in rules && !attempts && <Faults {...props} limit={rules.faults.limit} />}
+      {attempts && <Offers {...props} offers={attempts} />}
     </>
   );
 }
@@ -80,6 +79,50 @@ function Faults(props: Props & { limit: number }) {
         attempt={{ faults }}
         onSubmit={() => jump((faults.at(-1)?.at ?? 0) + WATCH)}
       />
+    </>
+  );
+}
+
+/** Takes the place of the student's own faults in a page without an engine. */
+function Offers(props: Props & { offers: Offer[] }) {
+  const texts = useTexts(TEXTS);
+  const { simulation, chapter, offers } = props;
+  const [chosen, setChosen] = useState<number>();
+  const faults = (chosen === undefined ? undefined : offers[chosen]?.faults) ?? [];
+  const jump = (now: number) =>
+    simulation.show({ ...chapter.challenge.cluster, acts: actsOf(faults) }, { now, runs: false });
+  // The board stays before the first fault, so that the choice is a prediction.
+  useLayoutEffect(() => jump(0), [chosen]);
+  return (
+    <>
+      <fieldset class="lesson-offers">
+        <legend class="lesson-prompt">{texts.offers}</legend>
+        {offers.map((offer, index) => (
+          <label key={index}>
+            <input
+              type="radio"
+              name="offer"
+              checked={chosen === index}
+              onChange={() => setChosen(index)}
+            />
+            <span>
+              {offer.faults.map(({ at }, fault) => (
+                <span key={fault}>
+                  {offer.faults.length > 1 && clock(at)} {offer.says[fault]}
+                </span>
+              ))}
+            </span>
+          </label>
+        ))}
+      </fieldset>
+      {chosen !== undefined && (
+        <Judge
+          {...props}
+          key={chosen}
+          attempt={{ faults }}
+          onSubmit={() => jump((faults.at(-1)?.at ?? 0) + WATCH)}
+        />
+      )}
     </>
   );
 }

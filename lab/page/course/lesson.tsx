@@ -1,9 +1,11 @@
 // One page of a chapter beside the board, with the way to the other pages.
 
 import { useLayoutEffect, useState } from "preact/hooks";
+import { NOTHING, type Permit } from "../board/permit";
 import { Exercise, isUnanswered } from "../exercises/exercise";
+import { IS_RECORDED } from "../exercises/recorded";
 import { useShell } from "../shell";
-import { useSimulation } from "../stage/simulation";
+import { type Simulation, useSimulation } from "../stage/simulation";
 import { Stage } from "../stage/stage";
 import { useTexts } from "../words";
 import type { Chapter } from "./answers";
@@ -11,6 +13,7 @@ import { Challenge } from "./challenge";
 import { Points, Title } from "./parts";
 import { type Page, type Progress, pagesOf, visit } from "./progress";
 import { permitAfter } from "./rules";
+import { scripted } from "./script";
 import { Narration } from "./step";
 import { TEXTS } from "./words";
 import { Years } from "./years";
@@ -67,17 +70,11 @@ export function Lesson({ chapter, number, page, progress }: Props) {
   const figure = step?.estimates.length
     ? { content: <Years rows={step.estimates} />, replacesBoard: !step.faults }
     : undefined;
-  const { rules } = chapter.challenge;
-  const permit =
-    page.kind === "challenge" && "faults" in rules
-      ? permitAfter(simulation.situation?.acts ?? [], rules.faults)
-      : undefined;
 
   return (
     <Stage
-      permit={permit}
+      {...boardOf(chapter, page, simulation)}
       figure={figure}
-      simulation={simulation}
       isGuided
       isNarrated={page.kind === "step"}
       isLocked={page.kind === "exercise" && isUnanswered(simulation)}
@@ -130,6 +127,21 @@ export function Lesson({ chapter, number, page, progress }: Props) {
       </section>
     </Stage>
   );
+}
+
+/** Which faults the board accepts on this page, and what plays them. */
+function boardOf(
+  { challenge: { rules } }: Chapter,
+  page: Page,
+  simulation: Simulation,
+): { permit?: Permit; simulation: Simulation } {
+  if (IS_RECORDED) {
+    return page.kind === "step" ? scripted(page.step, simulation) : { permit: NOTHING, simulation };
+  }
+  if (page.kind === "challenge" && "faults" in rules) {
+    return { permit: permitAfter(simulation.situation?.acts ?? [], rules.faults), simulation };
+  }
+  return { simulation };
 }
 
 function Summary({ chapter }: { chapter: Chapter }) {

@@ -1,24 +1,17 @@
 // One narrated step: the student watches, predicts or acts, and then reads what happened.
 
 import { useLayoutEffect, useState } from "preact/hooks";
-import type { Act } from "../situation";
 import type { Simulation } from "../stage/simulation";
 import { useTexts } from "../words";
 import type { Step } from "./answers";
 import { Estimates, Focused, Majorities, Terms, Title } from "./parts";
+import { actsOf, areSame } from "./script";
 import { TEXTS } from "./words";
 
 interface Props {
   step: Step;
   simulation: Simulation;
   finish(): void;
-}
-
-/** The same faults in the same order, at whatever times. */
-function areSame(left: Act[], right: Act[]): boolean {
-  const text = (acts: Act[]) =>
-    JSON.stringify(acts.map(({ fields }) => Object.entries(fields).sort()));
-  return text(left) === text(right);
 }
 
 export function Narration({ step, simulation, finish }: Props) {
@@ -28,7 +21,7 @@ export function Narration({ step, simulation, finish }: Props) {
   // Undefined while the board still shows the previous page.
   const [phase, setPhase] = useState<"ready" | "running" | "done">();
   const [said, setSaid] = useState<number>();
-  const all = faults.map(({ at, ...fields }) => ({ at: at * 1000, fields }) as Act);
+  const all = actsOf(faults);
   const earlier = all.filter(({ at }) => at < from * 1000);
   const shown = situation?.acts ?? [];
 

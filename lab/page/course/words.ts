@@ -36,6 +36,7 @@ const en = {
   actions: (count: number, limit: number) => `Actions used: ${count} of ${limit}`,
   rules:
     "Each action hits one server or one link between servers. Links to the users cannot be cut, and actions that the task does not allow are disabled.",
+  offers: "This page has recorded attempts in place of your own actions. Which one succeeds?",
   used_up: "Undo an action to try another.",
   one_year:
     "A typical year of each design: the median of 21 simulated ones. The table has the mean. Short outages are drawn wider than they are.",
@@ -104,6 +105,7 @@ const ko: typeof en = {
   actions: (count, limit) => `사용한 동작: ${limit}번 중 ${count}번`,
   rules:
     "동작의 대상은 서버 한 대 또는 서버 사이의 링크 하나입니다. 사용자와의 링크는 끊을 수 없으며, 과제에서 허용하지 않는 동작은 비활성화됩니다.",
+  offers: "이 페이지에서는 직접 조작하는 대신 기록된 시도를 고릅니다. 어느 것이 성공할까요?",
   used_up: "다른 동작을 시도하려면 먼저 되돌리세요.",
   one_year:
     "설계마다 시뮬레이션한 21년 중 다운타임이 중간인 해입니다. 표의 값은 평균입니다. 짧은 중단은 실제보다 넓게 그렸습니다.",

@@ -2,6 +2,9 @@
 // computed in advance (src/lab/packed.rs).
 
 import type { Menu, Played, Problem, Question, Subject, Topology } from "../answers";
+import type { Fault } from "../course/answers";
+import { actsOf } from "../course/script";
+import { inflated, script } from "../situation";
 import { type Code, LANGUAGES } from "../words";
 import type { Asked, Graded, Judged } from "./answers";
 import { TEXTS } from "./words";
@@ -16,12 +19,24 @@ interface Variation {
   plays: Record<string, Played>;
 }
 
-/** By language, then by the name of the file. */
-const RECORDED: Record<string, Record<string, Variation[]>> | null = JSON.parse(
-  document.getElementById("quorate-recorded")?.textContent ?? "null",
-);
+/** A request of the course with its response. A playback has its faults as a list. */
+interface Exchange {
+  question: { ask: string; subject?: Subject; faults?: Fault[] };
+  answer: object;
+}
 
-export const IS_RECORDED = RECORDED !== null;
+/** Everything in one language. */
+interface Recording {
+  /** By the name of the file. */
+  exercises: Record<string, Variation[]>;
+  /** Only with the course. */
+  responses?: Exchange[];
+}
+
+const ELEMENT = document.getElementById("quorate-recorded");
+
+export const IS_RECORDED = ELEMENT !== null;
+export const HAS_COURSE = ELEMENT?.hasAttribute("data-course") ?? false;
 
 const MENU: Menu = {
   templates: [],
@@ -97,7 +112,34 @@ function find(question: Question, files: Record<string, Variation[]>): object | 
   }
 }
 
-export function recorded(question: Question): object | { error: Problem } {
-  const code = (question.language in LANGUAGES ? question.language : "en") as Code;
-  return find(question, RECORDED?.[code] ?? {}) ?? { error: { message: TEXTS[code].not_packed } };
+/** The fields that select a response. */
+const SELECTING = ["ask", "subject", "faults", "chapter", "choices", "preview"];
+
+/** The same text for equal requests, in whatever order they have their fields. */
+function keyOf(question: object): string {
+  const selecting = Object.entries(question).filter(([field]) => SELECTING.includes(field));
+  return JSON.stringify(Object.fromEntries(selecting), (_, value) =>
+    value?.constructor === Object ? Object.fromEntries(Object.entries(value).sort()) : value,
+  );
+}
+
+function byKey(exchanges: Exchange[]): Map<string, object> {
+  return new Map(
+    exchanges.map(({ question, answer }) => {
+      const { ask, faults = [] } = question;
+      const sent = ask === "play" ? { faults: script({ acts: actsOf(faults) }) } : {};
+      return [keyOf({ ...question, ...sent }), answer];
+    }),
+  );
+}
+
+/** Inflates the results, and returns the function that answers from them. */
+export async function recorded(): Promise<(question: Question) => object | { error: Problem }> {
+  const all: Record<Code, Recording> = JSON.parse(await inflated(ELEMENT?.textContent ?? ""));
+  const course = { en: byKey(all.en.responses ?? []), ko: byKey(all.ko.responses ?? []) };
+  return (question) => {
+    const code = (question.language in LANGUAGES ? question.language : "en") as Code;
+    const found = course[code].get(keyOf(question)) ?? find(question, all[code].exercises);
+    return found ?? { error: { message: TEXTS[code].not_packed } };
+  };
 }

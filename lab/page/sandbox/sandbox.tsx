@@ -2,6 +2,7 @@
 
 import { useCallback, useEffect, useState } from "preact/hooks";
 import type { Subject } from "../answers";
+import { NOTHING } from "../board/permit";
 import type { Asked } from "../exercises/answers";
 import { Exercise, isUnanswered } from "../exercises/exercise";
 import { Exercises, following } from "../exercises/list";
@@ -20,8 +21,6 @@ import { Studies, type Study } from "./study";
 import { TEXTS } from "./words";
 
 const START: Situation = { subject: { template: "etcd" }, acts: [] };
-/** A page without an engine cannot play further faults. */
-const PERMIT_NOTHING = () => false;
 
 type Window = "choose" | "exercises" | "study" | "share";
 
@@ -32,9 +31,8 @@ export function Sandbox() {
   const { navigate, route, menu } = useShell();
   const simulation = useSimulation();
   const { situation, topology, moment, clock, service, show } = simulation;
-  const [dialog, setDialog] = useState<Window | undefined>(
-    PACKED.length > 0 && !location.href.includes("#") ? "exercises" : undefined,
-  );
+  const opensList = IS_RECORDED ? !route.task : PACKED.length > 0 && !location.href.includes("#");
+  const [dialog, setDialog] = useState<Window | undefined>(opensList ? "exercises" : undefined);
   const [task, setTask] = useState<Task>();
   const [asked, setAsked] = useState<Asked>();
   /** Counts the openings, so that the same exercise can start again. */
@@ -59,17 +57,18 @@ export function Sandbox() {
   );
 
   const { place } = route;
+  const first = IS_RECORDED && !route.task ? (PACKED[0] ?? menu?.exercises[0])?.name : undefined;
   useEffect(() => {
     if (route.task) {
       return openTask(route.task);
     }
     if (IS_RECORDED) {
-      return setTask(PACKED[0]);
+      return setTask(first === undefined ? undefined : { name: first });
     }
     const linked = place === "broken" ? undefined : place;
     setTask(undefined);
     show(linked ?? START, { now: linked?.now ?? 0, runs: linked?.runs ?? false });
-  }, [place, route.task, show, openTask]);
+  }, [place, route.task, first, show, openTask]);
   useEffect(() => {
     const over = (event: DragEvent) => event.preventDefault();
     const drop = async (event: DragEvent) => {
@@ -153,7 +152,7 @@ export function Sandbox() {
         simulation={simulation}
         isLocked={isAsked}
         isGuided={task !== undefined}
-        permit={IS_RECORDED ? PERMIT_NOTHING : undefined}
+        permit={IS_RECORDED ? NOTHING : undefined}
       >
         {place === "broken" && <Problem problem={{ message: words.broken_link }} />}
         {task && (

@@ -3,6 +3,7 @@
 import { useLayoutEffect, useState } from "preact/hooks";
 import { usePermit } from "../board/permit";
 import { Dialog } from "../dialog";
+import { IS_RECORDED } from "../exercises/recorded";
 import { has } from "../story";
 import { useTexts, useWords } from "../words";
 import type { Simulation } from "./simulation";
@@ -31,7 +32,7 @@ export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; is
     " ": simulation.togglePlay,
     ArrowLeft: () => clock.step(-1),
     ArrowRight: () => clock.step(1),
-    "Ctrl+z": () => simulation.undo(1),
+    ...(IS_RECORDED ? {} : { "Ctrl+z": () => simulation.undo(1) }),
     Escape: () => simulation.selectNode(undefined),
     "?": () => setOpen(true),
   };
@@ -58,7 +59,7 @@ export function Shortcuts({ simulation, isLocked }: { simulation: Simulation; is
     "←": words.back,
     "→": words.next,
     "1 … 9": texts.power,
-    "Ctrl+Z": words.undo,
+    ...(IS_RECORDED ? {} : { "Ctrl+Z": words.undo }),
     Esc: words.close,
     "?": texts.shortcuts,
   };

@@ -1,5 +1,6 @@
 // The controls of the clock, above the time axis.
 
+import { IS_RECORDED } from "../exercises/recorded";
 import { Icon } from "../icons";
 import type { Story } from "../story";
 import { clock as clockTime, useTexts, useWords } from "../words";
@@ -20,9 +21,7 @@ interface Props {
 // The buttons use aria-disabled, because a disabled button would lose the keyboard focus.
 export function Timeline({ simulation, story, outages, isLocked }: Props) {
   const words = useWords();
-  const texts = useTexts(TEXTS);
-  const { clock, undo, isTogether, setTogether } = simulation;
-  const faults = simulation.situation?.acts.length ?? 0;
+  const { clock } = simulation;
   const isOver = clock.now >= (story.moments.at(-1)?.t ?? 0);
   const stepButton = (name: "back" | "next", direction: -1 | 1, isOff: boolean) => (
     <button
@@ -59,20 +58,7 @@ export function Timeline({ simulation, story, outages, isLocked }: Props) {
           </select>
         </label>
 
-        <button type="button" aria-disabled={faults === 0} onClick={() => undo(1)}>
-          <Icon name="undo" /> {words.undo}
-        </button>
-        <button type="button" aria-disabled={faults === 0} onClick={() => undo(faults)}>
-          {words.again}
-        </button>
-        <label title={texts.together_help}>
-          <input
-            type="checkbox"
-            checked={isTogether}
-            onChange={(event) => setTogether(event.currentTarget.checked)}
-          />{" "}
-          {words.together}
-        </label>
+        {!IS_RECORDED && <FaultControls simulation={simulation} />}
         <Shortcuts simulation={simulation} isLocked={isLocked} />
       </div>
       <Axis
@@ -82,5 +68,30 @@ export function Timeline({ simulation, story, outages, isLocked }: Props) {
         clock={clock}
       />
     </fieldset>
+  );
+}
+
+function FaultControls({ simulation }: { simulation: Simulation }) {
+  const words = useWords();
+  const texts = useTexts(TEXTS);
+  const { undo, isTogether, setTogether } = simulation;
+  const faults = simulation.situation?.acts.length ?? 0;
+  return (
+    <>
+      <button type="button" aria-disabled={faults === 0} onClick={() => undo(1)}>
+        <Icon name="undo" /> {words.undo}
+      </button>
+      <button type="button" aria-disabled={faults === 0} onClick={() => undo(faults)}>
+        {words.again}
+      </button>
+      <label title={texts.together_help}>
+        <input
+          type="checkbox"
+          checked={isTogether}
+          onChange={(event) => setTogether(event.currentTarget.checked)}
+        />{" "}
+        {words.together}
+      </label>
+    </>
   );
 }

@@ -1,13 +1,16 @@
-//! `quorate exercise pack`: one page with a teacher's exercises. It has the engine if the single-file
-//! lab is at hand, and otherwise their results.
+//! `quorate exercise pack`: one page with the course or a teacher's exercises. It has either the
+//! engine of the single-file lab, or results that were computed in advance.
 
 use super::check::check;
 use super::file::ExerciseFile;
 use crate::api::{CheckOptions, Language};
 use crate::cli::output::{as_file, print};
 use crate::cli::{Ending, Failure, Outcome, say};
-use crate::lab::{answer, exercise, packed};
+use crate::lab::packed::{self, Named};
+use crate::lab::{answer, exercise};
 use clap::Args;
+use data_encoding::BASE64;
+use miniz_oxide::deflate::{CompressionLevel, compress_to_vec};
 use quorate_analysis::report::escape::{inside_script, terminal};
 use quorate_core::scenario::Files;
 use quorate_core::scenario::disk::read_text;
@@ -17,11 +20,12 @@ use std::path::{Path, PathBuf};
 
 /// The page without an engine, made by `lab/build`.
 pub(in crate::cli) const PAGE: &str = include_str!("../../../assets/lab/page.html");
+const COURSE: &str = "course.html";
 const LAB: &str = "quorate-lab.html";
 /// The element in which the page looks for exercises.
 const START: &str = r#"<script type="application/json" id="quorate-exercises">"#;
-/// The element with their results.
-const RECORDED: &str = r#"<script type="application/json" id="quorate-recorded">"#;
+/// The element with the results, as deflated JSON in base64.
+const RECORDED: &str = r#"<script type="application/octet-stream" id="quorate-recorded""#;
 const END: &str = "</script>";
 /// Only the single-file lab has this element.
 const ENGINE: &str = r#" id="engine""#;
@@ -30,11 +34,14 @@ const ENGINE: &str = r#" id="engine""#;
 #[derive(Clone, Debug, Args)]
 pub(super) struct PackArguments {
     /// Exercise files or built-in exercises, in the order in which the page lists them
-    #[arg(required = true, value_name = "FILE")]
+    #[arg(required_unless_present = "course", value_name = "FILE")]
     exercises: Vec<String>,
-    /// The HTML file to write; - prints it
-    #[arg(short, long, value_name = "FILE")]
-    output: PathBuf,
+    /// Pack the course and its exercises, simulated in advance
+    #[arg(long, conflicts_with = "lab")]
+    course: bool,
+    /// The HTML file to write; - prints it [default with --course: course.html]
+    #[arg(short, long, value_name = "FILE", required_unless_present = "course")]
+    output: Option<PathBuf>,
     /// The single-file lab, or a packed page whose exercises are replaced [default:
     /// quorate-lab.html beside the program; without one, the page has only these exercises]
     #[arg(long, value_name = "FILE")]
@@ -43,7 +50,7 @@ pub(super) struct PackArguments {
 
 /// Checks the exercises and writes the page.
 pub(super) fn pack(arguments: &PackArguments) -> Outcome {
-    let file = as_file(&arguments.output);
+    let file = as_file(arguments.output.as_deref().unwrap_or(Path::new(COURSE)));
     let output = file.unwrap_or(Path::new("stdout")).display();
     // `-o *.toml` would otherwise overwrite the first exercise.
     if file
@@ -54,16 +61,19 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
             format!("--output {output} names a TOML file; name the page, e.g. class.html").into(),
         );
     }
-    let lab = arguments.lab.clone().or_else(beside_program);
+    let lab = (arguments.lab.clone()).or_else(|| beside_program().filter(|_| !arguments.course));
     let text = lab.as_deref().map_or(Ok(PAGE.to_owned()), read_text)?;
     let lab_name = lab.as_deref().unwrap_or(Path::new(LAB)).display();
     let page = Page::read(&text)
         .filter(|_| lab.is_none() || text.contains(ENGINE))
         .ok_or_else(|| {
-            format!("{lab_name} is not a complete single-file lab; give --lab the {LAB} of the release archive, or leave it out")
+            format!("{lab_name} is not a complete single-file lab; give --lab the {LAB} that docs/install.md describes, or leave it out")
         })?;
-    let files = checked_exercises(&arguments.exercises, lab.as_deref())?;
-    let results = lab.is_none().then(|| results(&files)).transpose()?;
+    let files = checked_exercises(&arguments.exercises, lab.is_some() || arguments.course)?;
+    if arguments.course {
+        say::note("simulating the course, which may take a minute");
+    }
+    let results = (lab.is_none().then(|| results(&files, arguments.course))).transpose()?;
     let packed = page.with(&files, &results.unwrap_or_default());
     match file {
         Some(file) => crate::cli::overwrite::write(file, packed.as_bytes())?,
@@ -84,21 +94,25 @@ pub(super) fn pack(arguments: &PackArguments) -> Outcome {
     say::note(&match lab {
         Some(_) if files.is_empty() => format!("wrote {output}: the lab"),
         Some(_) => format!("wrote {output}: the lab with {names}"),
-        None => format!(
-            "wrote {output}: {names}, simulated in advance. For the course and the sandbox as well, give --lab the {LAB} of the release archive"
-        ),
+        None if arguments.course && files.is_empty() => {
+            format!("wrote {output}: the course, simulated in advance")
+        }
+        None if arguments.course => {
+            format!("wrote {output}: the course and {names}, simulated in advance")
+        }
+        None => format!("wrote {output}: {names}, simulated in advance. --course adds the course"),
     });
     Ok(Ending::Ok)
 }
 
-/// Reads and checks the exercises, except the built-in ones if there is a `lab`.
-fn checked_exercises(paths: &[String], lab: Option<&Path>) -> Result<Vec<ExerciseFile>, Failure> {
+/// Reads and checks the exercises, except the built-in ones if the page has them already.
+fn checked_exercises(paths: &[String], has_built_in: bool) -> Result<Vec<ExerciseFile>, Failure> {
     let mut files: Vec<ExerciseFile> = Vec::new();
     for path in paths {
         let file = ExerciseFile::find(path)?;
         let name = file.name();
-        if lab.is_some() && exercise::shipped_text(name).is_some() {
-            say::note(&format!("{name} is built in, so the lab has it already"));
+        if has_built_in && exercise::shipped_text(name).is_some() {
+            say::note(&format!("{name} is built in, so the page has it already"));
             continue;
         }
         if let Some(other) = files.iter().find(|other| other.name() == name) {
@@ -125,15 +139,22 @@ fn beside_program() -> Option<PathBuf> {
 }
 
 /// The element that takes the place of the engine.
-fn results(files: &[ExerciseFile]) -> Result<String, Failure> {
-    let texts = Vec::from_iter(files.iter().map(|file| (file.name(), file.text())));
-    let recorded = packed::recorded(&texts).map_err(|failed| {
+fn results(files: &[ExerciseFile], has_course: bool) -> Result<String, Failure> {
+    let own = Vec::from_iter(files.iter().map(|file| Named {
+        name: file.name(),
+        text: file.text(),
+    }));
+    let recorded = packed::recorded(&own, has_course).map_err(|failed| {
         failed.told()["message"]
             .as_str()
             .unwrap_or_default()
             .to_owned()
     })?;
-    Ok([RECORDED, &inside_script(&recorded), END].concat())
+    let level = CompressionLevel::DefaultLevel as u8;
+    let deflated = BASE64.encode(&compress_to_vec(recorded.to_string().as_bytes(), level));
+    // The page lays itself out before it has inflated the results.
+    let course = if has_course { " data-course" } else { "" };
+    Ok(format!("{RECORDED}{course}>{deflated}{END}"))
 }
 
 /// The files that a packed page has.

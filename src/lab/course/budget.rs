@@ -14,7 +14,7 @@ use serde_json::{Map, Value};
 #[serde(deny_unknown_fields)]
 pub(super) struct Rules {
     availability: f64,
-    limit: u32,
+    pub limit: u32,
     choices: Vec<Choice>,
 }
 
@@ -56,6 +56,19 @@ impl Rules {
             cost += offer.price;
         }
         Ok(cost)
+    }
+
+    /// Every way to choose, as the index of one option for each choice.
+    #[cfg(feature = "terminal")]
+    pub fn combinations(&self) -> Vec<Vec<usize>> {
+        let mut all = vec![Vec::new()];
+        for choice in &self.choices {
+            let extended = |chosen: Vec<usize>| {
+                (0..choice.options.len()).map(move |option| [&chosen[..], &[option]].concat())
+            };
+            all = all.into_iter().flat_map(extended).collect();
+        }
+        all
     }
 
     pub fn judge(

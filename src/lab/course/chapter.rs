@@ -25,26 +25,26 @@ pub(super) struct Chapter {
     #[serde(skip_serializing)]
     scenarios: Map<String, Value>,
     #[serde(rename(deserialize = "step"))]
-    steps: Vec<Step>,
+    pub steps: Vec<Step>,
     pub challenge: Challenge,
 }
 
 #[derive(Deserialize, Serialize)]
-struct Step {
-    cluster: Cluster,
+pub(super) struct Step {
+    pub cluster: Cluster,
     #[serde(default)]
-    estimates: Vec<Row>,
-    /// What only the page and the tests interpret.
+    pub estimates: Vec<Row>,
+    /// What the page interprets.
     #[serde(flatten)]
-    narration: Map<String, Value>,
+    pub narration: Map<String, Value>,
 }
 
 /// A design in a table of availabilities.
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct Row {
+pub(super) struct Row {
     label: String,
-    cluster: Cluster,
+    pub cluster: Cluster,
 }
 
 /// One of the chapter's scenarios, with values for its variables.
@@ -58,7 +58,7 @@ pub(super) struct Cluster {
     subject: Option<Rendered>,
 }
 
-#[derive(Clone, Serialize)]
+#[derive(Clone, PartialEq, Serialize)]
 pub(super) struct Rendered {
     name: String,
     text: String,
@@ -73,6 +73,17 @@ pub(super) struct Challenge {
     pub solution: String,
     pub cluster: Cluster,
     pub rules: Rules,
+    /// Solutions and failed attempts, which the tests judge and a packed course offers.
+    #[cfg(feature = "terminal")]
+    #[serde(skip_serializing)]
+    pub attempts: Vec<KnownAttempt>,
+}
+
+#[cfg(feature = "terminal")]
+#[derive(Deserialize)]
+pub(super) struct KnownAttempt {
+    #[serde(default)]
+    pub faults: Vec<faults::Fault>,
 }
 
 #[derive(Deserialize, Serialize)]

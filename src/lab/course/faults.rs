@@ -94,7 +94,7 @@ impl Rules {
         Ok(feedback(Verdict::Missed, &reasons, language))
     }
 
-    fn broken_rule(&self, loaded: &LoadedCluster, faults: &[Fault]) -> Option<Diagnostic> {
+    pub fn broken_rule(&self, loaded: &LoadedCluster, faults: &[Fault]) -> Option<Diagnostic> {
         if faults.len() > self.limit {
             let rule = message("course-too-many").value("count", faults.len());
             return Some(rule.value("limit", self.limit));
@@ -163,7 +163,7 @@ fn has_one_target(loaded: &LoadedCluster, fault: &Fault) -> bool {
 }
 
 /// The fault script, and the time of its last fault in seconds.
-fn script(faults: &[Fault]) -> Result<(String, f64), String> {
+pub(super) fn script(faults: &[Fault]) -> Result<(String, f64), String> {
     let (mut lines, mut last_s) = (Vec::new(), 0.0_f64);
     for (index, fault) in faults.iter().enumerate() {
         let at = fault.get("at").and_then(Value::as_f64);

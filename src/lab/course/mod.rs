@@ -3,6 +3,8 @@
 mod budget;
 mod chapter;
 mod faults;
+#[cfg(feature = "terminal")]
+pub(super) mod recorded;
 
 use super::failed::Failed;
 use super::language::Language;
