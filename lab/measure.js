@@ -25,11 +25,11 @@ console.log(
   `first paint ${Math.round(await painted.jsonValue())} ms, board ${Math.round(await ready.jsonValue())} ms`,
 );
 
-/** Moves the first slider by some stops, and returns the milliseconds until its estimate is shown. */
+/** Moves the first MTBF by some stops, and returns the milliseconds until its estimate is shown. */
 function timeEdit(stops) {
   const began = performance.now();
   const estimate = document.querySelector(".estimate");
-  const slider = document.querySelector(".sliders input[type=range]");
+  const slider = document.querySelector('input[name$=".mtbf"]');
   slider.stepUp(stops);
   slider.dispatchEvent(new Event("input"));
   return new Promise((resolve) => {

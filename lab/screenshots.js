@@ -22,6 +22,10 @@ await capture("lab-board.png");
 
 await page.goto(`${lab}#design`);
 await page.setViewportSize({ width: 1366, height: 900 });
+await page.locator(".decision[data-stage=refined]").waitFor({ timeout: 600_000 });
+await capture("lab-sizes.png");
+
+await page.getByRole("button", { name: "Close" }).click();
 for (const [tier, part] of [
   ["Application", "Application server"],
   ["Load balancer", "HAProxy"],
@@ -33,6 +37,6 @@ for (const [tier, part] of [
 await page.getByLabel("Peak demand").fill("2000");
 await page.keyboard.press("Enter");
 await page.locator(".tier", { hasText: "busy" }).first().waitFor();
-await page.locator("[data-stage=refined]").waitFor({ timeout: 120_000 });
+await page.locator(".estimate[data-stage=refined]").waitFor({ timeout: 120_000 });
 await capture("lab-design.png");
 await browser.close();

@@ -17,7 +17,9 @@ async function saved(page: Page, button: string): Promise<string> {
   return file;
 }
 
+// sizes.spec.ts tests the comparison of sizes, which would only slow these down.
 test.beforeEach(async ({ page }) => {
+  await page.addInitScript(() => localStorage.setItem("quorate-sizes", "closed"));
   await page.goto("#design");
   await expect(page.locator(".server")).toHaveCount(3, { timeout: 20_000 });
 });
@@ -49,7 +51,7 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
   const decision = page.locator(".decision");
   await expect(decision.locator(".sentence")).toContainText("Choose", { timeout: 120_000 });
   await expect(decision.getByRole("row", { name: /^Example cost/ })).toContainText("27,300");
-  await expect(decision).toContainText(/Data: .* loses .* of acknowledged writes/);
+  await expect(decision).toContainText(/Data.* loses .* of acknowledged writes/);
   const names = ["redis-sentinel (3 nodes, 1 site)", "redis-sentinel (4 nodes + witness, 3 sites)"];
   await expect(decision.getByRole("columnheader")).toContainText([
     "(3 nodes, 1 site)",

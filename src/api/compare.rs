@@ -110,11 +110,22 @@ impl Compared {
 
     /// The verdict, the table and the cautions that every front end shows.
     pub(crate) fn summary(&self, wording: Wording) -> Summary {
+        self.summary_of(self.decision.as_ref(), wording)
+    }
+
+    /// [`Self::summary`] with another decision on the same figures.
+    pub(crate) fn summary_of(&self, decision: Option<&Decision>, wording: Wording) -> Summary {
         let compared = summary::Compared {
             designs: &summary::shown(&self.comparison.designs, &self.services),
-            decision: self.decision.as_ref(),
+            decision,
         };
         summary::of(&compared, wording)
+    }
+
+    /// The decision on the same figures at another price of downtime.
+    pub(crate) fn at_price(&self, per_hour: f64) -> Option<Decision> {
+        let (decision, outcomes) = (self.decision.as_ref()?, &self.comparison.designs);
+        decision::at_price(decision, &self.descriptions, outcomes, per_hour)
     }
 
     /// The diagnostics of all designs, in their order.
@@ -175,24 +186,13 @@ pub(crate) fn compare_before_search(
         return Err(Error::invalid(Diagnostic::error("compare-without-designs")));
     };
     let request = options.simulation.request();
-    let mut scenarios = named_scenarios(designs);
-    fairness::share_rpo_targets(&mut scenarios);
-    for name in &options.service {
-        find_service(name, &Vec::from_iter(&scenarios))?;
-    }
+    let mut entrants = entrants(designs, options)?;
     let (price_file, currency) = (options.cost.as_deref(), options.currency.as_deref());
     let (costs, price_warnings) = checked_price_list(price_file, currency, designs, progress)?;
-    let entrant = |(design, scenario): (&Design, Scenario)| Entrant {
-        design: design.clone(),
-        scenario,
-        needed_change: None,
-    };
-    let mut entrants = Vec::from_iter(designs.iter().zip(scenarios).map(entrant));
 
     // Simulate each design, and again with a setting if it misses its RPO.
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
-    let named = Vec::from_iter(entrants.iter().map(Entrant::for_runner));
-    let evaluator = Evaluator::new(&request, &named, Purpose::Compared)?;
+    let evaluator = evaluator(&entrants, options)?;
     let mut preview =
         viewer.map(|viewer| Preview::new(viewer, &entrants, &options.service, &costs));
     if let Some(preview) = &mut preview {
@@ -276,6 +276,42 @@ pub(crate) fn compare_before_search(
         options: options.clone(),
     };
     Ok((compared, search))
+}
+
+/// Only gives the `viewer` its rough figures. `designs` must not be empty.
+pub(crate) fn compare_roughly(
+    designs: &[Design],
+    options: &CompareOptions,
+    progress: &dyn Progress,
+    viewer: Viewer<'_>,
+) -> Result<(), Error> {
+    let entrants = entrants(designs, options)?;
+    let costs = stated_price_list(
+        options.cost.as_deref(),
+        options.currency.as_deref(),
+        designs,
+    )?;
+    Preview::new(viewer, &entrants, &options.service, &costs)
+        .sample_all(&evaluator(&entrants, options)?, progress)
+}
+
+fn entrants(designs: &[Design], options: &CompareOptions) -> Result<Vec<Entrant>, Error> {
+    let mut scenarios = named_scenarios(designs);
+    fairness::share_rpo_targets(&mut scenarios);
+    for name in &options.service {
+        find_service(name, &Vec::from_iter(&scenarios))?;
+    }
+    let entrant = |(design, scenario): (&Design, Scenario)| Entrant {
+        design: design.clone(),
+        scenario,
+        needed_change: None,
+    };
+    Ok(designs.iter().zip(scenarios).map(entrant).collect())
+}
+
+fn evaluator(entrants: &[Entrant], options: &CompareOptions) -> Result<Evaluator, RunError> {
+    let named = Vec::from_iter(entrants.iter().map(Entrant::for_runner));
+    Evaluator::new(&options.simulation.request(), &named, Purpose::Compared)
 }
 
 /// Evaluates the designs in turn. After an interruption, it returns those that were begun.

@@ -91,6 +91,7 @@ pub use crate::render::check::{Check, CheckedParameter, CheckedProtocol};
 pub use check::{CheckOptions, check};
 #[cfg(feature = "terminal")]
 pub(crate) use compare::compare_before_search;
+pub(crate) use compare::compare_roughly;
 pub use compare::{CompareOptions, Compared, compare};
 pub use quorate_analysis::analysis::comparison::{Comparison, Difference};
 pub use quorate_analysis::analysis::decision::{

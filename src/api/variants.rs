@@ -26,7 +26,7 @@ impl Design {
         self.scenario().ranges().is_empty().then_some(warning)
     }
 
-    pub(super) fn evaluator(
+    pub(crate) fn evaluator(
         &self,
         simulation: &SimulationOptions,
         purpose: Purpose,

@@ -1,5 +1,6 @@
 //! The lab's drawing board: edits, estimates and comparisons.
 
+mod sizes;
 mod stacks;
 
 use quorate::api::{self, Design, NoProgress, RunOptions};
@@ -305,22 +306,19 @@ fn first_estimates_contain_the_downtime_of_a_long_simulation() {
 }
 
 #[test]
-fn a_first_estimate_under_a_profile_sees_its_rare_causes() {
+fn a_first_estimate_under_a_profile_is_the_mean_like_the_refined_one() {
     let drawing = written(
         "schema = 1\nname = 'db'\nprofile = 'data-centre'\n[[node]]\nname = 'db'\ncount = 3\n\
          [process.db]\n[service.db]\nup = 'majority(proc.db)'\n",
     );
     let first = estimate(&drawing, "first");
-    let [first, low, high] = [0, 1, 2].map(|end| {
-        first["services"][0]["downtime_s_per_year"][end]
+    assert_eq!(first["is_central"], false);
+    let [first, refined] = [first, estimate(&drawing, "refined")].map(|estimate| {
+        estimate["services"][0]["downtime_s_per_year"][0]
             .as_f64()
             .unwrap()
     });
-    let design = Design::from_text("db.toml", text(&drawing)).unwrap();
-    let run = api::run(&design, &RunOptions::default(), &NoProgress::default()).unwrap();
-    let central = run.outcome.services[0].1.downtime_s_per_year.estimate;
-    assert!((low..high).contains(&central), "{low} {high} {central}");
-    assert!(high < 1.5 * first, "{first} {high}");
+    assert!((first / refined - 1.0).abs() < 0.25, "{first} {refined}");
 }
 
 #[test]

@@ -2,9 +2,10 @@
 
 import { duration, useTexts, useWords } from "../words";
 import { Decision } from "./decision";
-import { type Outcome, useComparison } from "./estimates";
+import type { Outcome } from "./estimates";
 import { Result } from "./result";
 import type { Drawing, Source } from "./types";
+import { useComparison } from "./use-comparison";
 import { TEXTS } from "./words";
 
 export interface Pin extends Source {
@@ -30,7 +31,7 @@ export function Comparison({ columns, open, remove }: Props) {
   const texts = useTexts(TEXTS);
   const sound = columns.filter(({ outcome }) => !outcome.problem).map(({ pin }) => pin);
   const decided = useComparison(sound);
-  const { compared } = decided;
+  const compared = decided.stage === "refined" && !decided.isStale ? decided.compared : undefined;
   const title = (pin: Pin) => compared?.names[sound.indexOf(pin)] ?? pin.title;
   const sliders = columns.flatMap(({ pin }) => pin.drawing.sliders);
   const differing = ({ drawing }: Pin) =>
@@ -41,7 +42,7 @@ export function Comparison({ columns, open, remove }: Props) {
     <section class="comparison" id="comparison">
       <h2>{words.side_by_side}</h2>
       {columns.length === 1 && <p>{texts.change_it}</p>}
-      {sound.length > 1 && <Decision {...decided} name="comparison" />}
+      {sound.length > 1 && <Decision decided={decided} name="comparison" />}
       {compared && <p class="soft">{texts.separate_estimates}</p>}
       <div class="columns">
         {columns.map(({ pin, outcome, isPinned }) => (

@@ -1,75 +1,86 @@
-// The recommendation and the table of `quorate compare`, and its report.
+// The recommendation, the table and the figure of causes of `quorate compare`, and its report.
 
-import { useEffect, useRef } from "preact/hooks";
 import { Problem } from "../problem";
 import { save } from "../save";
 import { useTexts } from "../words";
-import { fileName } from "./editor";
-import { type Decided, useComparison } from "./estimates";
-import { Remarks, Table, Verdict } from "./summary";
-import type { Source } from "./types";
+import { Causes } from "./causes";
+import { Facts, Table, Verdict } from "./summary";
+import type { Compared, PricedChoice } from "./types";
+import type { Decided } from "./use-comparison";
 import { TEXTS } from "./words";
 
-export function Decision({ compared, problem, done, name }: Decided & { name: string }) {
+interface Props {
+  decided: Decided & { isStale: boolean };
+  /** That of the saved report. */
+  name: string;
+  /** The current price of an hour of downtime. */
+  price?: number | undefined;
+}
+
+export function Decision({ decided, name, price }: Props) {
   const texts = useTexts(TEXTS);
-  if (problem) {
-    return <Problem problem={problem} />;
+  if (decided.stage === "failed") {
+    return <Problem problem={decided.problem} />;
   }
-  if (!compared) {
-    return (
-      <>
-        <p role="status">{texts.comparing}</p>
-        <progress aria-label={texts.progress} value={done ?? 0} />
-      </>
-    );
-  }
+  const stage = decided.isStale ? "stale" : decided.stage;
   return (
-    <div class="decision">
-      <Verdict summary={compared.summary} />
-      <Table summary={compared.summary} />
-      <Remarks summary={compared.summary} />
-      <button
-        type="button"
-        onClick={() => save(`${name}-report.html`, compared.report, "text/html")}
-      >
-        {texts.save_report}
-      </button>
+    <div class="decision" data-stage={stage}>
+      {stage !== "refined" && (
+        <p class="progress-note">
+          <span role="status">{texts.comparing[stage]}</span>
+          <progress aria-label={texts.progress} value={decided.done ?? 0} />
+        </p>
+      )}
+      {decided.stage === "rough" && <Table summary={decided.summary} />}
+      {decided.stage === "repriced" && <Repriced compared={decided.compared} price={price} />}
+      {decided.stage === "refined" && <Answer compared={decided.compared} name={name} />}
     </div>
   );
 }
 
-interface Props {
-  source: Source;
-  /** The setting that resizes the chosen group. */
-  path: string;
-  title: string;
-  close(): void;
+function Answer({ compared, name }: { compared: Compared; name: string }) {
+  const texts = useTexts(TEXTS);
+  return (
+    <div class="answer">
+      <div>
+        <Verdict summary={compared.summary} />
+        <Table summary={compared.summary} />
+        <Facts summary={compared.summary} />
+        <button
+          type="button"
+          onClick={() => save(`${name}-report.html`, compared.report, "text/html")}
+        >
+          {texts.save_report}
+        </button>
+      </div>
+      {compared.causes && <Causes causes={compared.causes} />}
+    </div>
+  );
 }
 
-/** The current design at each size. */
-export function Sizes({ source, path, title, close }: Props) {
-  const texts = useTexts(TEXTS);
-  const section = useRef<HTMLElement>(null);
-  const decided = useComparison([source], path);
-  const option = path === "nodes" ? "--nodes " : `--set witness=false --set ${path}=`;
-  useEffect(() => section.current?.scrollIntoView({ block: "nearest" }), []);
+/** Costs are linear in the price, so a design that wins at two prices wins between them. */
+function choiceAt(choices: PricedChoice[], price: number): PricedChoice | undefined {
+  const below = choices.findLast((choice) => choice.price <= price);
+  const above = choices.find((choice) => choice.price >= price);
+  if (!below || !above || below.recommended !== above.recommended) {
+    return undefined;
+  }
+  const verdict = above.verdict.filter((sentence) => below.verdict.includes(sentence));
+  return below === above ? above : { ...above, verdict, table: null };
+}
+
+/** The choice at the new price. What depends on the old one is left out. */
+function Repriced({ compared, price }: { compared: Compared; price: number | undefined }) {
+  const choice = price === undefined ? undefined : choiceAt(compared.choices, price);
+  const { causes } = compared;
+  const bars = causes?.bars.map((bar) => ({ ...bar, is_recommended: false })) ?? [];
   return (
-    <section class="comparison sizes" ref={section}>
-      <header class="buttons">
-        <h2>{title}</h2>
-        <button type="button" onClick={close}>
-          {texts.close}
-        </button>
-      </header>
-      <Decision {...decided} name={fileName(source).replace(/\.toml$/, "")} />
-      {decided.compared && (
-        <p class="soft">
-          {texts.run}{" "}
-          <code>
-            quorate compare {fileName(source)} {option + decided.compared.values.join()}
-          </code>
-        </p>
-      )}
-    </section>
+    <div class="answer">
+      <div>
+        {choice?.verdict[0] && <Verdict summary={choice} />}
+        {choice && <Table summary={choice} />}
+      </div>
+      {causes && <Causes causes={{ ...causes, title: "", bars }} />}
+    </div>
   );
 }

@@ -9,16 +9,17 @@ import { Header, useShell } from "../shell";
 import { useTexts, useWords } from "../words";
 import { Canvas } from "./canvas";
 import { Comparison, type Pin } from "./comparison";
-import { Sizes } from "./decision";
 import { storedSources, useDraft } from "./draft";
 import { Editor, fileName } from "./editor";
 import { useEstimates } from "./estimates";
 import { Fields } from "./fields";
 import { Result } from "./result";
+import { Sizes } from "./sizes";
 import { Sliders } from "./sliders";
 import { TEXTS } from "./words";
 
 const PINS = "quorate-pins";
+const SIZES = "quorate-sizes";
 
 function unusedTitle(name: string, pins: Pin[]): string {
   let number = 1;
@@ -34,7 +35,11 @@ export function Design() {
   const { route, navigate, menu } = useShell();
   const draft = useDraft(route.place === "broken" ? undefined : route.place?.subject);
   const [isChoosing, setChoosing] = useState(false);
-  const [comparesSizes, setComparesSizes] = useState(false);
+  const [comparesSizes, showSizes] = useState(() => kept.get(SIZES) !== "closed");
+  const setComparesSizes = (isOpen: boolean) => {
+    kept.set(SIZES, isOpen ? "open" : "closed");
+    showSizes(isOpen);
+  };
   const [chosenGroup, chooseGroup] = useState<string>();
   const [pins, showPins] = useState(() => storedSources<Pin>(PINS));
   const setPins = (pins: Pin[]) => {
@@ -63,7 +68,8 @@ export function Design() {
     ),
   ];
   const group = groups.find((name) => name === chosenGroup) ?? groups[0];
-  const isFirst = group === valid?.drawing.machines[0]?.group;
+  const sliders = valid?.drawing.sliders ?? [];
+  const besideSizes = sliders.filter(({ id }) => comparesSizes && id.startsWith(`node.${group}.`));
   const tools = source && (
     <>
       <button type="button" aria-disabled={!draft.canUndo} onClick={draft.undo}>
@@ -96,9 +102,10 @@ export function Design() {
         {!valid && !draft.problem && <p>{draft.refusal ?? words.loading}</p>}
         {valid && group && comparesSizes && (
           <Sizes
-            source={valid.source}
-            path={isFirst ? "nodes" : `node.${group}.count`}
-            title={texts.sizes_of(group)}
+            {...valid}
+            group={group}
+            sliders={besideSizes}
+            draft={draft}
             close={() => setComparesSizes(false)}
           />
         )}
@@ -110,6 +117,7 @@ export function Design() {
                   type="button"
                   class="main"
                   disabled={!group}
+                  hidden={comparesSizes}
                   onClick={() => setComparesSizes(true)}
                 >
                   {texts.compare_sizes}
@@ -146,7 +154,10 @@ export function Design() {
             <section class="drawing" inert={!current}>
               <Canvas drawing={valid.drawing} draft={draft} />
               <Fields fields={valid.drawing.fields} draft={draft} />
-              <Sliders sliders={valid.drawing.sliders} draft={draft} />
+              <Sliders
+                sliders={sliders.filter((slider) => !besideSizes.includes(slider))}
+                draft={draft}
+              />
             </section>
           </>
         )}

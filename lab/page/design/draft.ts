@@ -45,6 +45,13 @@ export function storedSources<T extends Source>(key: string): T[] {
  */
 const versions = storedSources(STORAGE);
 
+function sliderOf(edit: Edit | undefined): string | undefined {
+  if (edit?.do === "set-amount") {
+    return edit.amount;
+  }
+  return edit?.do === "set" ? edit.slider : undefined;
+}
+
 export function useDraft(start: Subject | undefined): Draft {
   const language = useWords().code;
   const [source, setSource] = useState(versions.at(-1));
@@ -108,13 +115,12 @@ export function useDraft(start: Subject | undefined): Draft {
   };
   const edit = (edit: Edit) => {
     lastEdit.current = edit;
-    const sliderOf = (edit?: Edit) => (edit?.do === "set" ? edit.slider : undefined);
     return enqueue(async () => {
       const subject = versions.at(-1);
       const isSuperseded =
         edit !== lastEdit.current &&
-        edit.do === "set" &&
-        edit.slider === sliderOf(lastEdit.current);
+        sliderOf(edit) &&
+        sliderOf(edit) === sliderOf(lastEdit.current);
       if (!subject || isSuperseded) {
         return;
       }

@@ -1,15 +1,13 @@
 // Estimates of the current and the pinned designs: a quick one at once, then the refined one.
-// Their comparison is made beside them.
 
 import { useLayoutEffect, useState } from "preact/hooks";
 import type { Problem } from "../answers";
 import { cancellable, problemOf } from "../engine";
 import { useWords } from "../words";
-import { fileName } from "./editor";
-import type { Compared, Estimated, Source } from "./types";
+import type { Estimated, Source } from "./types";
 
 /** Refinement starts once the design has been left alone for this long. */
-const IDLE_MS = 400;
+export const IDLE_MS = 400;
 const MAX_CACHED = 100;
 
 export interface Outcome {
@@ -24,9 +22,8 @@ const cache = new Map<string, Outcome>();
 const queues = {
   first: Promise.resolve(),
   refined: Promise.resolve(),
-  compared: Promise.resolve(),
 };
-const ask = { first: cancellable(), refined: cancellable(), compared: cancellable() };
+const ask = { first: cancellable(), refined: cancellable() };
 
 /** Returns the outcome so far for each source. */
 export function useEstimates(sources: Source[]): Outcome[] {
@@ -79,55 +76,4 @@ export function useEstimates(sources: Source[]): Outcome[] {
     ...cache.get(key),
     done: progress?.key === key ? progress.done : undefined,
   }));
-}
-
-export interface Decided {
-  compared?: Compared;
-  problem?: Problem;
-  /** The share of the pending work that is done. */
-  done?: number | undefined;
-}
-
-/** Returns nothing until two or more designs have been compared. */
-export function useComparison(sources: Source[], sizes?: string): Decided {
-  const language = useWords().code;
-  const designs = sources.map(({ name, text }) => ({
-    subject: { name, text },
-    file: fileName({ name, text }),
-  }));
-  const key = JSON.stringify([language, designs, sizes]);
-  const [comparison, setComparison] = useState<Decided & { key: string }>();
-
-  useLayoutEffect(() => {
-    const controller = new AbortController();
-    const { signal } = controller;
-    const compare = async () => {
-      if (signal.aborted || designs.length < (sizes ? 1 : 2)) {
-        return;
-      }
-      const question = {
-        ask: "compare",
-        language,
-        designs,
-        report: true,
-        ...(sizes && { sizes }),
-      } as const;
-      const answer = ask.compared<Compared>(question, signal, (done) =>
-        setComparison({ key, done }),
-      );
-      const decided = await answer.then(
-        (compared) => ({ compared }),
-        (error) => ({ problem: problemOf(error) }),
-      );
-      if (!signal.aborted) {
-        setComparison({ key, ...decided });
-      }
-    };
-    setTimeout(() => {
-      queues.compared = queues.compared.then(compare);
-    }, IDLE_MS);
-    return () => controller.abort();
-  }, [key]);
-
-  return comparison?.key === key ? comparison : {};
 }

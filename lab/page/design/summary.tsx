@@ -1,8 +1,13 @@
 // The summary of a result, in the words and numbers of the command line.
 
+import { Fragment } from "preact";
 import type { Summary } from "./types";
 
-export function Verdict({ summary: { tone, verdict } }: { summary: Summary }) {
+export function Verdict({
+  summary: { tone, verdict },
+}: {
+  summary: Pick<Summary, "tone" | "verdict">;
+}) {
   return (
     <p class="sentence" data-tone={tone}>
       <b>{verdict[0]}</b> {verdict.slice(1).join(" ")}
@@ -10,11 +15,12 @@ export function Verdict({ summary: { tone, verdict } }: { summary: Summary }) {
   );
 }
 
-export function Table({ summary: { table } }: { summary: Summary }) {
+export function Table({ summary: { table } }: { summary: Pick<Summary, "table"> }) {
   if (!table) {
     return null;
   }
-  const align = (column: number) => (table.numeric.includes(column) ? "number" : undefined);
+  const classes = (column: number) =>
+    `${table.numeric.includes(column) ? "number" : ""} ${column === table.chosen ? "is-chosen" : ""}`;
   return (
     <div class="summary-table">
       <table>
@@ -22,7 +28,7 @@ export function Table({ summary: { table } }: { summary: Summary }) {
           <tr>
             {table.header.map((text, column) =>
               text ? (
-                <th key={column} scope="col" class={align(column)}>
+                <th key={column} scope="col" class={classes(column)}>
                   {text}
                 </th>
               ) : (
@@ -36,7 +42,7 @@ export function Table({ summary: { table } }: { summary: Summary }) {
             <tr key={row}>
               <th scope="row">{label}</th>
               {cells.map((text, column) => (
-                <td key={column} class={align(column + 1)}>
+                <td key={column} class={classes(column + 1)}>
                   {text}
                 </td>
               ))}
@@ -65,5 +71,19 @@ export function Remarks({ summary: { findings, cautions } }: { summary: Summary 
         </p>
       ))}
     </div>
+  );
+}
+
+/** The labelled lines that a terminal shows below the table. */
+export function Facts({ summary: { facts } }: { summary: Summary }) {
+  return (
+    <dl class="facts">
+      {facts.map(({ label, text }, index) => (
+        <Fragment key={text}>
+          {label !== facts[index - 1]?.label && <dt>{label}</dt>}
+          <dd>{text}</dd>
+        </Fragment>
+      ))}
+    </dl>
   );
 }

@@ -11,7 +11,9 @@ export type DesignQuestion =
       ask: "compare";
       designs: { subject: Subject; file: string }[];
       sizes?: string;
-      report: boolean;
+      report?: boolean;
+      rough?: boolean;
+      prices?: number[];
     };
 
 export type Tier = "entry" | "balancer" | "application" | "cache" | "database";
@@ -25,6 +27,7 @@ export interface Source {
 export type Edit =
   | { do: "move"; machine: string; site: string }
   | { do: "set"; slider: string; value: number }
+  | { do: "set-amount"; amount: Amount["amount"]; value: number }
   | { do: "set-part"; tier: Tier; part: string | null }
   | { do: "set-layout"; layout: "shared" | "tiered" }
   | { do: "set-profile"; profile: string }
@@ -59,6 +62,14 @@ export interface Slider {
   value: number;
   min: number;
   max: number;
+}
+
+/** The price of an hour of downtime, or the size of the data in bytes. */
+export interface Amount {
+  amount: "price" | "data-size";
+  value: number;
+  /** It is an example, or the typical value of a range. */
+  is_assumed: boolean;
 }
 
 /** A setting as the text has it; empty if it is not set. */
@@ -127,6 +138,10 @@ export interface Drawing {
   profile: string;
   fields: Field[];
   sliders: Slider[];
+  amounts: Amount[];
+  /** The same for texts that differ only in the price of downtime. */
+  unpriced: string;
+  cost: Cost;
   /** What else the last edit changed. */
   changes: string[];
 }
@@ -135,7 +150,15 @@ export interface Drawing {
 export interface Summary {
   tone: "neutral" | "good" | "bad" | "undecided";
   verdict: string[];
-  table: { header: string[]; rows: string[][]; numeric: number[]; legend: string[] } | null;
+  table: {
+    header: string[];
+    rows: string[][];
+    numeric: number[];
+    chosen: number | null;
+    legend: string[];
+  } | null;
+  /** The lines below the table, with the cautions. */
+  facts: { label: string; text: string }[];
   findings: string[];
   cautions: string[];
 }
@@ -146,8 +169,26 @@ export interface Compared {
   /** The size of each, if one design was resized. */
   values: string[];
   summary: Summary;
+  causes: ByCause | null;
+  /** What the rule chooses from these figures at other prices of downtime. */
+  choices: PricedChoice[];
   /** The page of `quorate report`. */
   report: string;
+}
+
+export interface PricedChoice extends Pick<Summary, "tone" | "verdict" | "table"> {
+  price: number;
+  recommended: string | null;
+}
+
+/** The downtime of each design by groups of causes. */
+export interface ByCause {
+  title: string;
+  subtitle: string;
+  groups: [group: string, name: string][];
+  /** `seconds` has a number for each group. */
+  bars: { design: string; total: string; is_recommended: boolean; seconds: number[] }[];
+  note: string | null;
 }
 
 export interface Estimated {

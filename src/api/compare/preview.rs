@@ -12,11 +12,6 @@ use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::Description;
 use quorate_runner::evaluation::Evaluator;
 
-/// The full sample is this many times as large as the rough one.
-const SAMPLE_RATIO: u64 = 30;
-/// Fewer replications give no interval worth showing.
-const MIN_REPLICATIONS: u64 = 8;
-
 /// Gets all designs with their figures, whenever one has changed.
 pub(crate) type Viewer<'a> = &'a dyn Fn(&[ComparedDesign<'_>], &[Sampled]);
 
@@ -49,12 +44,9 @@ impl<'a> Preview<'a> {
 
     /// Estimates every design from a small sample, unless the full one is hardly larger.
     pub fn sample_all(&mut self, full: &Evaluator, progress: &dyn Progress) -> Result<(), Error> {
-        let replications = full.config().replications;
-        let rough = (replications / SAMPLE_RATIO).max(MIN_REPLICATIONS);
-        if replications < 2 * rough {
+        let Some(evaluator) = full.preview() else {
             return Ok(());
-        }
-        let evaluator = full.sized(rough).for_forecasts();
+        };
         progress.about("rough figures");
         for index in 0..self.entrants.len() {
             let design = self.entrants[index].for_runner();

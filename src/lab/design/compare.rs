@@ -5,15 +5,21 @@ use crate::api::{self, CompareOptions, Compared, Design};
 use crate::lab::context::Context;
 use crate::lab::failed::Failed;
 use crate::lab::loaded::Subject;
+use quorate_analysis::report::cause_groups;
 use quorate_analysis::report::files::json::FILES;
 use quorate_analysis::report::page::{self, Results, Settings};
+use quorate_analysis::report::text::summary::compare::rough;
 use quorate_core::diagnostic::Wording;
 use quorate_core::scenario::size::Size;
+use quorate_engine::estimate::Estimate;
+use quorate_runner::sandbox::rounding::{rounded, rounded_json};
 use serde::Deserialize;
 use serde_json::{Value, json};
+use std::cell::Cell;
 
 /// More designs do not fit side by side, and take too long.
 const MAX_DESIGNS: usize = 12;
+const MAX_PRICES: usize = 100;
 
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -26,6 +32,12 @@ pub(crate) struct Comparison {
     /// Also return the page of `quorate report`.
     #[serde(default)]
     report: bool,
+    /// Return only a table of downtimes from a small sample.
+    #[serde(default)]
+    rough: bool,
+    /// Also return the choice at each of these prices of an hour of downtime.
+    #[serde(default)]
+    prices: Vec<f64>,
 }
 
 /// A design, given directly or by its response to `estimate`.
@@ -81,6 +93,11 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
             "a comparison takes 2 to {MAX_DESIGNS} designs"
         )));
     }
+    if request.prices.len() > MAX_PRICES || request.prices.iter().any(|price| *price < 0.0) {
+        return Err(Failed::says(format!(
+            "`prices` takes at most {MAX_PRICES} prices, none of them negative"
+        )));
+    }
     let (mut designs, mut files) = (Vec::new(), Vec::new());
     for side in &request.designs {
         for varied in &variants {
@@ -98,17 +115,34 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
         no_reversals: true,
         ..CompareOptions::default()
     };
+    let wording = Wording::neutral(language.of_texts());
+    if request.rough {
+        return rough_table(&designs, &options, wording, context);
+    }
     let mut compared = api::compare(&designs, &options, context.progress)?;
     compared.settings.insert(FILES.to_owned(), files.into());
-    let summary = compared
-        .summary(Wording::neutral(language.of_texts()))
-        .parts();
+    let summary = compared.summary(wording).parts();
     let names = Vec::from_iter(compared.comparison.designs.iter().map(|run| &run.scenario));
     let recommended = compared
         .decision
         .as_ref()
         .and_then(|decision| decision.recommended.as_ref());
     let verdict = verdict(&compared);
+    let choices = request.prices.iter().filter_map(|&price| {
+        let decision = compared.at_price(price)?;
+        let said = compared.summary_of(Some(&decision), wording).parts();
+        Some(json!({
+            "price": price, "recommended": decision.recommended,
+            "tone": said.tone, "verdict": said.verdict, "table": said.table,
+        }))
+    });
+    let runs = &compared.comparison.designs;
+    let causes = (compared.decision.as_ref())
+        .and_then(|decision| cause_groups::of(runs, decision, language.of_texts()));
+    let figures = compared
+        .decision
+        .iter()
+        .flat_map(|decision| &decision.designs);
     Ok(json!({
         "names": names,
         "values": Vec::from_iter(designs.iter().flat_map(Design::varied).map(|(_, value)| value)),
@@ -116,8 +150,34 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
         "better": names.iter().position(|name| Some(*name) == recommended).filter(|_| verdict == "better"),
         "says": summary.verdict.join(" "),
         "summary": summary,
+        "downtime_s_per_year": intervals(figures.map(|design| design.downtime_s_per_year)),
+        "causes": rounded_json(json!(causes)),
+        "choices": choices.collect::<Value>(),
         "report": request.report.then(|| report(&compared, language.code())).transpose()?,
     }))
+}
+
+/// The table that a terminal shows first. It is null if the full sample is hardly larger.
+fn rough_table(
+    designs: &[Design],
+    options: &CompareOptions,
+    wording: Wording,
+    context: &Context<'_>,
+) -> Result<Value, Failed> {
+    let last = Cell::new(json!({ "summary": null }));
+    api::compare_roughly(designs, options, context.progress, &|designs, sampled| {
+        last.set(json!({
+            "summary": rough::of(designs, sampled, wording).parts(),
+            "downtime_s_per_year": intervals(sampled.iter().map(|one| one.downtime_s_per_year)),
+        }));
+    })?;
+    Ok(last.into_inner())
+}
+
+/// Each estimate with the ends of its confidence interval.
+fn intervals(estimates: impl Iterator<Item = Option<Estimate>>) -> Value {
+    let ends = |value: Estimate| [value.estimate, value.low, value.high].map(rounded);
+    estimates.map(|value| json!(value.map(ends))).collect()
 }
 
 /// The HTML report. It has no date, so that the same request gives the same bytes.

@@ -3,7 +3,7 @@
 use super::cost::Cost;
 use super::edit::{self, Edit};
 use super::layout::Layout;
-use super::{architecture, fields, localise, sliders, witness};
+use super::{amounts, architecture, fields, localise, sliders, witness};
 use crate::api::Design;
 use crate::api::draft::Draft;
 use crate::lab::diagnostics;
@@ -11,6 +11,8 @@ use crate::lab::failed::Failed;
 use crate::lab::language::Language;
 use crate::lab::loaded::LoadedCluster;
 use quorate_core::diagnostic::{Diagnostic, message};
+use quorate_core::scenario::meaning;
+use quorate_core::scenario::study::axis::DOWNTIME_COST;
 use quorate_runner::sandbox::rounding::rounded;
 use serde_json::{Value, json};
 
@@ -76,6 +78,9 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
             "value": rounded(slider.value), "min": min, "max": max,
         })
     });
+    // Tells the page that an edit has changed only the price, so that the figures still hold.
+    let mut unpriced = draft.clone();
+    unpriced.unset(DOWNTIME_COST);
     Ok(json!({
         "name": design.source().name(),
         "title": design.scenario().name,
@@ -88,6 +93,8 @@ fn drawing(design: &Design, changes: &[Diagnostic], language: &Language) -> Resu
         "profile": fields::profile(&layout),
         "fields": fields::all(&layout),
         "sliders": sliders.collect::<Value>(),
+        "amounts": amounts::all(&layout),
+        "unpriced": format!("{:016x}", meaning::of_text(&unpriced.text())),
         "cost": Cost::of(scenario)?.json(language),
         "changes": changes.iter().map(|change| localise(change, language)).collect::<Value>(),
         "diagnostics": diagnostics::with_texts(design.diagnostics()),

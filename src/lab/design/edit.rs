@@ -1,5 +1,6 @@
 //! The edits of the drawing board. Each gives a valid scenario or is refused.
 
+use super::amounts::{self, Amount};
 use super::layout::{Layout, merged};
 use super::{Refusable, fields, localise, machines, sites, sliders, tiers, witness};
 use crate::api::draft::Draft;
@@ -40,6 +41,10 @@ pub(crate) enum Edit {
     },
     Set {
         slider: String,
+        value: f64,
+    },
+    SetAmount {
+        amount: Amount,
         value: f64,
     },
     /// Adds, swaps or, without a part, removes a tier.
@@ -161,6 +166,7 @@ impl Edit {
             Edit::RemoveSite { site } => sites::remove(layout, site, draft),
             Edit::Move { machine, site } => sites::move_machine(layout, machine, site, draft),
             Edit::Set { slider, value } => sliders::set(layout, slider, *value, draft),
+            Edit::SetAmount { amount, value } => amounts::set(layout, *amount, *value, draft),
             Edit::SetPart { tier, part } => tiers::set_part(layout, *tier, part.as_deref(), draft),
             Edit::SetLayout { layout: wanted } => {
                 tiers::set_shared(layout, *wanted == StackLayout::Shared, draft)

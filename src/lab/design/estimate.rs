@@ -2,7 +2,7 @@
 
 use super::cost::Cost;
 use super::{figures, localise};
-use crate::api::{self, Design, Progress, RunOptions, RunOutcome};
+use crate::api::{self, Design, Progress, RunOptions, RunOutcome, SimulationOptions};
 use crate::lab::context::Context;
 use crate::lab::diagnostics;
 use crate::lab::failed::Failed;
@@ -17,6 +17,8 @@ use quorate_core::diagnostic::{Diagnostic, Wording, message};
 use quorate_core::grouping::push_new;
 use quorate_core::scenario::{ComponentKind, Scenario};
 use quorate_runner::estimators::first_estimate;
+use quorate_runner::evaluation::Evaluator;
+use quorate_runner::plan::Purpose;
 use quorate_runner::record::ServiceOutcome;
 use quorate_runner::record::causes::UNKNOWN;
 use quorate_runner::sandbox::rounding::{rounded, rounded_json};
@@ -40,10 +42,15 @@ pub(crate) fn estimate(
 ) -> Result<Value, Failed> {
     let (design, scenario, language) = (loaded.design(), loaded.scenario(), context.language);
     let (outcome, assumed) = match stage {
-        Stage::First => (
-            first(design, context.progress)?,
-            Assumed::of(scenario, Basis::Central),
-        ),
+        Stage::First => {
+            let outcome = first(design, context.progress)?;
+            let basis = if is_central(scenario, &outcome) {
+                Basis::Central
+            } else {
+                Basis::Forecast
+            };
+            (outcome, Assumed::of(scenario, basis))
+        }
         Stage::Refined => {
             let run = api::run(design, &RunOptions::default(), context.progress)?;
             (run.outcome, run.assumed)
@@ -90,7 +97,7 @@ let target = scenario.targets.get(name).copied();
     };
     Ok(json!({
         "stage": stage,
-        "is_central": stage == Stage::First && !scenario.ranges().is_empty(),
+        "is_central": stage == Stage::First && is_central(scenario, &outcome),
         "years": rounded(outcome.simulated_years),
         "confidence": outcome.confidence,
         "services": services.collect::<Value>(),
@@ -109,16 +116,27 @@ fn leading_cause(result: &ServiceOutcome, stage: Stage, language: &Language) -> 
     if stage == Stage::Refined {
         return main_cause(result.expected_causes(), language.of_texts());
     }
-    let roots = &result.causes.root_causes;
+    let roots = &result.expected_causes().root_causes;
     let root = roots.first().filter(|root| root.kind != UNKNOWN)?;
     let sentence = message("board-cause-so-far").value("cause", root.text());
     Some(localise(&sentence, language))
 }
 
+/// With ranges it is their mean, like the refined estimate. The central values would give far less.
 fn first(design: &Design, progress: &dyn Progress) -> Result<RunOutcome, Failed> {
-    let outcome = first_estimate::first_estimate(design.for_runner(), progress)?;
+    let evaluator = design.evaluator(&SimulationOptions::default(), Purpose::Compared)?;
+    let outcome = match evaluator.preview().filter(Evaluator::has_ranges) {
+        Some(preview) => preview.availability(design.for_runner(), progress)?,
+        None => first_estimate::first_estimate(design.for_runner(), progress)?,
+    };
     // Advice to simulate more is of no use: the refined estimate follows.
     Ok(outcome.with_only_diagnostics(design.diagnostics().to_vec()))
+}
+
+/// Whether the scenario has ranges, but the outcome only figures at their central values.
+fn is_central(scenario: &Scenario, outcome: &RunOutcome) -> bool {
+    let mut services = outcome.services.iter();
+    !scenario.ranges().is_empty() && services.any(|(_, service)| service.forecast.is_none())
 }
 
 /// The value, lower end and upper end that the summary of a run leads with.

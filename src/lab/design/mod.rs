@@ -3,6 +3,7 @@
 //! The scenario text is the only state. An edit returns a new text, which is read like any other,
 //! so the page cannot show a design that the command line would read differently.
 
+mod amounts;
 mod architecture;
 mod compare;
 mod cost;

@@ -32,6 +32,10 @@ use quorate_core::scenario::Scenario;
 pub const HALVING: u64 = 4;
 /// Enough to tell a service that is down for months from one that is down for hours.
 const TOKEN_REPLICATIONS: u64 = 4;
+/// The full sample is this many times as large as a preview's.
+const PREVIEW_RATIO: u64 = 30;
+/// Fewer replications give no interval worth showing.
+const MIN_PREVIEW_REPLICATIONS: u64 = 8;
 
 /// The experiments whose results a record contains.
 #[derive(Clone, Copy)]
@@ -293,6 +297,13 @@ impl Evaluator {
             };
         }
         self
+    }
+
+    /// An evaluator of the same downtime from a small sample. None if the full one is hardly larger.
+    pub fn preview(&self) -> Option<Evaluator> {
+        let full = self.config().replications;
+        let small = (full / PREVIEW_RATIO).max(MIN_PREVIEW_REPLICATIONS);
+        (full >= 2 * small).then(|| self.sized(small).for_forecasts())
     }
 
     /// Skips the forecast, for callers that read no mean over the ranges.

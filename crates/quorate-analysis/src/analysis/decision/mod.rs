@@ -45,6 +45,7 @@ pub use quorate_runner::record::target::TargetStatus;
 use quorate_runner::record::{RunOutcome, paired};
 pub use result::{Conditions, DecisionCase, PriceBand, PriceBoundary, Remedy, ServersNeeded};
 pub use result::{Decision, DecisionRule, DesignFigures, FailoverTime, OtherService, Step};
+pub use saved::at_price;
 pub(crate) use saved::{SavedDesign, decide_again};
 use standings::Standings;
 pub use targets::{availability_status, limits_status};

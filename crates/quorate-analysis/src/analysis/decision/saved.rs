@@ -3,7 +3,7 @@
 
 use super::downtime::Paired;
 use super::standings::Standings;
-use super::{Criteria, Decision, DesignFigures};
+use super::{Criteria, Decision, DesignFigures, paired_runs};
 use crate::analysis::figures::Findings;
 use quorate_core::automaton::Nanos;
 use quorate_engine::estimate::Estimate;
@@ -88,6 +88,38 @@ pub(crate) fn decide_again(
         }
     }
     Some(decision)
+}
+
+/// What the rule makes of the figures of a `decision` if an hour of downtime has this price. It
+/// simulates nothing, so it has no remedy. None for a decision with several cases.
+pub fn at_price(
+    decision: &Decision,
+    descriptions: &[Description],
+    outcomes: &[RunOutcome],
+    per_hour: f64,
+) -> Option<Decision> {
+    let prices = decision.prices.filter(|_| decision.cases.is_empty())?;
+    let designs = decision.designs.iter().zip(descriptions);
+    let candidates = Vec::from_iter(designs.map(|(figures, description)| SavedDesign {
+        description: Some(description),
+        figures: Some((figures, decision.service.as_str())),
+        cost: figures.cost(),
+    }));
+    let query = Criteria {
+        services: &[],
+        deciding: None,
+        downtime_cost_per_hour: Some(per_hour),
+        listed_prices: prices.listed,
+        currency: &decision.currency,
+        has_example_prices: decision.has_example_prices,
+    };
+    decide_again(
+        &candidates,
+        outcomes,
+        &query,
+        Some(decision),
+        &paired_runs(outcomes),
+    )
 }
 
 /// The record of the design with this `index`, with the means by which the `saved` decision was made.

@@ -1,17 +1,5 @@
 //! Figures: what each command draws, and how anything is drawn (`plot`).
 
-/// A message in a language: `text!("figure-seed", language, seed = 1)`. As in `format!`, a variable
-/// gives its own name.
-macro_rules! text {
-    (@value $name:ident) => { &$name };
-    (@value $name:ident $value:expr) => { &$value };
-    ($code:expr, $language:expr $(, $name:ident $(= $value:expr)?)*) => {
-        quorate_core::diagnostic::message($code)
-            $(.value(stringify!($name), text!(@value $name $($value)?)))*
-            .text(quorate_core::diagnostic::Wording::neutral($language))
-    };
-}
-
 #[cfg(feature = "terminal")]
 pub mod backtest;
 #[cfg(feature = "terminal")]

@@ -186,7 +186,7 @@ impl Knowable {
     }
 
     /// The full paths that its override sets.
-    fn targets(self, document: &Item) -> Vec<String> {
+    pub fn targets(self, document: &Item) -> Vec<String> {
         let expansion = short_paths::expand(document, self.path(), "", &|_| false);
         let overrides = expansion.ok().flatten().unwrap_or_default().overrides;
         overrides.into_iter().map(|(path, _)| path).collect()

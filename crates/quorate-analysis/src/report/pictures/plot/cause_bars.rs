@@ -9,6 +9,7 @@ use super::names;
 use super::palette::{AXIS, Colour, OKABE_ITO, PAPER, ink_on};
 use super::scene::{Label, MARGIN, Scene};
 use super::time_axis::TimeAxis;
+use crate::report::cause_groups::{CauseBar, CauseGroup};
 
 const WIDEST_NAME: f64 = 240.0;
 /// Pixels from one bar to the next, and the least on a low page.
@@ -16,21 +17,6 @@ const PITCH: f64 = 38.0;
 const MIN_PITCH: f64 = 24.0;
 /// A narrower segment has no letter.
 const LETTER_ROOM: f64 = 15.0;
-
-/// A group of causes. Each has the same colour in every figure.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum CauseGroup {
-    /// It strikes all nodes alike. It comes first, so that it lines up from bar to bar.
-    Common,
-    Infrastructure,
-    Maintenance,
-    Gray,
-    Overload,
-    FailedFailover,
-    Overlapping,
-    OneServer,
-    Other,
-}
 
 impl CauseGroup {
     fn colour(self) -> Colour {
@@ -47,16 +33,6 @@ impl CauseGroup {
             CauseGroup::Other => Colour(0xd0, 0xd0, 0xd0),
         }
     }
-}
-
-#[derive(Clone, Debug)]
-pub(crate) struct CauseBar {
-    pub design: String,
-    /// The sum in words.
-    pub total: String,
-    pub is_recommended: bool,
-    /// Seconds a year, for each of [`CauseBars::groups`].
-    pub seconds: Vec<f64>,
 }
 
 #[derive(Clone, Debug)]

@@ -69,7 +69,7 @@ pub(crate) use availability::RowMeaning;
 pub use availability::{Availability, AvailabilityRow, Claim};
 pub use caption::Caption;
 pub(crate) use caption::{Runs, confidence_interval};
-pub(crate) use cause_bars::{CauseBar, CauseBars, CauseGroup};
+pub(crate) use cause_bars::CauseBars;
 pub use chart::{Chart, Written};
 pub(crate) use claim_steps::{ClaimStep, ClaimSteps, StepKind};
 pub(crate) use decision_map::{DecisionMap, MapPanel, Winner};

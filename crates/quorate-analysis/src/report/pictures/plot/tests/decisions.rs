@@ -1,6 +1,7 @@
 //! Decision maps, cost curves and heat maps of other measures.
 
 use super::*;
+use crate::report::cause_groups::{CauseBar, CauseGroup};
 
 const SIZES: [&str; 6] = [
     "1 node",
