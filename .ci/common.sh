@@ -16,6 +16,8 @@ fail() {
   exit 1
 }
 
+package_version() { cargo pkgid --package quorate | sed 's/.*[#@]//'; }
+
 # check_glibc FILE: a program or library must run with the oldest supported C library.
 check_glibc() {
   local newest

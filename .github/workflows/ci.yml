@@ -3,7 +3,7 @@ name: CI
 on:
   push:
     branches: [main]
-    tags: ["v*"]
+    tags: ["v0.1.*"]
   pull_request:
   schedule:
     - cron: "0 2 * * 0"
@@ -36,8 +36,8 @@ jobs:
       - name: Collect the archive, the wheel and the lab
         if: github.ref_type == 'tag'
         run: |
-          .ci/long release
-          cp lab/dist/quorate-lab.html target/archive/
+          .ci/release "$GITHUB_REF_NAME"
+          QUORATE=$PWD/target/dist/quorate python/check
       - uses: actions/upload-artifact@v4
         if: github.ref_type == 'tag'
         with:

@@ -29,8 +29,8 @@ pub const NO_PARQUET: Option<&str> = if cfg!(feature = "parquet") {
     None
 } else {
     Some(
-        "this program was built without Parquet: use the release archive or the Python package, \
-         or install it with --features parquet",
+        "this program was built without Parquet: install it with --features parquet, \
+         or use the archive or the wheel that docs/install.md describes",
     )
 };
 
