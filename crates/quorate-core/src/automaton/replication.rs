@@ -59,6 +59,12 @@ pub trait Replication<const W: usize>: Sync {
         1
     }
 
+    /// The node that stores a copy; `None` for a member that takes part in flows but keeps no data.
+    #[doc(hidden)]
+    fn stored_on(&self, copy: Node) -> Option<Node> {
+        Some(copy)
+    }
+
     /// The replication lag of an asynchronous copy.
     fn lag(&self, _copy: Node) -> Nanos {
         Nanos::ZERO

@@ -11,6 +11,8 @@
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
 //! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
 
+pub mod write_log;
+
 pub use super::flapping::Flapping;
 use super::flapping::PrimaryMoves;
 use crate::automaton::{Flow, Nanos, Node, NodeSet, Replication, SetId, State, Volatile};
@@ -58,6 +60,8 @@ struct Entry<const W: usize> {
     until: Nanos,
     /// The index of the loss that counts these writes, if they are lost.
     loss: Option<usize>,
+    /// The node that acknowledged them, in a tracker that [keeps all](LagTracker::keeps_all).
+    writer: Option<Node>,
 }
 
 impl<const W: usize> Entry<W> {
@@ -81,6 +85,7 @@ impl<const W: usize> Entry<W> {
             length,
             until: Nanos::ZERO,
             loss: None,
+            writer: None,
         }
     }
 
@@ -91,6 +96,7 @@ impl<const W: usize> Entry<W> {
             .then(|| Entry {
                 until: self.until,
                 loss: self.loss,
+                writer: self.writer,
                 ..Entry::of(self.shard, self.parts().map(change), self.length)
             })
     }
@@ -138,6 +144,9 @@ pub struct LagTracker<'m, const W: usize> {
     moves: Vec<PrimaryMoves<W>>,
     /// Until the replication ends, its losses are sums over the shards, and zero if withdrawn.
     record: LagRecord,
+    /// Whether each flow's writes have entries of their own, which are never merged or dropped. The
+    /// record then counts concurrent writes twice, so only [`write_log`] uses such a tracker.
+    keeps_all: bool,
 }
 
 impl<'m, const W: usize> LagTracker<'m, W> {
@@ -196,6 +205,7 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             interrupted_since: None,
             moves: vec![PrimaryMoves::NONE; system.shards()],
             record: LagRecord::default(),
+            keeps_all: false,
         }
     }
 
@@ -210,6 +220,11 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Updates the tracker after an event that may have changed the write flows.
     pub fn follow(&mut self, state: &State<W>, now: Nanos) {
+        self.update(state, now);
+    }
+
+    /// Returns whether any of its inputs has changed.
+    fn update(&mut self, state: &State<W>, now: Nanos) -> bool {
         read_flows(self.system, state, self.clients, &mut self.next);
         let merging = self.system.merging(state);
         let ended = self
@@ -231,12 +246,13 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             std::mem::swap(&mut self.flows, &mut self.next);
             self.follow_primaries(now);
         } else if self.merging == Some(merging) && self.ended == ended {
-            return;
+            return false;
         }
         self.merging = Some(merging);
         self.propagate();
         self.follow_processes(ended, state, now);
         self.detect_losses(merging, now);
+        true
     }
 
     /// Notes the starts of volatile copies, and takes the unsaved writes from those that have ended.
@@ -376,7 +392,11 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             all.filter(move |flow| flow.shard == shard && flow.writers.intersects(routed))
         };
         for shard in 0..self.system.shards() {
-            if written(shard).any(|flow| flow.is_stale) {
+            if self.keeps_all {
+                for flow in written(shard) {
+                    self.record_flow(flow, state, began);
+                }
+            } else if written(shard).any(|flow| flow.is_stale) {
                 let loss = Some(self.lose(now.since(began), began, now));
                 // With several primaries, one's writes are lost whichever prevails.
                 if written(shard).count() == 1 {
@@ -448,6 +468,9 @@ impl<'m, const W: usize> LagTracker<'m, W> {
 
     /// Adds an entry, or its length to one that is otherwise equal.
     fn enter(&mut self, new: Entry<W>) {
+        if self.keeps_all {
+            return self.entries.push(new);
+        }
         let same = self.entries.iter_mut().find(|entry| {
             (entry.shard, entry.holders, entry.loss) == (new.shard, new.holders, new.loss)
                 && entry.until == new.until
@@ -511,9 +534,11 @@ impl<'m, const W: usize> LagTracker<'m, W> {
             }
         }
         // Lost writes are kept only while their loss can still be withdrawn.
-        self.entries.retain(|entry| {
-            entry.loss.is_none() || !entry.holders.is_empty() && entry.concurrent.is_empty()
-        });
+        if !self.keeps_all {
+            self.entries.retain(|entry| {
+                entry.loss.is_none() || !entry.holders.is_empty() && entry.concurrent.is_empty()
+            });
+        }
         if is_writable {
             self.end_interruption(now);
         } else {

@@ -1,7 +1,7 @@
 //! Where writes go: to every member of the view. Only a bootstrap from an old copy loses any.
 
 use super::Galera;
-use crate::automaton::{Flow, Replication, SetId, State};
+use crate::automaton::{Flow, Node, Replication, SetId, State};
 
 impl<const W: usize> Replication<W> for Galera<W> {
     fn watched(&self) -> Vec<SetId> {
@@ -27,5 +27,9 @@ impl<const W: usize> Replication<W> for Galera<W> {
             ));
             remaining -= view;
         }
+    }
+
+    fn stored_on(&self, copy: Node) -> Option<Node> {
+        self.data.contains(copy).then_some(copy)
     }
 }

@@ -55,6 +55,10 @@ impl<const W: usize> Replication<W> for RedisCluster<W> {
         self.layout.shards
     }
 
+    fn stored_on(&self, copy: Node) -> Option<Node> {
+        Some(self.node(copy))
+    }
+
     fn volatile(&self) -> Option<&dyn Volatile<W>> {
         Some(self)
     }
