@@ -147,6 +147,9 @@ impl LoadedCluster {
         // Moved in afterwards, because `json!` would copy these arrays.
         response["frames"] = Value::Array(playback.frames);
         response["waits"] = Value::Array(playback.waits);
+        if !playback.writes.is_empty() {
+            response["writes"] = Value::Array(playback.writes);
+        }
         if let Some(load) = playback.load {
             response["load"] = load;
         }

@@ -40,6 +40,7 @@ mod interruption;
 mod judgements;
 mod lab;
 mod lab_votes;
+mod lab_writes;
 mod library;
 mod library_analyses;
 mod measure;

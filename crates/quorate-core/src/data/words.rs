@@ -64,6 +64,17 @@ pub enum Phase {
 pub struct Wait {
     pub text: Text,
     pub phase: Option<Phase>,
+    pub countdown: Countdown,
+}
+
+/// How the lab shows a timer. `models/common/words.toml` explains the fields.
+#[derive(Default, Deserialize)]
+#[serde(default, deny_unknown_fields)]
+pub struct Countdown {
+    pub name: Option<String>,
+    pub runs_on: Option<String>,
+    pub watched_by: Option<String>,
+    pub continues_in: Option<String>,
 }
 
 /// A [`Wait`] as it is written. Flattening the text instead would let unknown keys pass.
@@ -73,12 +84,20 @@ struct WaitEntry {
     en: String,
     ko: String,
     phase: Option<Phase>,
+    #[serde(default)]
+    countdown: Countdown,
 }
 
 impl From<WaitEntry> for Wait {
-    fn from(WaitEntry { en, ko, phase }: WaitEntry) -> Wait {
-        let text = Text { en, ko };
-        Wait { text, phase }
+    fn from(entry: WaitEntry) -> Wait {
+        Wait {
+            text: Text {
+                en: entry.en,
+                ko: entry.ko,
+            },
+            phase: entry.phase,
+            countdown: entry.countdown,
+        }
     }
 }
 
@@ -267,6 +286,17 @@ mod tests {
     fn every_root_cause_but_the_unknown_one_can_begin_a_sentence() {
         let kinds = common().causes.keys().filter(|kind| *kind != "unknown");
         assert!(kinds.eq(common().subjects.keys()));
+    }
+
+    #[test]
+    fn a_countdown_continues_in_a_timer_of_the_same_system() {
+        for (folder, words) in all() {
+            for (timer, wait) in &words.waits {
+                let next = wait.countdown.continues_in.as_ref();
+                let is_known = next.is_none_or(|next| words.waits.contains_key(next));
+                assert!(is_known, "{folder}: {timer}");
+            }
+        }
     }
 
     #[test]

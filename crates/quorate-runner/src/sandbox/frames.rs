@@ -1,7 +1,9 @@
 //! Records the replay of a fault script as animation frames: the state after each instant with a
 //! change, why each service is down, and the timers that run until the next change.
 
+use super::countdowns::{self, Waited};
 use super::scene::{Scene, numbers};
+use super::writes::WriteRecorder;
 use super::{gray, text};
 use crate::design::conditions;
 use crate::design::waits::TimerRule;
@@ -56,19 +58,36 @@ struct DownReason<const W: usize> {
     is_rule: bool,
 }
 
-/// Replays a script. Returns a frame for each instant with a change, and the timers waited for.
+/// A replay as JSON.
+pub(super) struct Recorded {
+    /// One for each instant with a change.
+    pub frames: Vec<Value>,
+    /// The timers waited for.
+    pub waits: Vec<Value>,
+    pub writes: Vec<Value>,
+}
+
+/// Replays a script.
 pub(super) fn play<const W: usize>(
     model: &Model<W>,
     scenario: &Scenario,
     plan: &Plan<W>,
     language: Language,
     wait_words: &WaitWords,
-) -> Result<(Vec<Value>, Vec<Value>), SimulationError> {
+) -> Result<Recorded, SimulationError> {
     let mut event_loop = EventLoop::new(model, false, scenario.run.max_events);
     event_loop.begin(scenario.run.seed, 0)?;
     let mut recorder = FrameRecorder::new(model, scenario, language);
     replay::play(&mut event_loop, plan, &mut recorder)?;
-    Ok((recorder.to_json(), recorder.waits(scenario, wait_words)))
+    Ok(Recorded {
+        frames: recorder.to_json(),
+        waits: countdowns::describe(model, scenario, &recorder.waits(scenario, wait_words)),
+        writes: recorder
+            .writes
+            .iter()
+            .flat_map(WriteRecorder::to_json)
+            .collect(),
+    })
 }
 
 /// Records frames during a replay.
@@ -79,6 +98,7 @@ struct FrameRecorder<'a, const W: usize> {
     rules: RuleFinder<W>,
     chronicle: Chronicle<'a, W>,
     scene: Scene<'a, W>,
+    writes: Vec<WriteRecorder<'a, W>>,
     state: State<W>,
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
     gray: gray::Entries,
@@ -119,6 +139,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             rules: RuleFinder::new(model),
             chronicle: Chronicle::new(model),
             scene: Scene::new(model, scenario, language),
+            writes: WriteRecorder::all(model),
             state: registry.blank_state(),
             signals: shown.map(|id| (id, None)).collect(),
             gray,
@@ -160,8 +181,14 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
             }
         }
         let next = event_loop.next_time().unwrap_or(Nanos::NEVER);
+        for writes in &mut self.writes {
+            writes.follow(event_loop.state(), at);
+        }
         if !more_at_once && next > at {
             self.update_scene(event_loop);
+            for writes in &mut self.writes {
+                writes.end_instant(at);
+            }
         }
         let is_new = self.frames.last().is_some_and(|last| last.at == at);
         if more_at_once || next <= at || !(is_new || next >= self.checked_at + CHECK_INTERVAL) {
@@ -256,7 +283,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
     }
 
     /// The timers on the critical paths, in order of expiry.
-    fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Value> {
+    fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Waited> {
         let registry = self.model.registry();
         let waits = self
             .critical_timers
@@ -271,13 +298,12 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 let seen = || Some(self.frames.iter().find(ran)?.at);
                 let from = from.or_else(seen)?;
                 let component = &registry.timer_streams()[timer.0 as usize].component;
-                Some(json!({
-                    "from_s": from.seconds(),
-                    "until_s": ends.seconds(),
-                    "node": registry.node_named(component).map(|node| node.0),
-                    "part": rule.part,
-                    "says": rule.words,
-                }))
+                Some(Waited {
+                    from,
+                    until: ends,
+                    node: registry.node_named(component),
+                    rule,
+                })
             });
         waits.collect()
     }

@@ -1,5 +1,6 @@
 //! Reads from a model what the lab draws: the parts of a cluster, and their states over time.
 
+mod countdowns;
 mod frames;
 pub mod gray;
 pub mod incident;
@@ -7,6 +8,7 @@ pub mod load;
 pub mod rounding;
 pub mod scene;
 pub mod text;
+mod writes;
 pub mod year;
 
 use quorate_core::diagnostic::Language;
@@ -78,6 +80,8 @@ pub struct Playback {
     pub faults: Vec<FaultWords>,
     pub frames: Vec<Value>,
     pub waits: Vec<Value>,
+    /// Which nodes have which writes, for each shard of replicated data.
+    pub writes: Vec<Value>,
     /// None without a demand.
     pub load: Option<Value>,
 }
@@ -93,13 +97,14 @@ pub fn play(
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
         let plan = Plan::new(script, &model, scenario)?;
-        let (frames, waits) = frames::play(&model, scenario, &plan, language, wait_words)?;
+        let recorded = frames::play(&model, scenario, &plan, language, wait_words)?;
         let load = model.load().map(|_| load::over_time(&model, scenario, &plan));
         Ok(Playback {
             until_s: plan.until().seconds(),
             faults: (0..plan.faults()).map(|index| plan.fault_words(index).clone()).collect(),
-            frames,
-            waits,
+            frames: recorded.frames,
+            waits: recorded.waits,
+            writes: recorded.writes,
             load: load.transpose()?,
         })
     })

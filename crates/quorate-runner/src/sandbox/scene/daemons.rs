@@ -104,6 +104,20 @@ impl<'a, const W: usize> Scope<'a, W> {
         terms
     }
 
+    /// The `nodes` that meet those terms of a selector which do not depend on the state.
+    fn narrow(&self, mut nodes: NodeSet<W>, selector: &'static str) -> NodeSet<W> {
+        for (negated, term) in self.selector(selector) {
+            if let Term::Fixed(fixed) = term {
+                nodes = if negated {
+                    nodes - fixed
+                } else {
+                    nodes & fixed
+                };
+            }
+        }
+        nodes
+    }
+
     fn add_roles(&self, roles: &'static [Role], to: &mut Vec<(Selector<W>, &'static Role)>) {
         for role in roles {
             to.push((self.selector(&role.when), role));
@@ -128,15 +142,7 @@ impl<'a, const W: usize> Scope<'a, W> {
                 .process
                 .map_or(nodes, |id| registry.set_info(id).domain);
         }
-        for (negated, term) in self.selector(&entry.on) {
-            if let Term::Fixed(fixed) = term {
-                nodes = if negated {
-                    nodes - fixed
-                } else {
-                    nodes & fixed
-                };
-            }
-        }
+        let nodes = self.narrow(nodes, &entry.on);
         let idle_states = roles.len();
         self.add_roles(&entry.roles, &mut roles);
         let ends = |ends: &'static [String]| match ends {
@@ -153,6 +159,15 @@ impl<'a, const W: usize> Scope<'a, W> {
             messages: [ends(&entry.heartbeats), ends(&entry.vote_requests)],
         }
     }
+}
+
+/// The nodes that a selector of a protocol names, whatever their state.
+pub(in crate::sandbox) fn named_nodes<const W: usize>(
+    model: &Model<W>,
+    spec: &ProtocolSpec,
+    selector: &'static str,
+) -> NodeSet<W> {
+    Scope::new(model, Some(spec), &spec.name).narrow(model.registry().all_nodes(), selector)
 }
 
 /// The rows of all protocols, and then those of the processes that no protocol describes.

@@ -7,6 +7,7 @@ mod route;
 
 use super::load;
 use super::rounding::rounded_json;
+pub(super) use daemons::named_nodes;
 use daemons::{Activity, Daemon};
 use meters::Meter;
 use quorate_core::automaton::evaluate::Test;
