@@ -155,6 +155,48 @@ export interface Wait {
   node: number | null;
   part: string;
   says: string;
+  /** The daemon's own name for it. */
+  name?: string;
+  /** The machines that run it while they work, if not just `node`. */
+  runs_on?: number[];
+  /** The index of the wait that is the next stage of the same timer of the daemon. */
+  continues_in?: number;
+}
+
+/** The writes that one machine acknowledged in an interval, and that share one fate. */
+export interface Span {
+  from_s: number;
+  until_s: number;
+  by: number | null;
+  /** The machines that have them. */
+  on: number[];
+  lost: boolean;
+}
+
+/** Writes that are still being acknowledged. Each reaches a machine after its lag. */
+export interface Stream {
+  from_s: number;
+  by: number | null;
+  to: { node: number; lag_s: number }[];
+  lost: boolean;
+}
+
+/** From `t_s` on, the first `keep` spans stay, `spans` follow them, and `streams` are all there are. */
+export interface WriteChange {
+  t_s: number;
+  keep: number;
+  spans: Span[];
+  streams: Stream[];
+}
+
+/** The writes to one replicated system, or to one of its shards. */
+export interface WriteLog {
+  part: string;
+  /** From 0; null if there is only one. */
+  shard: number | null;
+  /** The machines that store a copy. */
+  nodes: number[];
+  changes: WriteChange[];
 }
 
 /** One end of a link. */
@@ -226,6 +268,7 @@ export interface Played {
   faults: string[];
   frames: Frame[];
   waits: Wait[];
+  writes?: WriteLog[];
   gray?: GrayFault[];
   /** By service. */
   load?: Record<string, Sample[]>;

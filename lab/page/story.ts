@@ -11,7 +11,9 @@ import type {
   Seen,
   Side,
   Wait,
+  WriteLog,
 } from "./answers";
+import { joinStages } from "./waits";
 
 type Nodes = ReadonlySet<number>;
 
@@ -53,6 +55,8 @@ export interface Story {
   moments: readonly Moment[];
   /** The timers that ran, in order of expiry. */
   waits: readonly Wait[];
+  /** Empty if no part of the design tracks writes. */
+  writes: readonly WriteLog[];
   /** Was it cut off because something repeats for ever? */
   goesOn: boolean;
   /** The warnings about the script. */
@@ -138,7 +142,8 @@ export function story(played: Played, atLeast: number): Story {
   );
   return {
     moments,
-    waits: played.waits,
+    waits: joinStages(played.waits),
+    writes: played.writes ?? [],
     goesOn: repeats || played.frames.length > end,
     diagnostics: played.diagnostics ?? [],
     load: played.load ?? {},

@@ -1,15 +1,20 @@
 // The board: vote meters, the drawing of the cluster, and its legend.
 
 import { useCallback, useMemo, useRef } from "preact/hooks";
+import type { Wait, WriteLog } from "../answers";
 import type { Act } from "../situation";
 import type { Moment } from "../story";
 import { useTexts, useWords } from "../words";
+import { countdownOf } from "./countdown";
 import { Drawing, type View } from "./drawing";
 import { ActiveFaults } from "./inject";
 import { hasLinks } from "./layout";
+import { useLedgers } from "./ledger";
 import { Meters } from "./meters";
 import { type Part, parts, sideOf } from "./parts";
 import { ANYTHING, usePermit } from "./permit";
+import { LostWrites } from "./strip";
+import { StripKey, useStripChoice } from "./strip-key";
 import { requestsOf, useMotion } from "./traffic";
 import { TEXTS } from "./words";
 
@@ -22,10 +27,13 @@ interface Props extends View {
   service: string;
   /** Some of them fail although it is up. */
   isDropping: boolean;
+  /** The running timer that the service depends on. */
+  awaited: Wait | undefined;
+  writes: readonly WriteLog[];
 }
 
-export function Board({ moments, service, isDropping, ...view }: Props) {
-  const { topology, moment } = view;
+export function Board({ moments, service, isDropping, awaited, writes, ...view }: Props) {
+  const { topology, moment, now } = view;
   const words = useWords();
   const texts = useTexts(TEXTS);
   const [moves, setMoves] = useMotion();
@@ -43,6 +51,10 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
     () => <Meters topology={topology} moment={moment} network={network} />,
     [topology, moment, network],
   );
+  const ledgers = useLedgers(writes, now);
+  const choice = useStripChoice(ledgers);
+  const isWaiting = awaited && moment.services[service]?.state !== "up";
+  const countdown = isWaiting ? countdownOf(awaited, moment) : undefined;
   const describe = ({ nodes, users }: Part) => {
     const names = nodes.map((node) => topology.nodes[node] ?? "");
     return words.part(
@@ -62,8 +74,18 @@ export function Board({ moments, service, isDropping, ...view }: Props) {
   return (
     <section class="board" aria-label={words.board}>
       {meters}
-      <Drawing {...view} act={act} network={network} requests={requests} moves={moves} />
+      <Drawing
+        {...view}
+        act={act}
+        network={network}
+        requests={requests}
+        moves={moves}
+        ledgers={choice ? [choice.shown] : ledgers}
+        countdown={countdown}
+      />
+      <LostWrites topology={topology} ledgers={ledgers} />
       <div class="caption">
+        {writes.length > 0 && <StripKey choice={choice} />}
         {hasLinks(topology) && (
           <ul class="key" aria-label={texts.legend}>
             {kinds.map(([kind, text]) => (

@@ -8,10 +8,12 @@ import type { Moment } from "../story";
 import { useTexts, useWords } from "../words";
 import type { Do } from "./board";
 import { Cable } from "./cables";
+import type { Countdown } from "./countdown";
 import { Enclosure } from "./enclosure";
 import { nameOfEnd, USERS } from "./gray";
 import { firstOf, type Item, nodesOf } from "./groups";
-import { fontSize, hasLinks, layout } from "./layout";
+import { fontSize, hasLinks, isCrowded, layout } from "./layout";
+import type { Ledger } from "./ledger";
 import { Machine } from "./machine";
 import { useBoxes, useRoom } from "./measure";
 import { cut, type Part, sideOf } from "./parts";
@@ -40,17 +42,25 @@ interface Props extends View {
   network: Part[];
   requests: Requests | undefined;
   moves: boolean;
+  ledgers: Ledger[];
+  countdown: Countdown | undefined;
 }
 
 export function Drawing(props: Props) {
   const { topology, moment, waits, now, chosen, choose, act, network, requests, moves } = props;
+  const { ledgers, countdown } = props;
   const words = useWords();
   const texts = useTexts(TEXTS);
   const frame = useRef<HTMLDivElement>(null);
   const scene = useRef<HTMLDivElement>(null);
   const room = useRoom(frame);
+  const ledgersOn = (node: number) => ledgers.filter(({ log }) => log.nodes.includes(node));
+  const strips = topology.nodes.map((_, node) => ledgersOn(node).length);
   // Machines keep their places when a fault adds a line of text above or below the frame.
-  const plan = useMemo(() => layout(topology, room), [topology, room.width, innerHeight]);
+  const plan = useMemo(
+    () => layout(topology, strips, room),
+    [topology, strips.join(), room.width, innerHeight],
+  );
   const boxes = useBoxes(scene, plan);
   const links = useMemo(() => routes(plan, boxes), [plan, boxes]);
   const cables = useMemo(() => {
@@ -120,6 +130,8 @@ export function Drawing(props: Props) {
         {...shared}
         node={item}
         waits={waits}
+        countdown={countdown}
+        ledgers={ledgersOn(item)}
         now={now}
         part={sideOf(network, item)}
         isChosen={chosen === item}
@@ -135,6 +147,7 @@ export function Drawing(props: Props) {
     <div class="frame" ref={frame}>
       <div
         class={`scene as-${plan.shape} ${topology.nodes.length > MAX_NODES_WITH_BOLD_LINKS ? "dense" : ""}`}
+        data-crowded={isCrowded(plan, room)}
         data-locked={props.isLocked}
         ref={scene}
         style={{ fontSize: `${fontSize(plan, room)}px` }}

@@ -26,11 +26,15 @@ const FONT = { least: 11, compact: 12, comfortable: 13, usual: 15, most: 20 };
 const EM = {
   head: 3.6,
   daemon: 1.35,
+  strip: 2.6,
+  countdown: 2.5,
   gap: 0.7,
   label: 2.4,
   padding: 1.1,
   users: 6.5,
   channel: 5.5,
+  /** What the channel can give up. */
+  slack: 2,
   letter: 0.56,
 };
 
@@ -54,14 +58,15 @@ export function cardWidth(topology: Topology, node: number): number {
   );
 }
 
-function sizeOf(topology: Topology, items: Item[]): Size {
+function sizeOf(topology: Topology, strips: number[], items: Item[]): Size {
   const sizes = items.map((item) => {
     if (typeof item === "number") {
       const fences = topology.fences.filter(({ nodes }) => nodes.includes(item));
-      const height = EM.head + (daemonsOn(topology, item).length + fences.length) * EM.daemon;
+      const rows = daemonsOn(topology, item).length + fences.length;
+      const height = EM.head + rows * EM.daemon + (strips[item] ?? 0) * EM.strip;
       return { width: cardWidth(topology, item), height };
     }
-    const { width, height } = sizeOf(topology, item.items);
+    const { width, height } = sizeOf(topology, strips, item.items);
     const lines = Math.ceil(item.groups.length / nodesOf(item).length);
     return { width: width + EM.padding, height: height + lines * EM.label };
   });
@@ -84,17 +89,24 @@ function fittingFontSize(layout: Size, room: Size): number {
   return Math.min(room.width / layout.width, room.height / layout.height);
 }
 
-/** Prefers lanes that keep each group whole; splits groups only if the font would be too small. */
-export function layout(topology: Topology, room: Size): Layout {
+/**
+ * Prefers lanes that keep each group whole; splits groups only if the font would be too small.
+ * `strips` has the number of strips of writes on each machine.
+ */
+export function layout(topology: Topology, strips: number[], room: Size): Layout {
   const count = topology.nodes.length;
   const allGroups = groupsOf(topology);
   const { groups, items } = enclose([...topology.nodes.keys()], allGroups);
   const arrange = (shape: Layout["shape"], lanes: Item[][]): Layout => {
-    const sizes = lanes.map((lane) => sizeOf(topology, lane));
+    const sizes = lanes.map((lane) => sizeOf(topology, strips, lane));
     const beside = (shape === "rows" ? EM.users : 0) + (groups.length > 0 ? EM.padding : 0);
     const above = (shape === "row" ? 2.2 : 0) + (groups.length > 0 ? EM.label : 0);
     const width = Math.max(...sizes.map(({ width }) => width)) + beside;
-    const height = sizes.reduce((sum, { height }) => sum + height, above + EM.channel);
+    // A countdown can appear in any lane, and must not push a card out of the frame.
+    const height = sizes.reduce(
+      (sum, { height }) => sum + height + EM.countdown,
+      above + EM.channel,
+    );
     return { shape, groups, lanes, width, height };
   };
   if (!hasLinks(topology)) {
@@ -125,6 +137,12 @@ export function layout(topology: Topology, room: Size): Layout {
     preferred.find((option) => option.width * FONT.least <= room.width) ??
     columns
   );
+}
+
+/** Whether the cards are too tall for the room even at the least size, and without a countdown. */
+export function isCrowded({ shape, lanes, height }: Layout, room: Size): boolean {
+  const needed = height - lanes.length * EM.countdown - EM.slack;
+  return (shape === "row" || shape === "rows") && needed * FONT.least > room.height;
 }
 
 /** In pixels. What does not fit at the least size scrolls. */

@@ -5,17 +5,23 @@ import { Icon } from "../icons";
 import { has, type Moment } from "../story";
 import { duration, useWords } from "../words";
 import type { Do } from "./board";
+import { type Countdown, Timer } from "./countdown";
 import { Addresses, FenceDevice, Utilisation } from "./devices";
 import { isCut, label, pauseOf, remedy, restore } from "./gray";
 import { Inject } from "./inject";
 import { cardWidth, daemonsOn } from "./layout";
+import type { Ledger } from "./ledger";
 import { usePermit } from "./permit";
+import { Strip } from "./strip";
 
 interface Props {
   topology: Topology;
   node: number;
   moment: Moment;
   waits: readonly Wait[];
+  countdown: Countdown | undefined;
+  /** The writes of each system of which it stores a copy. */
+  ledgers: Ledger[];
   now: number;
   /** The part of a split network. */
   part: string | undefined;
@@ -43,6 +49,7 @@ function Daemons({ topology, moment, node }: Pick<Props, "topology" | "moment" |
 
 export function Machine(props: Props) {
   const { topology, node, moment, waits, now, part, isChosen, isLocked, choose, act } = props;
+  const { countdown, ledgers } = props;
   const words = useWords();
   const name = topology.nodes[node] ?? "";
   const isOn = has(moment, "node.up", node);
@@ -102,7 +109,7 @@ export function Machine(props: Props) {
         <p class="condition">
           {isOn && part && <span class="part">{part}</span>} <span>{state}</span>{" "}
           <Utilisation moment={moment} node={node} />{" "}
-          {wait && (
+          {wait && wait !== countdown?.wait && (
             <span class="wait" title={wait.says}>
               <Icon name="wait" />
               {duration(wait.until_s - now, words)}
@@ -111,6 +118,10 @@ export function Machine(props: Props) {
         </p>
       </div>
       <Daemons topology={topology} moment={moment} node={node} />
+      {ledgers.map((ledger) => (
+        <Strip key={`${ledger.log.part} ${ledger.log.shard}`} ledger={ledger} node={node} />
+      ))}
+      {countdown?.nodes.includes(node) && <Timer countdown={countdown} node={node} now={now} />}
       <Addresses topology={topology} moment={moment} node={node} />
       <FenceDevice topology={topology} moment={moment} node={node} />
       {faults.map((fault) => (

@@ -1,4 +1,4 @@
-// The texts of the vote meters, the messages and the enclosures.
+// The texts of the vote meters, the messages, the enclosures, the writes and the countdown.
 
 const en = {
   meters: "Votes",
@@ -25,6 +25,36 @@ const en = {
   fence: { name: "Fence device", idle: "ready", during: "cutting power", after: "power cut" },
   utilisation: "Utilisation",
   no_links: "There are too many links to draw. Select a node to disconnect it.",
+  writes: {
+    title: "Writes",
+    shard: (shard: number, count: number) => `shard ${shard}/${count}`,
+    none: "none yet",
+    shown: "Show the writes of",
+    legend: "Writes, numbered by their second:",
+    states: {
+      has: "stored",
+      alone: "only here",
+      lacks: "missing here",
+      diverged: "diverged",
+      lost: "lost",
+      gone: "lost, and not here",
+    },
+    amounts: {
+      lost: (time: string) => `${time} lost`,
+      diverged: (time: string) => `${time} diverged`,
+      lacks: (time: string) => `${time} missing`,
+      alone: (time: string) => `${time} only here`,
+    },
+    box: (seconds: string, state: string) => `second ${seconds}: ${state}`,
+    loss: (time: string, seconds: string, writer: string | undefined) =>
+      `Lost: ${time} of writes${writer ? ` that ${writer} acknowledged` : ""} in ${seconds.includes("–") ? "seconds" : "second"} ${seconds}.`,
+    earlier: (count: number) => `Earlier losses: ${count}.`,
+  },
+  countdown: {
+    unnamed: "Timer",
+    left: (time: string) => `${time} left`,
+    waits_for: (what: string) => `Waiting for ${what}`,
+  },
 };
 
 const ko: typeof en = {
@@ -46,6 +76,36 @@ const ko: typeof en = {
   fence: { name: "펜싱 장치", idle: "대기", during: "전원 차단 중", after: "전원 차단됨" },
   utilisation: "사용률",
   no_links: "링크가 너무 많아 표시하지 않습니다. 링크를 끊으려면 노드를 선택하세요.",
+  writes: {
+    title: "쓰기",
+    shard: (shard, count) => `샤드 ${shard}/${count}`,
+    none: "아직 없음",
+    shown: "표시할 쓰기",
+    legend: "쓰기(번호는 초):",
+    states: {
+      has: "저장됨",
+      alone: "여기에만 있음",
+      lacks: "여기에 없음",
+      diverged: "갈라짐",
+      lost: "유실",
+      gone: "유실, 여기에 없음",
+    },
+    amounts: {
+      lost: (time) => `${time} 유실`,
+      diverged: (time) => `${time} 갈라짐`,
+      lacks: (time) => `${time} 없음`,
+      alone: (time) => `${time} 여기에만`,
+    },
+    box: (seconds, state) => `${seconds}초: ${state}`,
+    loss: (time, seconds, writer) =>
+      `유실: ${seconds}초에 ${writer ? `${writer}에서 ` : ""}완료 응답을 받은 쓰기 ${time} 분량.`,
+    earlier: (count) => `이전의 유실: ${count}건.`,
+  },
+  countdown: {
+    unnamed: "타이머",
+    left: (time) => `${time} 남음`,
+    waits_for: (what) => `대기 중: ${what}`,
+  },
 };
 
 export const TEXTS = { en, ko };

@@ -1,4 +1,5 @@
 // During a split brain: the history that the writers share, and the one that each now writes alone.
+// It is an example, for designs whose writes the engine does not track; the others have strips.
 
 import type { Topology } from "../answers";
 import type { Moment } from "../story";

@@ -22,7 +22,7 @@ function impairedNodes(moment: Moment): number[] {
 interface Props {
   topology: Topology;
   moment: Moment;
-  /** The running timer that ends first. */
+  /** The running timer that the service waits for. */
   wait: Wait | undefined;
   now: number;
   isAtRest: boolean;
