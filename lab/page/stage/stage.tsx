@@ -58,9 +58,9 @@ export function Stage({
       changed.includes(service) &&
       services[service]?.state !== moment?.services[service]?.state,
   );
-  const awaited = waits.find(
-    ({ part }) => willChange || part === moment?.services[service]?.why?.part,
-  );
+  const awaited =
+    waits.find(({ part }) => part === moment?.services[service]?.why?.part) ??
+    (willChange ? waits[0] : undefined);
   const isReady =
     topology && story && moment && situation && topology.nodes.length === moment.reach.length;
   const samples = Object.fromEntries(
@@ -94,7 +94,9 @@ export function Stage({
                 end={moments.at(-1)?.t || 1}
               />
             )}
-            <Histories topology={topology} moments={moments} moment={moment} now={clock.now} />
+            {story.writes.length === 0 && (
+              <Histories topology={topology} moments={moments} moment={moment} now={clock.now} />
+            )}
             <Board
               topology={topology}
               moment={moment}
@@ -102,6 +104,8 @@ export function Stage({
               service={service}
               isDropping={isDropping(sample)}
               waits={waits}
+              awaited={awaited}
+              writes={story.writes}
               now={clock.now}
               chosen={node}
               choose={simulation.selectNode}
