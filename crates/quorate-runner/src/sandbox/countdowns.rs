@@ -10,7 +10,7 @@ use quorate_model::model::Model;
 use serde_json::{Value, json};
 
 /// One run of a timer.
-pub(super) struct Waited {
+pub(super) struct TimerRun {
     pub from: Nanos,
     pub until: Nanos,
     /// The node that the model keeps the timer for.
@@ -21,9 +21,9 @@ pub(super) struct Waited {
 pub(super) fn describe<const W: usize>(
     model: &Model<W>,
     scenario: &Scenario,
-    waits: &[Waited],
+    waits: &[TimerRun],
 ) -> Vec<Value> {
-    let describe = |wait: &Waited| {
+    let describe = |wait: &TimerRun| {
         let mut object = json!({
             "from_s": wait.from.seconds(),
             "until_s": wait.until.seconds(),
@@ -52,7 +52,7 @@ pub(super) fn describe<const W: usize>(
 fn runners<const W: usize>(
     model: &Model<W>,
     scenario: &Scenario,
-    wait: &Waited,
+    wait: &TimerRun,
     countdown: &'static Countdown,
 ) -> Option<NodeSet<W>> {
     let mut protocols = scenario.protocols.iter();
@@ -65,7 +65,7 @@ fn runners<const W: usize>(
 }
 
 /// The index of the wait that is the next stage of the same timer of the daemon.
-fn continuation(waits: &[Waited], wait: &Waited, countdown: &Countdown) -> Option<usize> {
+fn continuation(waits: &[TimerRun], wait: &TimerRun, countdown: &Countdown) -> Option<usize> {
     let timer = countdown.continues_in.as_ref()?;
     waits.iter().position(|next| {
         next.from == wait.until && next.rule.part == wait.rule.part && next.rule.timer == *timer

@@ -1,7 +1,7 @@
 //! Records the replay of a fault script as animation frames: the state after each instant with a
 //! change, why each service is down, and the timers that run until the next change.
 
-use super::countdowns::{self, Waited};
+use super::countdowns::{self, TimerRun};
 use super::scene::{Scene, numbers};
 use super::writes::WriteRecorder;
 use super::{gray, text};
@@ -283,7 +283,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
     }
 
     /// The timers on the critical paths, in order of expiry.
-    fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<Waited> {
+    fn waits(&self, scenario: &Scenario, wait_words: &WaitWords) -> Vec<TimerRun> {
         let registry = self.model.registry();
         let waits = self
             .critical_timers
@@ -298,7 +298,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 let seen = || Some(self.frames.iter().find(ran)?.at);
                 let from = from.or_else(seen)?;
                 let component = &registry.timer_streams()[timer.0 as usize].component;
-                Some(Waited {
+                Some(TimerRun {
                     from,
                     until: ends,
                     node: registry.node_named(component),
