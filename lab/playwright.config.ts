@@ -38,7 +38,7 @@ export default defineConfig({
       name: "served",
       grepInvert: /@file/,
       // The other files test the drawing, which is the same in both pages.
-      testMatch: ["design", "diagnostics", "exercises", "sandbox", "sizes"].map(
+      testMatch: ["design", "diagnostics", "exercises", "mechanism", "sandbox", "sizes"].map(
         (name) => `${name}.spec.ts`,
       ),
       use: { baseURL: `http://127.0.0.1:${port}/` },

@@ -6,7 +6,7 @@ import type { Ledger } from "./ledger";
 import { nameOf, WriteBox } from "./strip";
 import { TEXTS } from "./words";
 
-const IN_LEGEND = ["has", "alone", "lacks", "diverged", "lost"] as const;
+const IN_LEGEND = ["has", "alone", "lacks", "diverged", "lost", "gone"] as const;
 const MOST_STRIPS_ON_A_CARD = 2;
 
 interface Choice {
