@@ -2,17 +2,13 @@
 //! and errors.
 
 use crate::api::{Diagnostic, Severity};
-use quorate_core::diagnostic::{Language, Wording};
+use quorate_core::diagnostic::Language;
 use std::fmt::Display;
 use std::io::Write;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU8, Ordering};
 
-/// Diagnostics as the command line shows them: `rel_err` is `--rel-err`.
-pub(crate) const FLAGS: Wording = Wording::new(Language::English, |name, value| {
-    let flag = format!("--{}", name.replace('_', "-"));
-    value.map_or_else(|| flag.clone(), |value| format!("{flag} {value}"))
-});
+pub(crate) use crate::render::FLAGS;
 
 const QUIET: u8 = 0;
 const NORMAL: u8 = 1;

@@ -20,3 +20,11 @@ pub(crate) mod study_cost;
 pub(crate) mod sweep_summary;
 #[cfg(feature = "studies")]
 pub(crate) mod sweep_table;
+
+use quorate_core::diagnostic::{Language, Wording};
+
+/// Diagnostics as the command line shows them: `rel_err` is `--rel-err`.
+pub(crate) const FLAGS: Wording = Wording::new(Language::English, |name, value| {
+    let flag = format!("--{}", name.replace('_', "-"));
+    value.map_or_else(|| flag.clone(), |value| format!("{flag} {value}"))
+});

@@ -3,7 +3,7 @@
 use quorate::lab::request::answer;
 use serde_json::{Value, json};
 
-fn ask(question: &Value) -> Value {
+pub fn ask(question: &Value) -> Value {
     let answer: Value = serde_json::from_str(&answer(&question.to_string())).expect("JSON");
     assert!(answer["error"].is_null(), "{question}: {answer}");
     answer

@@ -1,18 +1,12 @@
 //! The writes and the timers that the lab draws on the cards.
 
+use crate::lab_votes::ask;
 use crate::support::program::{folder, succeeds};
-use quorate::lab::request::answer;
 use serde_json::{Value, json};
 
 const UNTIL_S: f64 = 400.0;
 /// Times are whole nanoseconds, so sums of them differ by less.
 const TOLERANCE_S: f64 = 1e-6;
-
-fn ask(question: &Value) -> Value {
-    let answer: Value = serde_json::from_str(&answer(&question.to_string())).expect("JSON");
-    assert!(answer["error"].is_null(), "{question}: {answer}");
-    answer
-}
 
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)

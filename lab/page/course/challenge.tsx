@@ -91,6 +91,7 @@ function Offers(props: Props & { offers: Offer[] }) {
   const faults = (chosen === undefined ? undefined : offers[chosen]?.faults) ?? [];
   const jump = (now: number) =>
     simulation.show({ ...chapter.challenge.cluster, acts: actsOf(faults) }, { now, runs: false });
+  const isTimed = offers.some((offer) => offer.faults.length > 1);
   // The board stays before the first fault, so that the choice is a prediction.
   useLayoutEffect(() => jump(0), [chosen]);
   return (
@@ -108,7 +109,7 @@ function Offers(props: Props & { offers: Offer[] }) {
             <span>
               {offer.faults.map(({ at }, fault) => (
                 <span key={fault}>
-                  {offer.faults.length > 1 && clock(at)} {offer.says[fault]}
+                  {isTimed && clock(at)} {offer.says[fault]}
                 </span>
               ))}
             </span>

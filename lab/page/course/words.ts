@@ -35,7 +35,7 @@ const en = {
   hint: "Hint",
   actions: (count: number, limit: number) => `Actions used: ${count} of ${limit}`,
   rules:
-    "Each action hits one server or one link between servers. Links to the users cannot be cut, and actions that the task does not allow are disabled.",
+    "Press a server's name to see its actions. Each hits one server or one link between servers. Links to the users cannot be cut, and actions that the task does not allow are disabled.",
   offers: "This page has recorded attempts in place of your own actions. Which one succeeds?",
   used_up: "Undo an action to try another.",
   one_year:
@@ -104,7 +104,7 @@ const ko: typeof en = {
   hint: "힌트",
   actions: (count, limit) => `사용한 동작: ${limit}번 중 ${count}번`,
   rules:
-    "동작의 대상은 서버 한 대 또는 서버 사이의 링크 하나입니다. 사용자와의 링크는 끊을 수 없으며, 과제에서 허용하지 않는 동작은 비활성화됩니다.",
+    "서버 이름을 누르면 동작 목록이 나옵니다. 동작의 대상은 서버 한 대 또는 서버 사이의 링크 하나입니다. 사용자와의 링크는 끊을 수 없으며, 과제에서 허용하지 않는 동작은 비활성화됩니다.",
   offers: "이 페이지에서는 직접 조작하는 대신 기록된 시도를 고릅니다. 어느 것이 성공할까요?",
   used_up: "다른 동작을 시도하려면 먼저 되돌리세요.",
   one_year:

@@ -12,6 +12,7 @@ import { clock, useTexts, useWords } from "../words";
 import type { Asked, Graded, Judged } from "./answers";
 import { Form } from "./form";
 import { withText } from "./own";
+import { IS_RECORDED } from "./recorded";
 import { Student } from "./student";
 import { TEXTS } from "./words";
 
@@ -131,7 +132,9 @@ function Variation(props: Props & { vary(variation: number): void }) {
               )}
               <Form key={asked.variation} asked={asked} answer={answer} />
               <p role="status" class={judged ? "bad" : "soft"}>
-                {isGrading ? texts.grading : judged && texts.not_understood}
+                {isGrading
+                  ? texts.grading
+                  : judged && (IS_RECORDED ? texts.only_number : texts.not_understood)}
               </p>
               <details>
                 <summary>{texts.hint}</summary>

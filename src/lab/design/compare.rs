@@ -5,6 +5,7 @@ use crate::api::{self, CompareOptions, Compared, Design};
 use crate::lab::context::Context;
 use crate::lab::failed::Failed;
 use crate::lab::loaded::Subject;
+use crate::render::FLAGS;
 use quorate_analysis::report::cause_groups;
 use quorate_analysis::report::files::json::FILES;
 use quorate_analysis::report::page::{self, Results, Settings};
@@ -115,13 +116,17 @@ pub(crate) fn compare(request: &Comparison, context: &Context<'_>) -> Result<Val
         no_reversals: true,
         ..CompareOptions::default()
     };
-    let wording = Wording::neutral(language.of_texts());
+    // The page shows the command that gives the same, to which the options in hints apply.
+    let wording = FLAGS.in_language(language.of_texts());
     if request.rough {
         return rough_table(&designs, &options, wording, context);
     }
     let mut compared = api::compare(&designs, &options, context.progress)?;
     compared.settings.insert(FILES.to_owned(), files.into());
-    let summary = compared.summary(wording).parts();
+    let summary = compared
+        .summary(wording)
+        .assuming(&compared.assumed)
+        .parts();
     let names = Vec::from_iter(compared.comparison.designs.iter().map(|run| &run.scenario));
     let recommended = compared
         .decision

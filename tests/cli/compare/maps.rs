@@ -52,7 +52,7 @@ fn a_recommendation_states_its_rule_and_a_lack_of_spare_capacity() {
     place.says(
         "sweep web.toml --nodes 2,3 --peak 800/s,2800/s --per-server 1000/s --replications 20",
         &[
-            "does not carry the peak after a loss",
+            "does not carry the peak after a loss within its limit of utilisation, 80%",
             "2800/s none will do",
             "the lowest total cost, at an example price of 5,000 EUR",
             "Request availability",

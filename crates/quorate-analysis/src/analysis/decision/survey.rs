@@ -3,6 +3,7 @@
 use super::Prices;
 use super::candidate::{Candidate, Choice, Position, Terms, choose};
 use crate::analysis::numeric::bisect;
+use quorate_core::grouping::distinct;
 use quorate_core::scenario::safety::DataRisk;
 use quorate_core::scenario::study::axis;
 use quorate_core::sort::Sort;
@@ -233,6 +234,13 @@ impl Survey {
     pub(crate) fn winner(&self, key: &[usize], choice: Choice) -> Option<&Candidate> {
         let mut candidates = self.cells.get(key)?.candidates.iter();
         Some(&candidates.find(|(size, _)| Some(*size) == choice.design)?.1)
+    }
+
+    /// The limits on the utilisation of the sizes that exceed theirs, each once.
+    pub(crate) fn limits(&self) -> Vec<f64> {
+        let all = self.cells.values().flat_map(|cell| &cell.candidates);
+        let overloaded = all.filter(|(_, candidate)| candidate.carries_peak != Some(true));
+        distinct(overloaded.map(|(_, candidate)| candidate.terms.limit))
     }
 
     /// The terms of the first finished case.

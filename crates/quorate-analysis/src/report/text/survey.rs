@@ -125,7 +125,8 @@ pub(crate) fn reasons(survey: &Survey, choices: &[Choice]) -> Vec<Diagnostic> {
         reasons.push(message("survey-no-failover").value("list", &fragile));
     }
     if choices.iter().any(|choice| choice.has_overloaded) {
-        reasons.push(message("survey-overloaded"));
+        let limits = Vec::from_iter(survey.limits().into_iter().map(numbers::utilisation));
+        reasons.push(message("survey-overloaded").value("limits", limits));
     }
     reasons.extend(overload_with_one_lost(survey));
     if choices.iter().any(|choice| choice.is_by_lost_writes) {

@@ -19,6 +19,8 @@ use quorate_core::sort::Sort;
 
 /// The number of groups into which a tornado chart bins a path with many values.
 const GROUPS: usize = 5;
+/// An axis holds the end of an interval that is within this factor of its value.
+const REACH: f64 = 10.0;
 
 /// Whether a higher value is better, as the measure is drawn.
 fn more_is_better(measure: &str) -> bool {
@@ -148,7 +150,9 @@ impl View<'_> {
                 let ends = [dot.low, dot.high].into_iter();
                 ys.extend(ends.filter(|end| end.is_finite()));
             } else if joined {
-                // An interval without an end does not stretch the axis.
+                // An interval without an end stretches the axis only a little.
+                let ends = [dot.low, dot.high].into_iter();
+                ys.extend(ends.filter(|end| (dot.y / REACH..=dot.y * REACH).contains(end)));
                 ys.extend([dot.low.max(dot.y * 0.8), dot.high.min(dot.y * 1.2)]);
             }
         }

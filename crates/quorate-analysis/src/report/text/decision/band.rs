@@ -1,7 +1,7 @@
 //! The sentence on the prices of downtime at which a choice holds.
 
 use super::name;
-use super::table::has_data_costs;
+use super::table::{has_data_costs, price_of_downtime};
 use crate::analysis::decision::{Decision, PriceBoundary};
 use crate::report::text::forecast;
 use quorate_core::diagnostic::{Diagnostic, message};
@@ -11,6 +11,7 @@ pub(super) fn sentence(decision: &Decision) -> Option<Diagnostic> {
     let winner = |boundary: &PriceBoundary| decision.design(&boundary.design).map(name);
     let price = |boundary: &PriceBoundary| forecast::number(boundary.known_per_hour());
     let is_measured = |boundary: &PriceBoundary| boundary.high.is_some();
+    let is_passed = |to: &PriceBoundary| price_of_downtime(decision) > Some(to.known_per_hour());
     let sentence = match (&band.from, &band.to) {
         (None, None) => {
             return decision
@@ -18,6 +19,8 @@ pub(super) fn sentence(decision: &Decision) -> Option<Diagnostic> {
                 .is_none()
                 .then(|| message("decision-band-any"));
         }
+        // A band that ends below the price in force would seem to contradict the choice.
+        (_, Some(to)) if !is_measured(to) && is_passed(to) => message("decision-band-likely"),
         (Some(_), None) => message("decision-band-from"),
         (None, Some(to)) if is_measured(to) => message("decision-band-to"),
         (None, Some(_)) => message("decision-band-to-at-least"),

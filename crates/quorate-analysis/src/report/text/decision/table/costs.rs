@@ -102,17 +102,20 @@ pub(crate) fn total_cost(decision: &Decision, design: &DesignFigures) -> Option<
     Some(cost_of_losses(decision, design)? + design.cost()?.per_year)
 }
 
-/// The cost of downtime and lost data, rounded no further than keeps the order of the totals.
+/// The cost of downtime and lost data. It gets more digits than its interval supports if rounding would
+/// hide or double the lead of the chosen design.
 fn cost_of_losses(decision: &Decision, design: &DesignFigures) -> Option<f64> {
     let rough_total =
         |one: &DesignFigures| Some(rough_losses(decision, one)? + one.cost()?.per_year);
-    let is_reordered = decision.featured().is_some_and(|(_, chosen)| {
-        decision.designs.iter().any(|other| {
-            other.total_cost_per_year > chosen.total_cost_per_year
-                && rough_total(other) <= rough_total(chosen)
-        })
+    let distorts = |chosen: &DesignFigures, other: &DesignFigures| {
+        let lead = other.total_cost_per_year? - chosen.total_cost_per_year?;
+        let shown = rough_total(other)? - rough_total(chosen)?;
+        Some(lead > 0.0 && (shown - lead).abs() >= lead)
+    };
+    let is_distorted = decision.featured().is_some_and(|(_, chosen)| {
+        (decision.designs.iter()).any(|other| distorts(chosen, other) == Some(true))
     });
-    if is_reordered {
+    if is_distorted {
         let losses = design.total_cost_per_year? - design.cost()?.per_year;
         return Some(numbers::rounded(losses, 3));
     }

@@ -217,6 +217,8 @@ fn rare_losses(subject: &DesignFigures, in_table: &Decision) -> Vec<Diagnostic> 
         return vec![message("compare-no-data")];
     }
     let writes = events
+        // A single node has no failover, and its risk is that of losing everything.
+        .filter(|events| events.estimate > 0.0 || subject.size != Some(1))
         .filter(|_| !loses_writes_often(subject) && !lost_writes_decide(in_table))
         .map(|events| {
             if events.estimate == 0.0 {
