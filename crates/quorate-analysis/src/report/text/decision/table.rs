@@ -17,8 +17,9 @@ use crate::analysis::spread::Spread;
 use crate::report::text::forecast;
 use crate::report::text::layout::{NONE, listed};
 use crate::report::text::numbers::{self, trimmed_percent};
+pub(crate) use costs::price_of_downtime;
 #[cfg(feature = "pictures")]
-pub(crate) use costs::{price_of_downtime, total_cost};
+pub(crate) use costs::total_cost;
 #[cfg(feature = "pictures")]
 pub(crate) use failovers::failover;
 pub(crate) use failovers::{clients_s, manual_share};
