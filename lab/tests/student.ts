@@ -15,7 +15,7 @@ export async function press(page: Page, name: string | RegExp): Promise<void> {
 
 export async function answerExercise(page: Page): Promise<void> {
   await page.locator(".exercise .question").waitFor();
-  const input = page.locator(".exercise input").first();
+  const input = page.locator(".exercise form input").first();
   if (await input.count()) {
     await ((await input.getAttribute("type")) === "checkbox" ? input.check() : input.fill("2"));
   }

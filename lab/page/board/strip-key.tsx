@@ -6,7 +6,7 @@ import type { Ledger } from "./ledger";
 import { nameOf, WriteBox } from "./strip";
 import { TEXTS } from "./words";
 
-const IN_LEGEND = ["has", "alone", "lacks", "diverged", "lost", "gone"] as const;
+const IN_LEGEND = ["has", "alone", "lacks", "diverged", "lost"] as const;
 const MOST_STRIPS_ON_A_CARD = 2;
 
 interface Choice {
@@ -34,6 +34,7 @@ export function StripKey({ choice }: { choice: Choice | undefined }) {
         <li key={holding}>
           <span aria-hidden="true">
             <WriteBox holding={holding} label="7" />
+            {holding === "lost" && <WriteBox holding="gone" label="7" />}
           </span>{" "}
           {texts.states[holding]}
         </li>
