@@ -161,6 +161,22 @@ fn the_costs_at_a_stated_price_add_up() {
 }
 
 #[test]
+fn a_close_call_has_no_band_below_its_price_and_totals_that_show_it() {
+    let text = answer("galera --nodes 3,4 --mttr 3d --data-size 700GB --downtime-cost 5000/h");
+    assert!(
+        text.contains("probably the best buy at this price"),
+        "{text}"
+    );
+    let number = |cell: &str| cell.replace([',', ' ', 'h'], "").parse::<f64>().unwrap();
+    let losses = cells(&text, "+ downtime and lost data");
+    assert_eq!(losses.len(), 2, "{text}");
+    for (hours, loss) in cells(&text, "Downtime a year").into_iter().zip(losses) {
+        let share = number(loss) / (5000.0 * number(hours));
+        assert!((share - 1.0).abs() < 0.03, "{text}");
+    }
+}
+
+#[test]
 fn the_permanent_loss_stays_in_a_comparison_of_settings() {
     let text = answer("ceph --set ceph.size=2,3 --set ceph.min_size=1,2");
     assert_eq!(cells(&text, "All copies lost, chance a").len(), 4, "{text}");
