@@ -84,32 +84,29 @@ test("a design is drawn, compared and saved, and `quorate run` agrees", async ({
 test("three tiers are built, sized and reported, and `quorate compare` agrees @served @long", async ({
   page,
 }) => {
-  test.setTimeout(600_000);
+  test.setTimeout(1_800_000);
   const errors = consoleErrors(page);
   for (const label of ["Application: nginx web server", "Load balancer: HAProxy"]) {
     await page.getByLabel("Add a tier…").selectOption({ label });
     await expect(page.locator(".tier", { hasText: label.split(":")[0] ?? "" })).toBeVisible();
   }
   await expect(page.locator(".tier b")).toHaveText(["Load balancer", "Application", "Database"]);
-  // The comparison runs twice, and takes minutes with the usual sample.
-  const scenario = await text(page).inputValue();
-  await text(page).fill(scenario.replace(/replications = \d+/, "replications = 8"));
   const demand = page.getByLabel("Peak demand");
   await demand.fill("45000");
   await demand.press("Enter");
   await expect(estimate(page)).toContainText("is overloaded");
   await expect(estimate(page)).toContainText("Downtime per year: 365 d", { timeout: 60_000 });
+  await expect(estimate(page)).toContainText(/0\.\d nines.*Failed requests/, { timeout: 300_000 });
   await demand.fill("6000");
   await demand.press("Enter");
   await expect(page.locator(".tier").nth(1)).toContainText("20% busy");
 
-  await expect(text(page)).toHaveValue(/replications = 8 /);
   await press(page, "Compare sizes");
   await expect(page.locator(".sizes progress")).not.toHaveJSProperty("value", 0, {
     timeout: 100_000,
   });
   const verdict = page.locator(".sizes .sentence");
-  await expect(verdict).toContainText("Choose", { timeout: 300_000 });
+  await expect(verdict).toContainText("Choose", { timeout: 900_000 });
   const [report, file] = [await saved(page, "Save the report"), await saved(page, "Save")];
   expect(file).toMatch(/haproxy-nginx-galera\.toml$/);
   const sizes = "1,2,2+witness,3,4,5";

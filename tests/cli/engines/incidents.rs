@@ -153,6 +153,17 @@ fn a_hang_after_maintenance_is_unplanned() {
     assert_eq!(planned.estimate, 0.0);
 }
 
+/// `explain` and `advise` measure changes from this estimate, so it is more than a detail there.
+#[test]
+fn the_downtime_that_explain_starts_from_is_within_three_percent() {
+    // Rare full copies of a large database would widen the interval.
+    let workload = ["--data-size", "283MB", "--write-rate", "20kB/s"];
+    let result = json(&[&["explain", "galera", "--service", "write"][..], &workload].concat());
+    let [estimate, low, high] =
+        ["estimate", "low", "high"].map(|key| result["downtime_s_per_year"][key].as_f64().unwrap());
+    assert!(high - low < 0.06 * estimate, "{low} {estimate} {high}");
+}
+
 #[test]
 fn the_rows_of_a_template_multiply_and_add_up() {
     let path = written("rows", &template("galera", &[]));

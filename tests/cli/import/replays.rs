@@ -78,7 +78,8 @@ fn edited(cluster: &str, replacements: &[[String; 2]]) -> String {
         })
 }
 
-fn replay(name: &str, cluster: &str, faults: &str, service: &str) -> Outcome {
+/// `options` are further options of `quorate replay`.
+fn replay(name: &str, cluster: &str, faults: &str, service: &str, options: &[&str]) -> Outcome {
     let imported = case_of(name, cluster);
     let place = folder(&format!("replay-{name}"));
     let [scenario, script] =
@@ -86,7 +87,7 @@ fn replay(name: &str, cluster: &str, faults: &str, service: &str) -> Outcome {
             std::fs::write(place.join(file), text).expect("written");
             place.join(file).to_string_lossy().into_owned()
         });
-    let json = succeeds(&["replay", &scenario, &script, "--format", "json"]);
+    let json = succeeds(&[&["replay", &scenario, &script, "--format", "json"], options].concat());
     let json: Value = serde_json::from_str(&json).expect("JSON");
     let mut events = json["events"].as_array().into_iter().flatten();
     let mut outcome = Outcome {
@@ -126,6 +127,7 @@ fn the_model_shows_what_each_rule_predicts() {
                         &cluster,
                         &file.faults[&case.faults],
                         &case.service,
+                        &[],
                     )
                 });
             let is_shown = match case.shows {
@@ -140,6 +142,32 @@ fn the_model_shows_what_each_rule_predicts() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// The cases of these rules use faults that close connections. A power loss closes none, so the
+/// clients also wait for their own read timeout, which `import` assumes to be 30 s.
+#[test]
+fn after_a_power_loss_faster_detection_helps_only_clients_with_a_short_read_timeout() {
+    let files = files();
+    for (code, power_loss) in [("Q0413", "r1-fails"), ("Q3051", "pg1-fails")] {
+        let file = files
+            .iter()
+            .find(|file| file.case.contains_key(code))
+            .expect(code);
+        let (case, faults) = (&file.case[code], &file.faults[power_loss]);
+        let saved_s = |read_timeout: &str| {
+            let options = ["--set", &format!("clients.read_timeout={read_timeout}")];
+            let [bad, good] =
+                [("mistake", &case.mistake), ("fix", &case.fix)].map(|(side, edits)| {
+                    let cluster = edited(&file.cluster[&case.cluster], edits);
+                    let name = format!("{code}-{side}-{read_timeout}");
+                    replay(&name, &cluster, faults, &case.service, &options).down_s
+                });
+            bad - good
+        };
+        assert!(saved_s("2s") > 5.0, "{code}");
+        assert!(saved_s("30s").abs() < 1.0, "{code}");
+    }
 }
 
 #[test]
