@@ -56,6 +56,9 @@ pub struct ReportArguments {
 
 /// Reads the results in the folders and writes the report.
 pub(super) fn execute(arguments: &ReportArguments, invocation: &Invocation) -> Outcome {
+    if matches!(arguments.format, Format::Csv | Format::Md) {
+        say::diagnostic(&Diagnostic::warning("report-format-unused"));
+    }
     let mut results = Results::default();
     let mut figures = Vec::new();
     for folder in &arguments.folders {

@@ -410,6 +410,15 @@ fn a_missing_or_corrupt_result_is_an_error_with_a_reason() {
 }
 
 #[test]
+fn a_format_that_a_report_lacks_gets_a_warning() {
+    for format in ["md", "csv"] {
+        let ran = run(&["report", &RESULTS[0], "--format", format]);
+        assert_eq!(ran.code, Some(0), "{}", ran.stderr);
+        assert!(program::unwrapped(&ran.stderr).contains("written as HTML"));
+    }
+}
+
+#[test]
 fn the_later_pages_have_the_tables_of_the_details() {
     let design = "scenarios/galera-3/with-operator.toml";
     for (kind, command) in [
