@@ -6,7 +6,7 @@ use super::{Diagnostic, Error, Source};
 use quorate_core::diagnostic::Language;
 use quorate_core::scenario::nearest::no_such_service;
 use quorate_core::scenario::{Files, Scenario, library, read};
-use quorate_model::protocol::CATALOGUE;
+use quorate_model::protocol::registered;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::path::Path;
@@ -226,7 +226,7 @@ impl fmt::Debug for Design {
 fn context<'a>(files: &'a dyn Files, options: &'a DesignOptions) -> read::ReadContext<'a> {
     read::ReadContext {
         files,
-        catalogue: CATALOGUE,
+        catalogue: registered::catalogue(),
         profile: options.profile.as_deref(),
         overrides: &options.set,
     }

@@ -304,6 +304,7 @@ pub use records::{OutageRecord, RecordOptions};
 
 // The catalogue: protocols, templates, new.
 pub(crate) mod new;
+pub mod own_protocols;
 mod protocols;
 
 pub use new::{

@@ -63,6 +63,7 @@ pub mod redis_sentinel;
 mod redis_slow_disks;
 mod redis_sync;
 mod refusals;
+pub mod registered;
 pub mod resync;
 pub mod router;
 pub mod slurm;
@@ -75,7 +76,7 @@ pub(crate) mod wsfc;
 /// The protocols: kind, file, type.
 macro_rules! protocols {
     ($($kind:literal => $module:ident :: $type:ident),* $(,)?) => {
-        /// Every kind of protocol with the text of its parameter file.
+        /// Every built-in kind of protocol with the text of its parameter file.
         pub const CATALOGUE: &[(&str, &str)] = &[
             $(($kind, crate::data::text($kind, "parameters.toml"))),*
         ];
@@ -96,11 +97,14 @@ macro_rules! protocols {
         ) -> Result<Box<dyn Protocol<W>>> {
             match kind {
                 $($kind => Ok(Box::new($module::$type::<W>::new(ctx, registry)?)),)*
-                _ => Err(ScenarioError::at(
-                    ctx.parameters.origin(),
-                    format!("there is no protocol `{kind}`"),
-                    "unknown protocol",
-                )),
+                _ => match registered::constructor(kind) {
+                    Some(build) => build(ctx, registry),
+                    None => Err(ScenarioError::at(
+                        ctx.parameters.origin(),
+                        format!("there is no protocol `{kind}`"),
+                        "unknown protocol",
+                    )),
+                },
             }
         }
     };
@@ -143,7 +147,7 @@ protocols! {
 pub type Meanings = &'static [(&'static str, &'static str)];
 
 /// The user documentation of a protocol, from which `quorate protocols` and
-/// docs/reference/protocols.md are generated.
+/// docs/generated/protocols.md are generated.
 pub struct About {
     /// The real system, or the class of systems.
     pub system: &'static str,

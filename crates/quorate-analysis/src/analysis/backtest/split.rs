@@ -5,7 +5,7 @@ use quorate_core::automaton::Distribution;
 use quorate_core::scenario::range::{Scores, Uncertainty};
 use quorate_core::scenario::read::{self, ReadContext};
 use quorate_core::scenario::{Files, Scenario};
-use quorate_model::protocol::CATALOGUE;
+use quorate_model::protocol::registered;
 use quorate_runner::design::{Design, without_causes};
 use quorate_runner::evaluation::Evaluator;
 use quorate_runner::execution::{ProgressObserver, RunError};
@@ -59,7 +59,7 @@ fn with_profile(
     );
     let context = ReadContext {
         files: &profile,
-        catalogue: CATALOGUE,
+        catalogue: registered::catalogue(),
         profile: Some(PROFILE),
         overrides: &[],
     };
