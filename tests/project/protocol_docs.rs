@@ -1,32 +1,8 @@
-//! docs/reference/protocols.md has the signals and actions of every protocol, as the code says them.
-//!
-//! `UPDATE_README=1 cargo test --test project protocol_docs::` writes them anew.
+//! `quorate protocols` describes every model.
 
 use crate::support::program::{run, succeeds};
 use quorate::protocol::CATALOGUE;
 use quorate::report::text::protocols;
-use std::path::Path;
-
-const FROM: &str = "writes what follows -->\n\n";
-const UNTIL: &str = "\n<!-- until here -->";
-
-#[test]
-fn the_protocol_reference_matches_the_generated_text() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("docs/reference/protocols.md");
-    let page = std::fs::read_to_string(&path).expect("the page");
-    let (before, rest) = page.split_once(FROM).expect("a beginning");
-    let (shown, after) = rest.split_once(UNTIL).expect("an end");
-    let made = protocols::markdown(&protocols::all().expect("sound models"));
-    if std::env::var_os("UPDATE_README").is_some() {
-        let anew = format!("{before}{FROM}{made}{UNTIL}{after}");
-        std::fs::write(&path, anew).expect("the page can be written");
-    } else {
-        assert!(
-            shown == made,
-            "docs/reference/protocols.md is not what the code says: UPDATE_README=1 cargo test --test project protocol_docs::"
-        );
-    }
-}
 
 #[test]
 fn the_command_explains_every_kind() {

@@ -35,6 +35,7 @@ fn pages() -> Vec<String> {
     let mut pages = Vec::from(top.map(str::to_owned));
     walk(&root().join("docs"), &mut pages);
     walk(&root().join("scenarios"), &mut pages);
+    walk(&root().join("models"), &mut pages);
     pages
 }
 
@@ -145,6 +146,12 @@ fn anchors(page: &str) -> Vec<String> {
     headings.map(anchor).collect()
 }
 
+/// Whether the file exists, and has a heading with the anchor unless that is empty.
+fn leads_somewhere(file: &Path, anchor: &str) -> bool {
+    let text = std::fs::read_to_string(file).unwrap_or_default();
+    file.exists() && (anchor.is_empty() || anchors(&text).iter().any(|heading| heading == anchor))
+}
+
 #[test]
 fn links_lead_to_files_and_headings() {
     let mut broken = Vec::new();
@@ -158,10 +165,7 @@ fn links_lead_to_files_and_headings() {
                 "" => root().join(&name),
                 file => root().join(&name).with_file_name(file),
             };
-            let text = std::fs::read_to_string(&target).unwrap_or_default();
-            let has_anchor =
-                anchor.is_empty() || anchors(&text).iter().any(|heading| heading == anchor);
-            if !(link.contains("://") || target.exists() && has_anchor) {
+            if !link.contains("://") && !leads_somewhere(&target, anchor) {
                 broken.push(format!("{name}: {link}"));
             }
         }
@@ -169,14 +173,80 @@ fn links_lead_to_files_and_headings() {
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
+/// The mentions of pages, such as `docs/install.md` or `docs/explanation/methods.md#forecasts`.
+fn mentioned_pages(text: &str) -> impl Iterator<Item = &str> {
+    let is_in_address = |letter: char| letter.is_ascii_alphanumeric() || "/.#_-".contains(letter);
+    let words = text.split(move |letter| !is_in_address(letter));
+    words
+        .map(|word| word.trim_end_matches('.'))
+        .filter(|word| word.starts_with("docs/") && word.contains(".md"))
+}
+
 #[test]
-fn the_index_lists_every_page() {
-    let index = read("docs/README.md");
-    let pages = pages();
-    let missing: Vec<&str> = pages
-        .iter()
-        .filter_map(|page| page.strip_prefix("docs/"))
-        .filter(|page| *page != "README.md" && !index.contains(&format!("]({page})")))
-        .collect();
-    assert!(missing.is_empty(), "docs/README.md lacks {missing:#?}");
+fn the_pages_that_messages_and_comments_name_exist() {
+    let sources = [
+        ("src", "rs"),
+        ("crates", "rs"),
+        ("examples", "rs"),
+        ("tests", "rs"),
+        ("python/quorate", "py"),
+        ("lab/page", "ts"),
+        ("crates/quorate-core/assets", "toml"),
+        ("models", "toml"),
+        ("studies", "toml"),
+    ];
+    let (mut count, mut broken) = (0, Vec::new());
+    for (folder, extension) in sources {
+        for path in crate::wording::files(&root().join(folder), extension) {
+            for address in mentioned_pages(&std::fs::read_to_string(&path).expect("a file")) {
+                let (page, anchor) = address.split_once('#').unwrap_or((address, ""));
+                count += 1;
+                if !leads_somewhere(&root().join(page), anchor) {
+                    broken.push(format!("{}: {address}", path.display()));
+                }
+            }
+        }
+    }
+    assert!(count > 20 && broken.is_empty(), "{count} {broken:#?}");
+}
+
+fn is_for_contributors(page: &str) -> bool {
+    page.starts_with("docs/contributing/")
+}
+
+#[test]
+fn an_index_lists_every_page() {
+    let (manual, contributing) = (read("docs/README.md"), read("CONTRIBUTING.md"));
+    let is_listed = |page: &str| {
+        if is_for_contributors(page) {
+            contributing.contains(&format!("]({page})"))
+        } else {
+            manual.contains(&format!("]({})", page.trim_start_matches("docs/")))
+        }
+    };
+    let mut missing = pages();
+    missing
+        .retain(|page| page.starts_with("docs/") && page != "docs/README.md" && !is_listed(page));
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
+#[test]
+fn the_manual_does_not_send_users_to_tests() {
+    let mut found = Vec::new();
+    for name in pages() {
+        if name.starts_with("docs/") && !is_for_contributors(&name) {
+            let page = read(&name);
+            let phrases = [
+                "cargo test",
+                "cargo bench",
+                ".ci/",
+                "/tests/",
+                "../crates/",
+                "../src/",
+            ];
+            let present = phrases.into_iter().filter(|phrase| page.contains(phrase));
+            found.extend(present.map(|phrase| format!("{name}: {phrase}")));
+        }
+    }
+    assert!(found.is_empty(), "{found:#?}");
 }

@@ -1,12 +1,11 @@
-//! The examples in docs/reference/scenario load, the pages describe every key, and the built-in
-//! failure profiles match their sources.
+//! The examples in docs/reference/scenario load, and the built-in failure profiles match their
+//! sources.
 
 use crate::support::cases as scenarios;
 use quorate::automaton::Distribution;
 use quorate::engine::replay::Plan;
 use quorate::model::build;
 use quorate::protocol::CATALOGUE;
-use quorate::report::files::schema;
 use quorate::scenario::{Files, Hits, NoFiles, Scenario, faults, library, read};
 
 /// Completes a scenario fragment. The added tables come last, because the fragment may start with
@@ -61,17 +60,11 @@ fn read_script(text: &str) {
 
 #[test]
 fn toml_examples_in_the_documentation_are_valid() {
-    let page = concat!(
-        include_str!("../../docs/reference/scenario/README.md"),
-        include_str!("../../docs/reference/scenario/values.md"),
-        include_str!("../../docs/reference/scenario/hardware.md"),
-        include_str!("../../docs/reference/scenario/software.md"),
-        include_str!("../../docs/reference/scenario/services.md"),
-        include_str!("../../docs/reference/scenario/profiles.md"),
-        include_str!("../../docs/reference/scenario/fault-scripts.md"),
-        include_str!("../../docs/reference/gray-failures.md"),
-        include_str!("../../docs/reference/load.md"),
-        include_str!("../../docs/reference/overload.md"),
+    let pages = crate::wording::files(&scenarios::repository("docs/reference/scenario"), "md");
+    let page = String::from_iter(
+        pages
+            .iter()
+            .map(|path| std::fs::read_to_string(path).unwrap()),
     );
     let mut seen = 0;
     for block in page.split("\n```toml").skip(1) {
@@ -94,26 +87,6 @@ fn toml_examples_in_the_documentation_are_valid() {
         seen += 1;
     }
     assert!(seen >= 10, "{seen} examples");
-}
-
-/// `quorate schema` finds its descriptions by the headings and tables of the pages.
-#[test]
-fn every_key_has_a_row_in_the_documentation() {
-    let schema = schema::schema().expect("sound models");
-    let top = schema["properties"].as_object().expect("keys");
-    let tables = top.keys().map(String::as_str).chain(["demand"]);
-    let mut seen = 0;
-    for table in tables.filter(|table| !["protocol", "signals"].contains(table)) {
-        let Some(keys) = schema["definitions"][table]["properties"].as_object() else {
-            assert!(top[table]["description"].is_string(), "{table}");
-            continue;
-        };
-        for (key, entry) in keys {
-            assert!(entry["description"].is_string(), "{table}.{key}");
-            seen += 1;
-        }
-    }
-    assert!(seen > 100, "{seen} keys");
 }
 
 fn with_profile(name: &str, nodes: usize) -> Scenario {

@@ -250,6 +250,7 @@ fn every_data_folder_belongs_to_a_system_and_has_only_known_files() {
         for name in entries(&format!("models/{folder}"), false) {
             let name = name.as_str();
             let is_known = DATA_FILES.contains(&name)
+                || name == "README.md"
                 || name.ends_with(".template.jinja")
                 || name.ends_with("decisive.toml")
                 || is_common && COMMON_FILES.contains(&name);

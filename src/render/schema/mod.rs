@@ -1,25 +1,14 @@
 //! A JSON schema of scenario files, for editors that complete and check TOML: the names and kinds
-//! of all fields, with what the manual says of them, and every protocol's parameters.
+//! of all fields, with their descriptions, and every protocol's parameters.
 
+mod descriptions;
 mod distribution;
 mod protocol;
 
+use descriptions::Descriptions;
 use quorate_core::scenario::error::Result;
 use quorate_core::scenario::library;
 use serde_json::{Map, Value, json};
-
-/// The pages of the manual from which the descriptions of fields are taken.
-const REFERENCE: [&str; 9] = [
-    include_str!("../../../docs/reference/scenario/README.md"),
-    include_str!("../../../docs/reference/scenario/values.md"),
-    include_str!("../../../docs/reference/scenario/hardware.md"),
-    include_str!("../../../docs/reference/scenario/software.md"),
-    include_str!("../../../docs/reference/scenario/services.md"),
-    include_str!("../../../docs/reference/scenario/virtual-machines.md"),
-    include_str!("../../../docs/reference/scenario/backups.md"),
-    include_str!("../../../docs/reference/load.md"),
-    include_str!("../../../docs/reference/overload.md"),
-];
 
 /// What a field can hold.
 enum Kind {
@@ -98,12 +87,11 @@ const DEPENDENCY: Fields = FAILING.split_at(FAILING.len() - 1).0;
 const ZONE: Fields = FAILING.split_at(1).1;
 const REGION: Fields = DEPENDENCY.split_at(1).1;
 
-/// Every table: its name, a part of its heading in the reference, and its fields.
-const TABLES: &[(&str, Form, &str, Fields)] = &[
+/// Every table: its name, its form and its fields.
+const TABLES: &[(&str, Form, Fields)] = &[
     (
         "run",
         Form::Once,
-        "`[run]`",
         &[
             ("horizon", Time),
             ("warm_up", Time),
@@ -116,7 +104,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "guess",
         Form::List,
-        "`[[guess]]`",
         &[
             ("key", Text),
             ("text", Text),
@@ -127,7 +114,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "crew",
         Form::List,
-        "`[[crew]]`",
         &[
             ("name", Text),
             ("size", Whole(1, 1000)),
@@ -137,7 +123,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "node",
         Form::List,
-        "`[[node]]`",
         &[
             ("name", Text),
             ("count", Whole(1, 1024)),
@@ -175,7 +160,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "component",
         Form::List,
-        "`[[component]]`",
         &[
             ("name", Text),
             ("kind", Word(&["power", "switch", "site", "storage"])),
@@ -192,13 +176,12 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("replaces", Flag),
         ],
     ),
-    ("zone", Form::Named, "`[zone.NAME]`", ZONE),
-    ("region", Form::Named, "`[region.NAME]`", REGION),
-    ("dependency", Form::Named, "`[dependency.NAME]`", DEPENDENCY),
+    ("zone", Form::Named, ZONE),
+    ("region", Form::Named, REGION),
+    ("dependency", Form::Named, DEPENDENCY),
     (
         "data",
         Form::Named,
-        "`[data.NAME]`",
         &[
             ("on", Names),
             ("system", Text),
@@ -210,8 +193,8 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("rpo", Time),
             ("rto", Time),
             ("destroyed", Share),
-            ("mistakes", Distribution),
-            ("site_loss", Distribution),
+            ("mistakes", Time),
+            ("site_loss", Time),
             ("rebuild", Time),
             ("replace_site", Time),
             ("start_over", Time),
@@ -221,7 +204,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "shock",
         Form::List,
-        "`[[shock]]`",
         &[
             ("name", Text),
             ("every", Distribution),
@@ -235,7 +217,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "partition",
         Form::List,
-        "`[[partition]]`",
         &[
             ("name", Text),
             ("every", Distribution),
@@ -248,7 +229,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "gray_failure",
         Form::Named,
-        "`[gray_failure.NAME]`",
         &[
             (
                 "do",
@@ -293,7 +273,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "process",
         Form::Named,
-        "`[process.NAME]`",
         &[
             ("on", Names),
             ("requires", Names),
@@ -327,7 +306,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "maintenance",
         Form::Named,
-        "`[maintenance.NAME]`",
         &[
             ("every", Distribution),
             ("first", Distribution),
@@ -352,7 +330,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "coverage",
         Form::Named,
-        "`[coverage.NAME]`",
         &[
             ("of", Text),
             ("works", Share),
@@ -365,13 +342,11 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "counter",
         Form::Named,
-        "`[counter.NAME]`",
         &[("limit", Whole(1, 100_000)), ("start", Whole(0, 100_000))],
     ),
     (
         "transition",
         Form::Named,
-        "`[transition.NAME]`",
         &[
             ("after", Distribution),
             ("changes", Any),
@@ -384,7 +359,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "operator",
         Form::Named,
-        "`[operator.NAME]`",
         &[
             ("when", Text),
             ("notices", Distribution),
@@ -398,7 +372,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "human_error",
         Form::Named,
-        "`[human_error.NAME]`",
         &[
             ("probability", Share),
             ("hits", Word(&["other", "same"])),
@@ -411,7 +384,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "service",
         Form::Named,
-        "`[service.NAME]`",
         &[
             ("label", Any),
             ("path", Names),
@@ -430,7 +402,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "demand",
         Form::Within,
-        "`demand`",
         &[
             ("rate", Text),
             ("peak", Text),
@@ -462,7 +433,6 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
     (
         "load",
         Form::Once,
-        "`[load]`",
         &[
             ("limit", Share),
             ("scale", Share),
@@ -480,23 +450,14 @@ const TABLES: &[(&str, Form, &str, Fields)] = &[
             ("documented", Any),
         ],
     ),
-    (
-        "tally",
-        Form::Named,
-        "`[tally.NAME]`",
-        &[("of", Text), ("flow", Any)],
-    ),
-    (
-        "claim",
-        Form::List,
-        "`[[claim]]`",
-        &[("id", Text), ("text", Text)],
-    ),
+    ("tally", Form::Named, &[("of", Text), ("flow", Any)]),
+    ("claim", Form::List, &[("id", Text), ("text", Text)]),
 ];
 
 /// The whole schema.
 pub fn schema() -> Result<Value> {
-    let mut properties = table(TOP, "Top-level keys");
+    let descriptions = Descriptions::built_in();
+    let mut properties = table("top", TOP, &descriptions);
     if let Some(profile) = properties.get_mut("profile") {
         let names: Vec<&str> = library::profile_names().collect();
         profile["examples"] = json!(names);
@@ -504,9 +465,9 @@ pub fn schema() -> Result<Value> {
     let mut definitions = Map::new();
     definitions.insert("distribution".to_owned(), distribution::schema());
     let mut complete = Map::new();
-    for (name, form, heading, fields) in TABLES {
+    for (name, form, fields) in TABLES {
         complete.insert((*name).to_owned(), complete_table(*form, fields));
-        let fields = table(fields, heading);
+        let fields = table(name, fields, &descriptions);
         let body = json!({ "type": "object", "properties": fields, "additionalProperties": false });
         definitions.insert((*name).to_owned(), body);
         let item = reference(name);
@@ -558,17 +519,13 @@ fn reference(name: &str) -> Value {
     json!({ "$ref": format!("#/definitions/{name}") })
 }
 
-fn table(fields: Fields, heading: &str) -> Map<String, Value> {
-    let rows = rows(heading);
-    let field = |(name, kind): &(&str, Kind)| {
+fn table(name: &str, fields: Fields, descriptions: &Descriptions) -> Map<String, Value> {
+    let field = |(key, kind): &(&str, Kind)| {
         let mut schema = values(kind);
-        let row = rows
-            .iter()
-            .find(|(names, _)| names.iter().any(|other| other == name));
-        if let Some((_, help)) = row {
-            schema["description"] = json!(help);
+        if let Some(description) = descriptions.of(name, key) {
+            schema["description"] = json!(description);
         }
-        ((*name).to_owned(), schema)
+        ((*key).to_owned(), schema)
     };
     fields.iter().map(field).collect()
 }
@@ -611,29 +568,4 @@ fn or_range(mut value: Value) -> Value {
     value["required"] = json!(["between"]);
     value["additionalProperties"] = false.into();
     value
-}
-
-/// The names and meanings in the first table under the heading that contains `heading`, on each
-/// page of the reference.
-fn rows(heading: &str) -> Vec<(Vec<String>, String)> {
-    let table = |page: &'static str| {
-        let lines = page
-            .lines()
-            .skip_while(|line| !(line.starts_with("##") && line.contains(heading)));
-        let lines = lines.skip_while(|line| !line.starts_with("| "));
-        lines.take_while(|line| line.starts_with('|')).skip(2)
-    };
-    let rows = REFERENCE.into_iter().flat_map(table);
-    rows.map(|row| {
-        let cells: Vec<&str> = row.trim_matches('|').split(" | ").map(str::trim).collect();
-        let names = cells[0].split('`').skip(1).step_by(2).map(str::to_owned);
-        let default = cells.get(2).filter(|default| !default.is_empty());
-        let default = default.map(|default| format!(" (default: {default})"));
-        let help = cells.get(1).copied().unwrap_or_default();
-        (
-            names.collect(),
-            format!("{help}{}", default.unwrap_or_default()),
-        )
-    })
-    .collect()
 }

@@ -1,7 +1,7 @@
-//! What is generated from the list of figures: the manual's tables, and the fields of Python's
+//! What is generated from the list of figures: the manual's page, and the fields of Python's
 //! `DesignFigures`.
 
-use super::{check_or_write, fill, table};
+use super::{Row, check_or_write, check_page, table};
 use crate::support::paths::repository;
 use quorate_core::figures::{self, ColumnGroup, Figure, InJson, Interval, Unit, optional_measures};
 
@@ -10,42 +10,66 @@ const END: &str = "# end of generated code";
 /// The room for a docstring within ruff's line length.
 const DOCSTRING_WIDTH: usize = 90;
 
-pub(super) fn check_tables() {
-    let names = fill("figures", |name| {
-        let of_group = |group| columns("measure", |figure| figure.columns == group);
-        match name {
-            "decision" => decision_table(),
-            "sweep" => columns("column", |figure| {
-                figure.columns == ColumnGroup::Usual || figure.has_optional_columns()
-            }),
-            "optional measures" => format!("\n`{}`.\n", optional_measures().join("`, `")),
-            "central losses" => of_group(ColumnGroup::CentralLosses),
-            "script" => of_group(ColumnGroup::Script),
-            _ => panic!("there is no table of figures called `{name}`"),
-        }
+#[test]
+fn the_page_of_figures_is_current() {
+    let of_group = |group| columns("measure", |figure| figure.columns == group);
+    let decision = decision_table();
+    let sweep = columns("column", |figure| {
+        figure.columns == ColumnGroup::Usual || figure.has_optional_columns()
     });
-    assert_eq!(names.len(), 5, "the manual has only {names:?}");
+    let optional = optional_measures().join("`, `");
+    let central_losses = of_group(ColumnGroup::CentralLosses);
+    let script = of_group(ColumnGroup::Script);
+    let text = format!(
+        "# Figures and measures · 수치와 측정 항목
+
+## Figures of a decision
+
+Each of `decision.designs` in the JSON of `compare` has these figures of the deciding service. Lost writes are those
+of the service that loses them most often. `E` marks an estimate with its confidence interval.
+{decision}
+## Columns of a sweep
+
+A column marked † has its confidence interval in two more columns, whose names end in `_low` and `_high`.
+{sweep}
+## Measures of a study
+
+Measures are columns of a sweep. By default a study keeps those from `unavailability` to `failover_p99_s`.
+It computes the following only if `measures` or a figure names them:
+
+`{optional}`.
+
+`measures` may also name the lost writes at the central values:
+{central_losses}
+A study with `faults` has no random failures. It has these measures instead, counted from the first fault:
+{script}"
+    );
+    check_page("figures", "crates/quorate-core/assets/figures.toml", &text);
 }
 
 fn columns(heading: &str, is_shown: impl Fn(&Figure) -> bool) -> String {
     let row = |figure: &Figure| {
         let is_marked = heading == "column" && figure.interval == Interval::Confidence;
         let mark = if is_marked { " †" } else { "" };
-        (format!("`{}`{mark}", figure.key), figure.about.clone())
+        Row {
+            name: format!("`{}`{mark}", figure.key),
+            meaning: figure.about.clone(),
+        }
     };
     let shown = figures::all().iter().filter(|figure| is_shown(figure));
-    let rows = Vec::from_iter(shown.map(row));
-    table(&format!("{heading} | meaning"), &Vec::from_iter(&rows))
+    table(&format!("{heading} | meaning"), shown.map(row))
 }
 
 fn decision_table() -> String {
-    let rows = Vec::from_iter(figures::all().iter().filter_map(|figure| {
+    let rows = figures::all().iter().filter_map(|figure| {
         let path = json_path(figure)?;
         let mark = if is_estimate(figure) { " (`E`)" } else { "" };
-        let name = format!("`{}`{mark}", path.replace(".0.", "[]."));
-        Some((name, figure.about.clone()))
-    }));
-    table("key | meaning", &Vec::from_iter(&rows))
+        Some(Row {
+            name: format!("`{}`{mark}", path.replace(".0.", "[].")),
+            meaning: figure.about.clone(),
+        })
+    });
+    table("key | meaning", rows)
 }
 
 fn json_path(figure: &Figure) -> Option<&str> {
