@@ -1,6 +1,6 @@
 //! The simulation options as a user gives them. The scenario supplies whatever they leave out.
 //!
-//! See docs/explanation/methods.md#engine-selection.
+//! See docs/contributing/algorithms.md#engine-selection.
 
 use super::engine::{Engine, EngineChoice, VarianceReduction};
 use super::sample_size::{RARE_REPLICATIONS, SampleSize};
@@ -48,8 +48,8 @@ impl Preset {
 #[cfg_attr(feature = "terminal", derive(clap::ValueEnum))]
 #[serde(rename_all = "snake_case")]
 pub enum EngineName {
-    /// solve if it is exact, rare if the requested precision would take too long, else
-    /// simulate; commands that compare designs always simulate
+    /// Chosen for the design: the solver if it is exact, incident sampling under a realistic
+    /// profile, rare-event sampling if the requested precision needs it, or plain simulation
     #[default]
     Auto,
     /// Discrete-event simulation

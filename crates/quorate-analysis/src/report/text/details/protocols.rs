@@ -1,4 +1,4 @@
-//! The text of `quorate protocols`, and the tables of docs/reference/protocols.md.
+//! The text of `quorate protocols`, and the tables of docs/generated/protocols.md.
 
 use crate::analysis::protocols::{Basis, Default as Parameter, Entry, Protocol};
 use crate::report::document::{Cell, Document, cells, headings};
@@ -99,7 +99,12 @@ fn basis(basis: DefaultBasis) -> Diagnostic {
 fn add_parameter(document: &mut Document, parameter: &Parameter) {
     document.indented(1, format!("{} = {}", parameter.name, parameter.default));
     document.indented(2, &parameter.says);
-    document.indented(2, labelled(basis(parameter.basis), &parameter.source));
+    // The source of an assumed default often begins with that word, which the label already has.
+    let label = basis(parameter.basis);
+    match parameter.source.as_str() {
+        "assumed" => document.indented(2, label),
+        source => document.indented(2, labelled(label, source.trim_start_matches("assumed: "))),
+    };
     for alias in &parameter.also {
         document.indented(2, labelled(message("protocols-alias"), alias));
     }
