@@ -91,7 +91,7 @@ def fit_demand(
     """Estimate the shape, peak and growth of demand, with their ranges, from a measured series.
 
     `unit` says what the values are if their header does not: `"/s"`, `"/min"`, `"count"` for the
-    requests in each interval, or `"counter"`. `docs/reference/demand-series.md` has the other
+    requests in each interval, or `"counter"`. `docs/reference/history.md` has the other
     arguments. A data frame needs its times in a column, not in its index.
     """
     options = given(

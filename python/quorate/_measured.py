@@ -99,7 +99,7 @@ def replay_measured(
 
     `log` has the time and the success of each probe. `script_start` or `first_fault` is the log's
     time at that moment; without them, timestamps are aligned by a guess, with a warning. Outages
-    up to `min_outage` are ignored on both sides. `docs/reference/commands/replay.md` has the
+    up to `min_outage` are ignored on both sides. `docs/reference/commands.md` has the
     other arguments.
     """
     options = given(

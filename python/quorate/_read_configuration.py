@@ -38,7 +38,7 @@ def import_configuration(
     profile: FilePath | None = None,
     name: str | None = None,
 ) -> Import:
-    """Build a scenario from a cluster's configuration files (`docs/reference/import.md`).
+    """Build a scenario from a cluster's configuration files (`docs/reference/import-formats.md`).
 
     `paths` are single files, one host's `/etc`, or folders with a copy of each host's `/etc`.
     `hosts` maps host names to files or folders, e.g. `{"db1": "copies/galera.cnf"}`. `profile` is

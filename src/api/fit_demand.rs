@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// A file of measured demand: a table or a saved Prometheus query.
 pub type SeriesFile = OutageRecord;
 
-/// How a measured series is read. `docs/reference/demand-series.md` describes the formats.
+/// How a measured series is read. `docs/reference/history.md#traffic-series` describes the formats.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 #[non_exhaustive]

@@ -1,4 +1,4 @@
-// The course as the engine returns it (src/lab/course/). docs/reference/course.md explains the fields.
+// The course as the engine returns it (src/lab/course/). docs/contributing/front-ends.md#changing-a-chapter explains the fields.
 
 import type { Subject } from "../answers";
 import type { Act } from "../situation";

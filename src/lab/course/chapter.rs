@@ -1,4 +1,4 @@
-//! The files in `course/`; docs/reference/course.md describes their keys.
+//! The files in `course/`; docs/contributing/front-ends.md#changing-a-chapter describes their keys.
 
 use super::{budget, faults};
 use crate::lab::failed::Failed;

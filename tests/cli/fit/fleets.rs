@@ -4,7 +4,7 @@ use super::forecasts;
 use quorate::api::{self, Fit, FitOptions, OutageRecord};
 use std::path::PathBuf;
 
-/// Checks docs/reference/history.md#four-full-copies. All values are minutes of downtime a year.
+/// Checks docs/explanation/validation.md#four-full-copies. All values are minutes of downtime a year.
 fn check_four_copies(name: &str, [before, after]: [f64; 2], [low, high]: [f64; 2]) {
     const EIGHT_NINES: f64 = 0.0053;
     let misses_claim = ["lanl-2", "gpu-400"].contains(&name);
@@ -20,7 +20,7 @@ fn check_four_copies(name: &str, [before, after]: [f64; 2], [low, high]: [f64; 2
     }
 }
 
-/// Prints the tables of docs/reference/history.md#validation. `QUORATE_FLEETS` is a folder with `NAME.csv` for
+/// Prints the tables of README.md. `QUORATE_FLEETS` is a folder with `NAME.csv` for
 /// each fleet, and `fleets.json` with its `nodes` and the dates `from`, `middle` and `to`.
 #[test]
 #[ignore = "needs the records of real fleets in the folder QUORATE_FLEETS"]

@@ -114,7 +114,7 @@ impl Sample {
             {work}",
             timeout = self.number("timeout_s"),
             attempts = self.number("attempts"),
-            // As docs/reference/overload.md says, dropping queued requests alone does not count.
+            // As docs/reference/scenario/load.md says, dropping queued requests alone does not count.
             cancels = self.text("drops") == "all",
             work = self.work(),
         );

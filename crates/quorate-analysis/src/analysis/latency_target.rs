@@ -1,5 +1,5 @@
 //! A latency objective as a target: the share of requests that may be slow or fail, judged together
-//! with an availability target. See docs/reference/commands/plan.md.
+//! with an availability target. See docs/reference/commands.md#plan.
 
 use quorate_core::scenario::Scenario;
 use quorate_engine::estimate::Estimate;

@@ -1,5 +1,5 @@
 //! Analyses that go beyond a single run: each simulates or solves many variants of a scenario. See
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 pub mod advise;
 pub mod arguments;

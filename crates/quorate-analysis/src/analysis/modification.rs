@@ -1,6 +1,6 @@
 //! Generates the variants that `advise` and `plan` evaluate: the catalogue's changes, one node more
 //! or fewer in each group, and shorter timers where downtime is attributed to waiting for them. See
-//! `docs/explanation/methods.md` for the attribution.
+//! `docs/contributing/algorithms.md` for the attribution.
 
 use miette::Diagnostic as _;
 use quorate_core::diagnostic::Diagnostic;

@@ -1,5 +1,5 @@
 //! The planning year, for which every command judges targets and limits: the year from day 0, with
-//! its growth and its dated peaks. See docs/reference/load.md#the-planning-year.
+//! its growth and its dated peaks. See docs/reference/scenario/load.md#the-planning-year.
 
 use crate::analysis::capacity::trend::{DAYS_PER_YEAR, Trend, surges};
 use quorate_core::scenario::Scenario;

@@ -1,5 +1,5 @@
 //! The forecasts on which `plan`, `advise` and `explain` decide: those of one service, in several
-//! variants of a design and on the same draws. See docs/explanation/methods.md#decisions-over-ranges.
+//! variants of a design and on the same draws. See docs/contributing/algorithms.md#decisions-over-ranges.
 
 use super::objective;
 use quorate_core::diagnostic::Diagnostic;

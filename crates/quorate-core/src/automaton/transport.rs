@@ -1,4 +1,4 @@
-//! How often, and for how long, packet loss silences a heartbeat. See docs/reference/gray-failures.md#method.
+//! How often, and for how long, packet loss silences a heartbeat. See models/common/README.md#method.
 //!
 //! Packets are lost independently. The gap between two heartbeats that arrive then depends only on
 //! the number of failed attempts in a row, so no packet has to be simulated.

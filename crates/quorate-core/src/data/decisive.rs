@@ -1,6 +1,6 @@
 //! The assumed defaults that reverse the choice of a template: `models/*/*decisive.toml`.
 //!
-//! `.ci/long defaults` writes these files. See docs/explanation/methods.md#assumed-defaults.
+//! `.ci/long defaults` writes these files. See docs/contributing/algorithms.md#assumed-defaults.
 
 use super::{FILES, File};
 use serde::{Deserialize, Serialize};

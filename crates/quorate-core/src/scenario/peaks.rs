@@ -1,5 +1,5 @@
 //! Dated peaks of demand, and the planning year in which they count. Every simulated year is a
-//! sample of that year. See docs/reference/load.md#the-planning-year.
+//! sample of that year. See docs/reference/scenario/load.md#the-planning-year.
 
 use crate::automaton::Nanos;
 

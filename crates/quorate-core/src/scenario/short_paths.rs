@@ -1,5 +1,5 @@
 //! Short overrides that expand to full paths in any scenario, such as `mtbf=2y` or `sites=3`.
-//! See docs/reference/commands/README.md#common-inputs.
+//! See docs/reference/commands.md#common-inputs.
 
 use super::document::Item;
 use super::reader;

@@ -1,5 +1,5 @@
 //! What demands have beyond a rate and its work: tiers, clients that retry, defences against
-//! overload, growth and one-off peaks. See docs/reference/load.md and docs/reference/overload.md.
+//! overload, growth and one-off peaks. See docs/reference/scenario/load.md.
 
 use super::Scenario;
 use super::ServiceSpec;

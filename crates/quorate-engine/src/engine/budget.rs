@@ -2,7 +2,7 @@
 //!
 //! Work is counted, not timed, so a search stops at the same point on every machine and with any
 //! number of threads. One unit is one machine word of model state handled by a transition. See
-//! `docs/reference/budget.md` and `docs/explanation/methods.md`.
+//! `docs/contributing/searches.md#the-work-budget` and `docs/contributing/algorithms.md`.
 
 use crate::automaton::State;
 use crate::model::Model;

@@ -1,5 +1,5 @@
 //! Timeline recording: every change of a public signal or service in time order, with the rules
-//! that keep services down. See `docs/explanation/methods.md`.
+//! that keep services down. See `docs/contributing/algorithms.md`.
 
 use super::chronicle::{Chronicle, Incident};
 use super::event_loop::EventLoop;

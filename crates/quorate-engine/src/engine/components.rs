@@ -2,7 +2,7 @@
 //!
 //! A process counts as failed only while its node is up; otherwise the failure is the node's.
 //! Failures inside a protocol, such as a disk or a cluster resource, are not components. See
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Node, NodeSet, SetId, State};
 use crate::model::Model;

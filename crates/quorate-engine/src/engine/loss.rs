@@ -1,5 +1,5 @@
 //! Fault injection without random events: powers nodes off and simulates until the cluster is
-//! quiescent. See `docs/explanation/methods.md`.
+//! quiescent. See `docs/contributing/algorithms.md`.
 
 mod timing;
 

@@ -10,7 +10,7 @@
 //! | [`explore`] | explicit-state search for quiescent states and cut sequences |
 //!
 //! All run the same transition function, [`Model::step`](crate::model::Model::step).
-//! `docs/explanation/methods.md` gives their assumptions, limits and references.
+//! `docs/contributing/algorithms.md` gives their assumptions, limits and references.
 
 pub mod backtest;
 pub mod branch;

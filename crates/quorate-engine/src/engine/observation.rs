@@ -1,5 +1,5 @@
 //! Weighted accumulation of service and tally measures over the trajectories of a
-//! replication, for splitting and for incidents. See `docs/explanation/methods.md`.
+//! replication, for splitting and for incidents. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Nanos, State};
 use crate::engine::causes::CauseTimes;

@@ -1,5 +1,5 @@
 //! Outage timelines by deterministic replay: reruns a replication of `simulate` to find its
-//! outages, and again to record what led to one of them. See `docs/explanation/methods.md`.
+//! outages, and again to record what led to one of them. See `docs/contributing/algorithms.md`.
 
 use super::causal_trace::CausalTrace;
 use super::causes::{Root, Sources, Tracer};

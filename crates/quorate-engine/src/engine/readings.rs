@@ -1,7 +1,7 @@
 //! Memoisation of service and load readings.
 //!
 //! Services read a few signals, whose values mostly repeat, and most signal changes leave the
-//! readings unchanged. See `docs/explanation/methods.md`.
+//! readings unchanged. See `docs/contributing/algorithms.md`.
 
 use super::branch::hash::{Numbers, hash_of};
 use super::load::work::Work;

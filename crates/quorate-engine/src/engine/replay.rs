@@ -4,7 +4,7 @@
 //! Random failures, repairs and operators are disabled; timeouts, restarts and transfers run
 //! normally. Timer offsets of heartbeats and checks are drawn anew in each replication.
 //!
-//! Reference: Law, *Simulation Modeling and Analysis*, 5th ed. (2015). See also `docs/explanation/methods.md`.
+//! Reference: Law, *Simulation Modeling and Analysis*, 5th ed. (2015). See also `docs/contributing/algorithms.md`.
 
 pub use super::changes::{Change, Happening, Rule};
 use super::changes::{Recording, Writer};

@@ -9,7 +9,7 @@
 //! [`Volatile`] copy forgets its unsaved writes when its process ends.
 //!
 //! The split of writes among several primaries is unknown, so a second counts once and in full if
-//! any of its writes is lost. See `docs/explanation/replication.md` and `docs/explanation/methods.md`.
+//! any of its writes is lost. See `docs/reference/systems.md` and `docs/contributing/algorithms.md`.
 
 pub mod write_log;
 

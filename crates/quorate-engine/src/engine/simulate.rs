@@ -1,6 +1,6 @@
 //! The `simulate` engine: discrete-event Monte Carlo simulation with independent replications.
 //!
-//! Reference: Law, *Simulation Modeling and Analysis*, 5th ed. (2015). See also `docs/explanation/methods.md`.
+//! Reference: Law, *Simulation Modeling and Analysis*, 5th ed. (2015). See also `docs/contributing/algorithms.md`.
 
 use super::causes::{Sources, Tracer};
 use super::event_loop::{EventLoop, SimulationError, Touched};

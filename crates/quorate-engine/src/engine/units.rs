@@ -1,5 +1,5 @@
 //! Detection of processes that nothing will restart: the unit's `Restart=` does not cover the exit,
-//! systemd hit its start limit, or an operator stopped it. See `docs/explanation/methods.md`.
+//! systemd hit its start limit, or an operator stopped it. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{NodeSet, Reason, SetId, State, Timer};
 use crate::model::Model;

@@ -1,7 +1,7 @@
 //! Watchdog of a replication: detects cancellation, zero-delay livelock and too many events.
 //!
 //! The event loop compares its event count with [`Watchdog::due`] and runs the checks only beyond
-//! it, which costs one comparison per event. See `docs/explanation/methods.md`.
+//! it, which costs one comparison per event. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Nanos, Timer};
 use crate::grouping::distinct;

@@ -1,6 +1,6 @@
 //! Safe designs lose no acknowledged write, in seeded simulations with frequent faults.
 //! `QUORATE_LOSS_RUNS=50` multiplies the number of runs. Many more runs also find the rare losses that
-//! `docs/explanation/replication.md` lists under "Safe settings".
+//! `docs/reference/systems.md` lists under "Safe settings".
 
 use crate::support::catalogue;
 use quorate_core::automaton::Nanos;

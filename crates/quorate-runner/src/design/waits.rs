@@ -1,5 +1,5 @@
 //! Names for the timers on the critical path of an outage. Timers that differ only in their node
-//! share one rule. See docs/explanation/methods.md for the critical path.
+//! share one rule. See docs/contributing/algorithms.md for the critical path.
 
 use quorate_core::automaton::Timer;
 use quorate_core::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! Cause attribution: names the root causes of downtime and the mechanisms that prolong it, and
 //! computes their shares. `engine::causes` defines both.
 //!
-//! See docs/explanation/methods.md#cause-attribution.
+//! See docs/contributing/algorithms.md#cause-attribution.
 
 use crate::design::waits::TimerRule;
 use crate::record::causes::{Causes, Named, RootName, UNKNOWN};

@@ -1,6 +1,6 @@
 //! Cause attribution on a Markov chain, from its state probabilities and transition frequencies.
 //!
-//! See docs/explanation/methods.md#cause-attribution.
+//! See docs/contributing/algorithms.md#cause-attribution.
 
 use super::cause_names::Names;
 use crate::execution::{RunConfig, RunError};

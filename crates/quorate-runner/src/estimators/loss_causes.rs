@@ -1,6 +1,6 @@
 //! Divides the lost writes of incident sampling among their causes.
 //!
-//! See docs/explanation/replication.md#causes-of-lost-writes.
+//! See docs/reference/systems.md#lost-writes.
 
 use super::cause_names::Names;
 use super::loss_bins::Bins;

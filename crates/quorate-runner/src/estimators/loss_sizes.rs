@@ -1,6 +1,6 @@
 //! Estimates the distribution of lost writes from weighted histograms, whichever engine has filled them.
 //!
-//! See docs/explanation/methods.md#data-loss.
+//! See docs/contributing/algorithms.md#data-loss.
 
 use super::loss_bins::Bins;
 use crate::execution::RunConfig;

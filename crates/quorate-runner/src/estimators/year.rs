@@ -1,7 +1,7 @@
 //! The distribution of the downtime in one year (interval availability), from a chain or from
 //! simulated years.
 //!
-//! See docs/explanation/methods.md#measures.
+//! See docs/contributing/algorithms.md#measures.
 
 use crate::execution::RunConfig;
 use crate::record::YearOutcome;

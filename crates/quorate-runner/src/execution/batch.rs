@@ -1,7 +1,7 @@
 //! A batch of replications that threads simulate in parallel. It ends early on cancellation or on
 //! the first failure.
 //!
-//! See docs/explanation/methods.md#discrete-event-simulation.
+//! See docs/contributing/algorithms.md#discrete-event-simulation.
 
 use super::error::RunError;
 use super::observer::ProgressObserver;

@@ -1,7 +1,7 @@
 //! An object pool for simulators. A reused simulator keeps its memoisation cache (`engine::memo`),
 //! so it is faster than a new one.
 //!
-//! See docs/explanation/methods.md#discrete-event-simulation.
+//! See docs/contributing/algorithms.md#discrete-event-simulation.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 

@@ -1,4 +1,4 @@
-//! The error of an analysis that can be refused because of an option. See docs/explanation/methods.md for the
+//! The error of an analysis that can be refused because of an option. See docs/contributing/algorithms.md for the
 //! analyses.
 
 use crate::execution::RunError;

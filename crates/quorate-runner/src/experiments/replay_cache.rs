@@ -1,5 +1,5 @@
 //! Replays fault scripts by discrete-event simulation and records the trajectory of one service or
-//! condition. Models and trajectories are memoised. See `docs/explanation/methods.md`.
+//! condition. Models and trajectories are memoised. See `docs/contributing/algorithms.md`.
 
 use super::trajectory;
 use crate::execution::pool::Pool;

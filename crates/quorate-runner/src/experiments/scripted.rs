@@ -1,5 +1,5 @@
 //! Monte Carlo fault injection: the interruption and recovery time of each service over many
-//! replays of one fault script, each with new timer offsets. See docs/explanation/methods.md for the intervals.
+//! replays of one fault script, each with new timer offsets. See docs/contributing/algorithms.md for the intervals.
 
 use super::trajectory::{self, is_served};
 use crate::execution::{ProgressObserver, RunConfig, RunError};

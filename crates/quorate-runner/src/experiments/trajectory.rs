@@ -1,5 +1,5 @@
 //! The trajectory of a service in one replay of a fault script, and the times derived from it. See
-//! docs/explanation/methods.md for replay.
+//! docs/contributing/algorithms.md for replay.
 
 use crate::execution::RunError;
 use quorate_core::automaton::Timer;

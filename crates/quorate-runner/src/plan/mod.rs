@@ -5,7 +5,7 @@
 //!    command share it, so that they get the same effort and random numbers.
 //! 3. [`Plan::new`] picks the methods for one scenario, because they differ in [`applicability`].
 //!
-//! See docs/explanation/methods.md#engine-selection.
+//! See docs/contributing/algorithms.md#engine-selection.
 
 pub mod applicability;
 mod budget;

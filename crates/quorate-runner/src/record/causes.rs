@@ -31,7 +31,7 @@ pub struct Causes {
 pub struct RootCause {
     /// In words, e.g. `failure of rack1`.
     pub cause: String,
-    /// What happened, e.g. `component` or `primary_crash`; docs/explanation/causes.md lists them.
+    /// What happened, e.g. `component` or `primary_crash`; docs/contributing/searches.md#root-causes lists them.
     #[serde(deserialize_with = "serde_adapters::word")]
     pub kind: Word,
     /// The name in the scenario of what failed or acted; may be empty.

@@ -1,6 +1,6 @@
 //! Downtime per calendar month and year of simulated time, for service level objectives.
 //!
-//! See docs/explanation/methods.md#measures.
+//! See docs/contributing/algorithms.md#measures.
 
 use quorate_core::automaton::Nanos;
 use quorate_engine::engine::record::{MONTHS, ServiceRecord};

@@ -1,7 +1,7 @@
 //! Request availability of services with a demand. Only simulation and incident sampling model load,
 //! so the results of other engines are completed from a simulation.
 //!
-//! See docs/explanation/methods.md#load.
+//! See docs/contributing/algorithms.md#load.
 
 use super::run::RunOutcome;
 use super::service::{ServiceOutcome, unknown_share};

@@ -1,5 +1,5 @@
 //! The effect of changes over the ranges of the inputs: paired forecasts on the same draws and
-//! random numbers. See docs/explanation/methods.md#decisions-over-ranges.
+//! random numbers. See docs/contributing/algorithms.md#decisions-over-ranges.
 
 use super::{Advice, MINUTES, Tried};
 use crate::analysis::numeric::percentiles;

@@ -1,5 +1,5 @@
 //! The steps of `advise`: choose the service, list the changes that apply, and evaluate each by the
-//! paired comparison of the [parent module](super). See `docs/explanation/methods.md`.
+//! paired comparison of the [parent module](super). See `docs/contributing/algorithms.md`.
 
 use super::over_ranges::{self, OverRanges};
 use super::requests::{self, Changed};

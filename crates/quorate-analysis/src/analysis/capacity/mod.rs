@@ -1,5 +1,5 @@
 //! Capacity planning: headroom after the worst loss, the first shortfall under growth, and the
-//! purchases that avoid it. See docs/reference/capacity.md.
+//! purchases that avoid it. See docs/contributing/load-model.md#capacity-planning.
 
 mod cautions;
 mod cluster;

@@ -1,4 +1,4 @@
-//! The result of capacity planning. See docs/reference/capacity.md.
+//! The result of capacity planning. See docs/contributing/load-model.md#capacity-planning.
 
 use crate::analysis::assumptions::Assumed;
 use quorate_core::diagnostic::Diagnostic;

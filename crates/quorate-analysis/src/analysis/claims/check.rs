@@ -1,5 +1,5 @@
 //! Resolves every name in a claim before anything runs, so that a typo fails at once. See
-//! `docs/reference/claims.md` for the language and `docs/explanation/methods.md` for the methods.
+//! `docs/reference/claims.md` for the language and `docs/contributing/algorithms.md` for the methods.
 
 use super::Judge;
 use quorate_core::scenario::claims::language::{CourseTime, Quantity, Statement, Who, Word};

@@ -6,7 +6,7 @@
 //!
 //! The lost writes in the first stage get their causes and fault scripts ([`lost_writes`]).
 //! A design with ranges then gets a forecast, and the inputs on which it depends (`uncertainty`).
-//! `outage` reconstructs one outage instead. Each stage cites its method; docs/explanation/methods.md has an
+//! `outage` reconstructs one outage instead. Each stage cites its method; docs/contributing/algorithms.md has an
 //! overview.
 
 mod elasticity;

@@ -1,5 +1,5 @@
 //! Which uncertain input makes a forecast wide, and the values at which a decision would flip. See
-//! docs/explanation/methods.md#decisions-over-ranges.
+//! docs/contributing/algorithms.md#decisions-over-ranges.
 
 use super::Explanation;
 use super::elasticity::{self, Paired};

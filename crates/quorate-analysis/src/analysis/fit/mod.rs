@@ -1,6 +1,6 @@
 //! Estimates failure and repair rates from a history, and states them as a failure profile.
 //!
-//! See docs/reference/history.md#the-fitted-model.
+//! See docs/contributing/readers.md#the-fitted-model.
 
 mod belief;
 mod causes;

@@ -2,7 +2,7 @@
 //!
 //! Downtime of a redundant design depends on overlap, whether it comes from one event, from a burst
 //! or from a bad month. So the fit matches the time for which pairs of nodes were down, and does not
-//! count events. See docs/reference/history.md#correlated-failures.
+//! count events. See docs/contributing/readers.md#correlated-failures.
 
 use quorate_core::automaton::special::{exp, log, log1p};
 use quorate_core::sort::sort_numbers;

@@ -2,7 +2,7 @@
 //!
 //! [`rates`] turns files into one series of requests per second, [`events`] sets outages and one-off
 //! peaks aside, [`shape`] and [`trend`] fit the rest, and [`peak`] finds what servers must carry.
-//! See docs/reference/demand-series.md.
+//! See docs/reference/history.md#traffic-series.
 
 mod bins;
 mod events;

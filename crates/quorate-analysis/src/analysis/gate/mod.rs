@@ -3,7 +3,7 @@
 //!
 //! It is a group-sequential test. The sample size doubles between interim analyses, and the error
 //! probability is divided among all analyses and checks (Bonferroni), so it holds wherever the test
-//! stops. See docs/explanation/methods.md#gate.
+//! stops. See docs/contributing/algorithms.md#gate.
 //!
 //! Reference: Jennison and Turnbull, *Group Sequential Methods with Applications to Clinical
 //! Trials*, 2000, chapter 9 (repeated confidence intervals).

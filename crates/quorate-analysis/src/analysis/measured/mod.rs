@@ -1,5 +1,5 @@
 //! A replay against the log of a client in a real drill: finds the outages of both, and aligns
-//! their clocks. See docs/reference/commands/replay.md#comparing-with-a-drill.
+//! their clocks. See docs/reference/commands.md#comparing-with-a-drill.
 
 mod compare;
 mod numbers;

@@ -1,5 +1,5 @@
 //! Judges the availability of a design over the ranges of the inputs: by its expected value, or by
-//! the probability that it meets the target. See docs/explanation/methods.md#decisions-over-ranges.
+//! the probability that it meets the target. See docs/contributing/algorithms.md#decisions-over-ranges.
 
 use super::assessed::CentralRun;
 use super::verdict::{Judgement, Verdict};

@@ -1,4 +1,4 @@
-//! The sizes of node groups that `plan` may choose from. See `docs/explanation/methods.md` for the search.
+//! The sizes of node groups that `plan` may choose from. See `docs/contributing/algorithms.md` for the search.
 
 use crate::analysis::modification::{MAX_NODES, group_sizes};
 use quorate_core::diagnostic::Diagnostic;

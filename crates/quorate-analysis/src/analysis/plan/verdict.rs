@@ -1,5 +1,5 @@
 //! Judges a design against its targets by the conservative end of each confidence interval. A
-//! target is met, missed or unknown, and unknown never counts as met. See `docs/explanation/methods.md` for the
+//! target is met, missed or unknown, and unknown never counts as met. See `docs/contributing/algorithms.md` for the
 //! intervals.
 
 use super::{Measured, SearchCriteria, TargetKind, Targets, Unknown};

@@ -2,7 +2,7 @@
 //! one, and the predictive probability that a single period breaches it.
 //!
 //! The second mixes simulations of plausible designs, so it includes both the uncertainty of the
-//! inputs and chance. See docs/explanation/methods.md#decisions-over-ranges.
+//! inputs and chance. See docs/contributing/algorithms.md#decisions-over-ranges.
 
 use super::{Months, SloReport, downtimes, whole_months};
 use crate::analysis::uncertain::{DesignForecast, TargetForecast};

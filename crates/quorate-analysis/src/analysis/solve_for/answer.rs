@@ -1,5 +1,5 @@
 //! Runs the [root finding](super) of `solve-for` on a scenario, then confirms with a full run that
-//! the rounded value meets the target. See `docs/explanation/methods.md` for the intervals.
+//! the rounded value meets the target. See `docs/contributing/algorithms.md` for the intervals.
 
 use super::demand::HighestDemand;
 use super::variable::{NODES, Variable};

@@ -1,5 +1,5 @@
 //! Resolves the name that `solve-for` is given to the settings that it varies. See
-//! `docs/explanation/methods.md` for the search.
+//! `docs/contributing/algorithms.md` for the search.
 
 use crate::analysis::{modification, objective};
 use quorate_core::diagnostic::Diagnostic;

@@ -1,5 +1,5 @@
 //! Data that can be destroyed, and its backups. Such events are too rare to sample, so their rates
-//! and outcomes are calculated. See docs/explanation/methods.md#disaster-recovery.
+//! and outcomes are calculated. See docs/contributing/algorithms.md#disaster-recovery.
 
 mod copy_loss;
 mod placement;

@@ -1,5 +1,5 @@
 //! Gray failures: faults between working and dead, in fault scripts and as random events. See
-//! docs/reference/gray-failures.md.
+//! docs/reference/scenario/fault-scripts.md#gray-failures.
 
 pub mod probes;
 pub(crate) mod read;

@@ -1,5 +1,5 @@
 //! The distribution of the time that a server works on a call, and how calls are spread over the
-//! servers. See docs/reference/latency.md.
+//! servers. See docs/reference/scenario/load.md.
 
 mod cautions;
 mod hyperexponential;

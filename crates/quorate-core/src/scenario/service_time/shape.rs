@@ -1,5 +1,5 @@
 //! The shape of a distribution of service times, with what queueing formulas need of it.
-//! See docs/reference/latency.md.
+//! See docs/reference/scenario/load.md.
 
 use super::hyperexponential::{self, Phase};
 use crate::automaton::special::{exp, gamma_above, log, normal_above, normal_quantile, pow};

@@ -1,4 +1,4 @@
-//! Virtual machines: nodes that run on other nodes. See docs/reference/scenario/virtual-machines.md.
+//! Virtual machines: nodes that run on other nodes. See docs/reference/scenario/hardware.md#virtual-machines.
 
 mod allocation;
 

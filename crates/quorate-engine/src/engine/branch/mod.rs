@@ -10,7 +10,7 @@
 //! are *clocks* that keep their exact remaining time, so that they expire in the right order. A
 //! random timer offset (`Phases` in the code) is discretised into a few equally likely points.
 //!
-//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/explanation/methods.md`.
+//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/contributing/algorithms.md`.
 
 pub mod cuts;
 pub mod distance;

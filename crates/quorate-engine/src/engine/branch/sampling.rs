@@ -1,5 +1,5 @@
 //! Monte Carlo sampling of events with too many outcomes to enumerate, such as a shock that picks
-//! its victims among 20 nodes. See `docs/explanation/methods.md`.
+//! its victims among 20 nodes. See `docs/contributing/algorithms.md`.
 
 use super::successor_set::SuccessorSet;
 use super::{Overflow, Successor};

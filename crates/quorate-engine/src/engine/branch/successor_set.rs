@@ -1,4 +1,4 @@
-//! Set of the successors of one cause, with duplicates merged. See `docs/explanation/methods.md`.
+//! Set of the successors of one cause, with duplicates merged. See `docs/contributing/algorithms.md`.
 
 use super::Successor;
 use super::hash::{Numbers, hash_of};

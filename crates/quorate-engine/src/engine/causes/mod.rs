@@ -5,7 +5,7 @@
 //! timers on its [critical path](super::critical_path). Simulation and splitting trace both event
 //! by event (`Tracer`); `solve` computes them from its chain (`solve::causes`).
 //!
-//! See `docs/explanation/causes.md` and `docs/explanation/methods.md`.
+//! See `docs/reading-a-result.md#causes` and `docs/contributing/algorithms.md`.
 
 mod sources;
 mod tracer;

@@ -1,5 +1,5 @@
 //! Classification of timers into external events, which can be root causes, and reactions. See
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Disturbance, Node, NodeSet, SetId, State, Timer};
 use crate::model::Model;

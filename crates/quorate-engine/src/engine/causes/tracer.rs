@@ -1,7 +1,7 @@
 //! Causal tracing during simulation: root causes and critical paths of outages.
 //!
 //! While all services are up, only external events are recorded. During an outage every event is
-//! logged, and the log is walked backwards when the outage ends. See `docs/explanation/methods.md`.
+//! logged, and the log is walked backwards when the outage ends. See `docs/contributing/algorithms.md`.
 
 use super::{CauseTimes, Kind, Mechanism, Origin, Root, Sources};
 use crate::automaton::{Disturbance, Nanos, State, Timer};

@@ -1,4 +1,4 @@
-//! Sort key of the event queue: expiry time, then insertion order. See `docs/explanation/methods.md`.
+//! Sort key of the event queue: expiry time, then insertion order. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Nanos, Timer};
 

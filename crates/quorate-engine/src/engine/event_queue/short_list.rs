@@ -1,4 +1,4 @@
-//! Short-delay list of the event queue, kept in order by insertion sort. See `docs/explanation/methods.md`.
+//! Short-delay list of the event queue, kept in order by insertion sort. See `docs/contributing/algorithms.md`.
 
 use super::key::Key;
 use crate::automaton::Timer;

@@ -11,7 +11,7 @@
 //! recovers when they return ([`survive::Loss::repaired`]), and its minimal cut sequences
 //! ([`cuts`]).
 //!
-//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/explanation/methods.md`.
+//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/contributing/algorithms.md`.
 
 pub mod cuts;
 mod graph;

@@ -2,7 +2,7 @@
 //!
 //! Timer offsets are enumerated while the reachability graph is small, and sampled otherwise.
 //!
-//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/explanation/methods.md`.
+//! Reference: Baier and Katoen, *Principles of Model Checking* (2008). See also `docs/contributing/algorithms.md`.
 
 use super::graph::{BottomComponent, EventFlags, Graph};
 pub use super::watchdog::ExploreError;

@@ -1,7 +1,7 @@
 //! Detection of absorbing failure states by a greedy recovery search.
 //!
 //! Repairs and operator actions are applied one at a time. If the service stays down, only another
-//! failure could bring it back. See `docs/explanation/methods.md`.
+//! failure could bring it back. See `docs/contributing/algorithms.md`.
 
 use super::quiescent::{Act, Explorer, QuiescentStates};
 use super::watchdog::ExploreError;

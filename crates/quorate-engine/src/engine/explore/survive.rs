@@ -1,5 +1,5 @@
 //! Fault-tolerance analysis: enumerates node losses, and records the services' conditions after the
-//! loss and after repair. See `docs/explanation/methods.md`.
+//! loss and after repair. See `docs/contributing/algorithms.md`.
 
 use super::quiescent::{Act, Explorer, QuiescentConditions, QuiescentStates};
 use super::watchdog::ExploreError;

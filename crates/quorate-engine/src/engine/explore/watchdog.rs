@@ -1,4 +1,4 @@
-//! Cancellation and errors of an exploration. See `docs/explanation/methods.md`.
+//! Cancellation and errors of an exploration. See `docs/contributing/algorithms.md`.
 
 use crate::engine::branch::Overflow;
 use std::sync::atomic::{AtomicBool, Ordering};

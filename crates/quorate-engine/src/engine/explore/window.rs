@@ -1,7 +1,7 @@
 //! Vulnerability window: the longest interval at which two node losses still act as simultaneous.
 //!
 //! It exists if a service survives two losses in sequence but not at once, and is found by
-//! bisection over simulations with fixed timer offsets. See `docs/explanation/methods.md`.
+//! bisection over simulations with fixed timer offsets. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet};
 use crate::engine::event_loop::{EventLoop, SimulationError};

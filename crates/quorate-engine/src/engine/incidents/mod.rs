@@ -23,7 +23,7 @@
 //!
 //! Incidents can also draw the uncertain [`inputs`] of a design.
 //!
-//! See `docs/explanation/methods.md`.
+//! See `docs/contributing/algorithms.md`.
 
 mod allocation;
 mod background;

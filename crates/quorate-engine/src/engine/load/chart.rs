@@ -1,7 +1,7 @@
 //! Daily load profile of one cluster state: piecewise-constant hourly rates, integrated with prefix
 //! sums.
 //!
-//! Hours are numbered from the start of a replication, which is midnight. See `docs/explanation/methods.md`.
+//! Hours are numbered from the start of a replication, which is midnight. See `docs/contributing/algorithms.md`.
 
 use super::flow::Flow;
 use super::served::Profile;

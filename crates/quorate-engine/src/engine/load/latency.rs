@@ -1,4 +1,4 @@
-//! The distribution of the response time of a demand in a steady state. See docs/reference/latency.md.
+//! The distribution of the response time of a demand in a steady state. See docs/contributing/load-model.md#latency.
 
 use super::steady::{Steady, SteadyDemand, in_any_call};
 use super::tier::{Group, SteadyTier};

@@ -18,7 +18,7 @@
 //! in hours. Only the backlog of an outage or overload is followed through time, as a fluid.
 //!
 //! Reference: Kleinrock, *Queueing Systems*, vols. 1 and 2 (1975, 1976). See also
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 pub mod chart;
 pub mod dynamics;

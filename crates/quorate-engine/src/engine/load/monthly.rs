@@ -1,4 +1,4 @@
-//! Failed requests of one demand by calendar month. See `docs/explanation/methods.md`.
+//! Failed requests of one demand by calendar month. See `docs/contributing/algorithms.md`.
 
 /// Attributes failures to the month in which the requests arrived. A backlog may fail months
 /// after it has built up, and would otherwise spend the error budget of one month only.

@@ -1,4 +1,4 @@
-//! Load results of one replication. See `docs/explanation/methods.md`.
+//! Load results of one replication. See `docs/contributing/algorithms.md`.
 
 use super::chart::NODE_COLUMNS;
 pub use super::served::Served;

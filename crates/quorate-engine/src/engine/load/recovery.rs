@@ -1,4 +1,4 @@
-//! The highest demand at which an overload ends by itself. See `docs/explanation/methods.md`.
+//! The highest demand at which an overload ends by itself. See `docs/contributing/algorithms.md`.
 
 use super::steady::{Network, in_any_call};
 use crate::model::measure::Reading;

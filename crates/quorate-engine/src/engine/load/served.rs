@@ -1,7 +1,7 @@
 //! The requests that one simulation run serves, by what determines their response time.
 //!
 //! A run only counts the time spent in each hour of each profile, and the waits in backlogs. The
-//! distributions are evaluated once, for all runs together. See docs/reference/latency.md.
+//! distributions are evaluated once, for all runs together. See docs/contributing/load-model.md#latency.
 
 use super::latency::Route;
 use super::steady::Steady;

@@ -1,5 +1,5 @@
 //! The steady state of all demands in one state of the cluster: tiers in series, load shedding,
-//! and the fixed point of retries. See `docs/explanation/methods.md`.
+//! and the fixed point of retries. See `docs/contributing/algorithms.md`.
 
 use super::tier::{Flow, Offer, Server, SteadyTier, exceeds};
 use crate::model::measure::Reading;

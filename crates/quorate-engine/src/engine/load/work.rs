@@ -1,4 +1,4 @@
-//! Work placement and service readings: the cache key of a daily profile. See `docs/explanation/methods.md`.
+//! Work placement and service readings: the cache key of a daily profile. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{NodeSet, State};
 use crate::engine::memo::{Fingerprint, digest};

@@ -1,4 +1,4 @@
-//! Timer operations as the memoisation caches record them. See `docs/explanation/methods.md`.
+//! Timer operations as the memoisation caches record them. See `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
 use std::hash::{Hash, Hasher};

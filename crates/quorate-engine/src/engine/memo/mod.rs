@@ -7,7 +7,7 @@
 //! `steps` caches whole steps by state, which suits small models. The states of a large design are
 //! products of its subsystems' states and rarely repeat, so `calls` caches single automaton calls.
 //!
-//! Reference: Michie, "Memo functions and machine learning" (1968). See also `docs/explanation/methods.md`.
+//! Reference: Michie, "Memo functions and machine learning" (1968). See also `docs/contributing/algorithms.md`.
 
 mod calls;
 mod digest;

@@ -23,7 +23,7 @@
 //! state, and is faster where it applies.
 //!
 //! Reference: M. and J. Villén-Altamirano, "RESTART: a method for accelerating rare event
-//! simulations" (1991). See also `docs/explanation/methods.md`.
+//! simulations" (1991). See also `docs/contributing/algorithms.md`.
 
 pub mod biasing;
 mod forced;

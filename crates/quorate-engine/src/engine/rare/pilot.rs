@@ -1,4 +1,4 @@
-//! Statistics of the pilot run that tunes the splitting levels. See `docs/explanation/methods.md`.
+//! Statistics of the pilot run that tunes the splitting levels. See `docs/contributing/algorithms.md`.
 
 /// Statistics of one level.
 #[derive(Clone, Copy, Debug, Default)]

@@ -1,5 +1,5 @@
 //! Timers of one splitting trajectory, with the ages that conditional resampling needs. See
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 use super::levels::{Levels, NO_EVENT};
 use super::variates::Variates;

@@ -5,7 +5,7 @@
 //! transient. A Patroni primary keeps writing for some seconds after etcd has lost its quorum, and
 //! a repaired node is no spare until it has booted. Ignoring either leaves the outages that follow
 //! unsplit, at full weight: rare enough to be missing from a sample and its interval. See
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 use crate::automaton::{Nanos, Timer};
 use crate::engine::event_queue::EventQueue;

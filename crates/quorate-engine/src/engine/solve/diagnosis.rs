@@ -1,6 +1,6 @@
 //! The approximations in a chain and the reasons why there is no chain, as diagnostics.
 //!
-//! See `docs/explanation/methods.md`.
+//! See `docs/contributing/algorithms.md`.
 
 use super::stop::Stopped;
 use crate::diagnostic::Diagnostic;

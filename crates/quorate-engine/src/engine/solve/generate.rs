@@ -2,7 +2,7 @@
 //! most probable first, with truncation.
 //!
 //! Reference: Trivedi and Bobbio, *Reliability and Availability Engineering* (2017). See also
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 use super::causes::{Edge, Trace};
 use super::chain::{Chain, ServiceState, without_self_loop};

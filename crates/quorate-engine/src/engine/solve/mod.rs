@@ -10,7 +10,7 @@
 //! 7. `causes` splits the downtime by root cause and mechanism.
 //!
 //! Reference: Stewart, *Introduction to the Numerical Solution of Markov Chains* (1994). See also
-//! `docs/explanation/methods.md`.
+//! `docs/contributing/algorithms.md`.
 
 pub mod causes;
 pub mod chain;

@@ -3,7 +3,7 @@
 //! Engine selection asks for an exact chain for every scenario, and usually there is none, so
 //! refusal must be cheap. A few walks reveal distributions that are not phase-type and timeouts
 //! that can be interrupted. Independent timers give a lower bound on the number of states, and a
-//! birthday-collision test detects larger state spaces. See `docs/explanation/methods.md`.
+//! birthday-collision test detects larger state spaces. See `docs/contributing/algorithms.md`.
 
 use super::diagnosis::{ChainError, approximations};
 use super::generate::{Limits, rates, total};

@@ -1,4 +1,4 @@
-//! Cooperative cancellation of the solvers. See `docs/explanation/methods.md`.
+//! Cooperative cancellation of the solvers. See `docs/contributing/algorithms.md`.
 
 use std::sync::atomic::{AtomicBool, Ordering};
 

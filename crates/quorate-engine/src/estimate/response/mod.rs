@@ -7,7 +7,7 @@
 //! | `deadline` | calls that time out while they are served |
 //! | `request` | calls to several servers and tiers, and retries |
 //!
-//! See docs/reference/latency.md for what is exact, and for the accuracy of the rest.
+//! See docs/contributing/load-model.md#latency for what is exact, and for the accuracy of the rest.
 
 mod call;
 mod deadline;

@@ -17,7 +17,7 @@ use std::process::Command;
 
 const PROGRAM: &str = "crm_simulate";
 const CLUSTERS: u64 = 400;
-/// Clusters that may differ, see `docs/reference/protocols.md`.
+/// Clusters that may differ, see ORIGIN.md.
 const TOLERATED: usize = 10;
 
 type Nodes = NodeSet<1>;

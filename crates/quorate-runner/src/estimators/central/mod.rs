@@ -6,7 +6,7 @@
 //!
 //! Where the plan knows that incidents will give the means, `by_incidents` cuts the first run short.
 //!
-//! See docs/explanation/methods.md#engine-selection.
+//! See docs/contributing/algorithms.md#engine-selection.
 
 mod automatic;
 mod by_incidents;

@@ -2,7 +2,7 @@
 //!
 //! They start in the healthy states of a cluster at its mean rates, and correct only the share of the
 //! time that is healthy. That is exact for a cluster that is always healthy between short incidents.
-//! See docs/explanation/methods.md#the-level-of-the-inputs.
+//! See docs/contributing/algorithms.md#the-level-of-the-inputs.
 
 use crate::forecast::points::{Measure, Point};
 use crate::forecast::{DrawLevel, HarmSample, LevelReason};

@@ -5,7 +5,7 @@
 //! a failover has put them, the cut sets are therefore repeated for all nodes that run the same
 //! protocols. A set that is no cut set in the state at hand costs clones but adds no bias.
 //!
-//! See docs/explanation/methods.md#importance-splitting.
+//! See docs/contributing/algorithms.md#importance-splitting.
 
 use quorate_core::automaton::{Node, NodeSet, Timer};
 use quorate_core::grouping::group_entry;

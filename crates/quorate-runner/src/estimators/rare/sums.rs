@@ -1,6 +1,6 @@
 //! Accumulates the weighted totals of importance-splitting replications into estimates.
 //!
-//! See docs/explanation/methods.md#importance-splitting.
+//! See docs/contributing/algorithms.md#importance-splitting.
 
 use crate::estimators::cause_names::{CauseSum, Names};
 use crate::execution::RunConfig;

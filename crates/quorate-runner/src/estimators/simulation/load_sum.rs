@@ -1,6 +1,6 @@
 //! Accumulates failed and delayed requests and node utilisation over replications.
 //!
-//! See docs/explanation/methods.md#load.
+//! See docs/contributing/algorithms.md#load.
 
 use crate::execution::RunConfig;
 use crate::record::latency::{LatencyObjectiveOutcome, ServedSum};

@@ -1,7 +1,7 @@
 //! Accumulates lost writes and write interruptions of replicated systems: recovery point (RPO) and
 //! recovery time (RTO).
 //!
-//! See docs/explanation/methods.md#data-loss.
+//! See docs/contributing/algorithms.md#data-loss.
 
 use crate::estimators::loss_sizes::{SizeEstimator, StoreSample};
 use crate::execution::RunConfig;

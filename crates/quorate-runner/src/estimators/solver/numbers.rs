@@ -1,6 +1,6 @@
 //! Converts the solution of a chain into estimates for services and tallies.
 //!
-//! See docs/explanation/methods.md#markov-chain-solution.
+//! See docs/contributing/algorithms.md#markov-chain-solution.
 
 use super::{Solution, Solver};
 use crate::estimators::rare::attribution_of;

@@ -1,7 +1,7 @@
 //! The RPO of failures that leave the replicas intact: the loss of writes that is exceeded once in a
 //! century. A percentile of all losses would let many small ones hide those of a partition.
 //!
-//! See docs/explanation/methods.md#disaster-recovery.
+//! See docs/contributing/algorithms.md#disaster-recovery.
 
 use crate::design::Design;
 use crate::design::part::{for_incidents, without_requests};

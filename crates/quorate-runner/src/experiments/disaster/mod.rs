@@ -5,7 +5,7 @@
 //! 2. With ranges, all are taken again over them. Targets are judged by these figures.
 //! 3. While an RPO is undecided, the sample of failovers grows.
 //!
-//! See docs/explanation/methods.md#disaster-recovery.
+//! See docs/contributing/algorithms.md#disaster-recovery.
 
 mod cautions;
 mod failover_loss;

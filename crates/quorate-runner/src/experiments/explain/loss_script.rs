@@ -1,7 +1,7 @@
 //! A fault script that reproduces a large loss of writes. `loss_search` proposes scripts, and one is returned only
 //! after its text has been replayed as `replay` would.
 //!
-//! See docs/explanation/replication.md#causes-of-lost-writes.
+//! See docs/reference/systems.md#lost-writes.
 
 use super::loss_search::{Search, WantedLoss};
 use crate::design::Design;

@@ -1,7 +1,7 @@
 //! Explains the lost writes in the record of a run: what causes the usual loss and the large one, and
 //! a fault script for the latter. Frequencies and sizes stay those of the record. Field names are JSON keys.
 //!
-//! See docs/explanation/replication.md#causes-of-lost-writes.
+//! See docs/reference/systems.md#lost-writes.
 
 use super::loss_script::{self, LossScript};
 use super::loss_search::WantedLoss;

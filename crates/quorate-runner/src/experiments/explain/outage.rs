@@ -1,6 +1,6 @@
 //! The timeline of one outage, by deterministic re-execution: a replication is simulated once to
 //! find its outages, and again from the same seed to record the root cause, the state changes and
-//! the critical path of one of them. See docs/explanation/methods.md for cause attribution.
+//! the critical path of one of them. See docs/contributing/algorithms.md for cause attribution.
 
 use super::Subject;
 use crate::design::waits::TimerRule;

@@ -2,7 +2,7 @@
 //! and after the kill of a process without a failure rate.
 //!
 //! The work is limited to a fraction of that spent on the initial state; omissions are reported.
-//! See docs/explanation/methods.md for the exploration.
+//! See docs/contributing/algorithms.md for the exploration.
 
 use super::losses::{self, GroupLosses, MaxLost, Returned};
 use super::outcome::{AfterReturn, FurtherCut, Return, ReturnedState};

@@ -1,5 +1,5 @@
-//! Diagnostics about the parts of an exploration that exceeded a limit. See docs/reference/budget.md for the
-//! work budget and docs/explanation/methods.md for the search.
+//! Diagnostics about the parts of an exploration that exceeded a limit. See docs/contributing/searches.md#the-work-budget for the
+//! work budget and docs/contributing/algorithms.md for the search.
 
 use super::GroupCuts;
 use super::losses::MaxLost;

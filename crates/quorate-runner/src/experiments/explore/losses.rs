@@ -1,5 +1,5 @@
 //! Enumeration of node losses, and aggregation of their outcomes over orders and services into the
-//! survivability table. See docs/explanation/methods.md for the exploration.
+//! survivability table. See docs/contributing/algorithms.md for the exploration.
 
 use super::outcome::{Possible, Survival};
 use quorate_core::automaton::special::combinations;

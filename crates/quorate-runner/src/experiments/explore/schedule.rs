@@ -2,7 +2,7 @@
 //!
 //! The losses of single nodes run first and measure the cost of a loss, which determines the
 //! maximum number of lost nodes. The others then run from small sets to large ones until the budget
-//! is spent. See docs/explanation/methods.md.
+//! is spent. See docs/contributing/algorithms.md.
 
 use super::losses::{self, GroupLosses, LossTask, MaxLost, TaskResult};
 use super::{FailureSearch, unless_stopped};

@@ -1,5 +1,5 @@
 //! Counterexamples: turns fault sequences into lines of text and into fault scripts that can be
-//! replayed. See docs/explanation/methods.md for the search.
+//! replayed. See docs/contributing/algorithms.md for the search.
 
 use super::losses::worst_of;
 use super::outcome::CutSequence;

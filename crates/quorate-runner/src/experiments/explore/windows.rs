@@ -1,5 +1,5 @@
 //! Windows of vulnerability: the longest gap between two losses that still stops a service which
-//! survives them in sequence. See docs/explanation/methods.md for the exploration.
+//! survives them in sequence. See docs/contributing/algorithms.md for the exploration.
 
 use super::outcome::{Survival, Window};
 use crate::execution::{RunError, parallel};

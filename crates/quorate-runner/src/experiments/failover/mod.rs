@@ -6,7 +6,7 @@
 //! 2. `trials` crash those at the central values, which gives the times and phases of automatic failovers.
 //! 3. With ranges, further trials draw their inputs. Verdicts and tables use these.
 //!
-//! See docs/explanation/methods.md#failover.
+//! See docs/contributing/algorithms.md#failover.
 
 mod active;
 mod phases;

@@ -1,4 +1,4 @@
-//! The JSON form of timelines, as docs/reference/output.md describes it. See docs/explanation/methods.md for replay.
+//! The JSON form of timelines, as docs/reference/output.md describes it. See docs/contributing/algorithms.md for replay.
 
 use super::timeline::{Event, RuleLine, Timeline, is_selected};
 use crate::record::SCHEMA;

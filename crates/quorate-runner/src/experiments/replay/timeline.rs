@@ -1,5 +1,5 @@
 //! The timeline of one replication: the engine's changes with names in place of indices. See
-//! docs/explanation/methods.md for replay.
+//! docs/contributing/algorithms.md for replay.
 
 use crate::design::conditions;
 use quorate_core::automaton::{Node, NodeSet, SetId};

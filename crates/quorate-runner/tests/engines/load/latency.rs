@@ -260,7 +260,7 @@ fn p99_is_within_a_tenth_of_a_simulation_of_requests() {
 }
 
 #[test]
-#[ignore = "simulates 400 million requests; see docs/reference/latency.md"]
+#[ignore = "simulates 400 million requests"]
 fn p99_is_within_a_tenth_over_the_whole_grid() {
     let mut wrong = Vec::new();
     let shapes = [0.5, 1.0, 1.5].map(|cv| Times::Gamma(0.02, cv));

@@ -1,7 +1,7 @@
 //! `.ci/long defaults`: finds the assumed defaults that reverse the choice of each template, and checks
 //! that `models/*/*decisive.toml` records them. With `UPDATE_DECISIVE=1` it writes those files.
 //!
-//! See docs/explanation/methods.md#assumed-defaults.
+//! See docs/contributing/algorithms.md#assumed-defaults.
 
 mod defaults;
 mod duel;
@@ -14,7 +14,7 @@ use quorate_core::scenario::template::{TEMPLATES, Template};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-const HEADER: &str = "# Written by `UPDATE_DECISIVE=1 .ci/long defaults`; see docs/explanation/methods.md#assumed-defaults.";
+const HEADER: &str = "# Written by `UPDATE_DECISIVE=1 .ci/long defaults`; see docs/contributing/algorithms.md#assumed-defaults.";
 
 #[test]
 #[ignore = "about a hundred forecasts of every template"]

@@ -3,7 +3,7 @@
 //!
 //! It replays scripts instead of enumerating states, because lost writes are not part of the state,
 //! and a model under a gray failure need not become quiescent. Timer offsets are thus sampled: a
-//! finding is certain to replay, but a rare race may be missed. See docs/explanation/methods.md.
+//! finding is certain to replay, but a rare race may be missed. See docs/contributing/algorithms.md.
 
 mod cases;
 mod outcome;

@@ -1,7 +1,7 @@
 //! `[environment]`: causes of downtime that fit any design, expanded into the parts of a scenario.
 //!
 //! A profile and a scenario write it in the same words. The scenario's own tables add to a section
-//! or replace it. See docs/reference/scenario/profiles.md#operating-environment-environment.
+//! or replace it. See docs/reference/scenario/profiles.md#operating-environment.
 
 pub(super) mod conditions;
 pub(super) mod gray;

@@ -10,7 +10,7 @@
 //! 3. It draws a duration or probability when it first needs it, and keeps it through its deviations.
 //! 4. At its end it draws the others, and is weighted by the [`health`] of the cluster at these inputs.
 //!
-//! Only the start states and the healthy share are approximate. See `docs/explanation/methods.md`.
+//! Only the start states and the healthy share are approximate. See `docs/contributing/algorithms.md`.
 
 mod draws;
 pub(super) mod exposure;

@@ -12,7 +12,7 @@
 //! reaches the model through the signals of `world/feedback.rs`.
 //!
 //! References: Newell, *Applications of Queueing Theory* (1982); Bronson et al., "Metastable
-//! Failures in Distributed Systems", HotOS 2021. See also `docs/explanation/methods.md`.
+//! Failures in Distributed Systems", HotOS 2021. See also `docs/contributing/algorithms.md`.
 
 mod cache;
 mod controls;

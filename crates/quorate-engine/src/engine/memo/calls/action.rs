@@ -1,7 +1,7 @@
 //! Memoised actions: the effects of one automaton call, or of its part up to a random choice.
 //!
 //! An action is independent of the state it applies to, so a few thousand interned actions serve
-//! all calls of a large design. See `docs/explanation/methods.md`.
+//! all calls of a large design. See `docs/contributing/algorithms.md`.
 
 use super::Scheduler;
 use super::commands::{Commands, SharedCommand};

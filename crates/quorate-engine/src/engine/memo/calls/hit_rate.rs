@@ -1,5 +1,5 @@
 //! Hit-rate policy: decides whether memoising an automaton pays. Cost is counted in calls, not
-//! seconds, so the decision is the same on every machine. See `docs/explanation/methods.md`.
+//! seconds, so the decision is the same on every machine. See `docs/contributing/algorithms.md`.
 
 /// Cost of a miss, in units of the time that a hit saves.
 const MISS_COST: u64 = 2;

@@ -1,4 +1,4 @@
-//! Recording of an automaton call after a cache miss. See `docs/explanation/methods.md`.
+//! Recording of an automaton call after a cache miss. See `docs/contributing/algorithms.md`.
 
 use super::Scheduler;
 use super::action::{Actions, TimerOperation};

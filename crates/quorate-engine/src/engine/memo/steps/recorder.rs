@@ -1,4 +1,4 @@
-//! Recording of a whole step after a cache miss. See `docs/explanation/methods.md`.
+//! Recording of a whole step after a cache miss. See `docs/contributing/algorithms.md`.
 
 use super::{Effect, SegmentEnd, StepCache};
 use crate::automaton::{Delay, DistributionId, Driver, StreamId, Timer};
