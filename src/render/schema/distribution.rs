@@ -1,6 +1,6 @@
 //! The schema of a distribution: its kinds and their fields.
 
-use super::{Kind, or_range, range_fields, reference, rows, values};
+use super::{Kind, or_range, range_fields, reference, values};
 use serde_json::{Value, json};
 
 /// Each `dist` with the fields that it takes.
@@ -47,10 +47,10 @@ fn fields() -> Value {
             json!({ "type": ["number", "object"], "minimum": low, "maximum": high, "description": help }),
         )
     };
-    let kinds = rows("### Distributions").into_iter();
-    let kinds: Vec<String> = kinds
-        .map(|(names, fields)| format!("{}: {fields}", names.join(", ")))
-        .collect();
+    let kinds = KINDS.map(|(kind, keys)| match keys {
+        [] => kind.to_owned(),
+        _ => format!("{kind}: {}", keys.join(", ")),
+    });
     let part = json!({
         "type": "object",
         "properties": { "weight": values(&Kind::Share), "of": reference("distribution") },
