@@ -2,9 +2,9 @@
 //!
 //! Run it with `cargo run --release --example compare`.
 
-use quorate::api::{self, CompareOptions, Decision, Design, NoProgress, Preset};
+use quorate::api::{self, CompareDecision, CompareOptions, Design, NoProgress, Preset};
 
-fn decide() -> Result<Decision, api::Error> {
+fn decide() -> Result<CompareDecision, api::Error> {
     // A template's name stands where the path of a scenario file could.
     let etcd = Design::from_path("etcd")?;
     let designs = [1, 3, 5]
@@ -21,7 +21,7 @@ fn decide() -> Result<Decision, api::Error> {
     Ok(compared.decision.expect("the designs have a service"))
 }
 
-fn print(decision: &Decision) {
+fn print(decision: &CompareDecision) {
     for design in &decision.designs {
         // A figure that could not be computed is `None`, never zero.
         let (Some(downtime), Some(cost)) = (design.downtime_s_per_year, design.cost_per_year)
