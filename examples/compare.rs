@@ -53,7 +53,5 @@ fn main() -> Result<(), api::Error> {
 fn three_members_are_recommended() {
     let decision = decide().unwrap();
     print(&decision);
-    let mut designs = decision.designs.iter();
-    let three = designs.find(|design| design.size == Some(3)).unwrap();
-    assert_eq!(decision.recommended.as_ref(), Some(&three.name));
+    assert_eq!(decision.recommended.as_deref(), Some("etcd (3 nodes)"));
 }

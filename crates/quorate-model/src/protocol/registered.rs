@@ -4,7 +4,7 @@
 //! scenario, and a scenario names its protocols by their kinds.
 
 use super::{CATALOGUE, Protocol, ProtocolContext};
-use crate::automaton::Registry;
+use crate::automaton::{MAX_NODES, Registry};
 use crate::scenario::defaults::presets;
 use crate::scenario::error::Result;
 use std::any::{Any, TypeId};
@@ -28,6 +28,10 @@ pub trait ProtocolKind: 'static {
     ) -> Result<Box<dyn Protocol<W>>>;
 }
 
+/// The widths of node sets in machine words, for up to 64 nodes and for the largest scenario.
+const NARROW: usize = 1;
+const WIDE: usize = MAX_NODES / 64;
+
 type Constructor<const W: usize> =
     fn(&ProtocolContext<'_>, &mut Registry<W>) -> Result<Box<dyn Protocol<W>>>;
 
@@ -35,8 +39,8 @@ type Constructor<const W: usize> =
 struct RegisteredKind {
     name: &'static str,
     implementation: TypeId,
-    narrow: Constructor<1>,
-    wide: Constructor<16>,
+    narrow: Constructor<NARROW>,
+    wide: Constructor<WIDE>,
 }
 
 struct Kinds {
@@ -78,8 +82,8 @@ pub fn register<K: ProtocolKind>() -> std::result::Result<(), NameTaken> {
     kinds.registered.push(RegisteredKind {
         name: K::NAME,
         implementation,
-        narrow: K::build::<1>,
-        wide: K::build::<16>,
+        narrow: K::build::<NARROW>,
+        wide: K::build::<WIDE>,
     });
     Ok(())
 }
