@@ -1,4 +1,9 @@
-//! Evaluates some services of one design at given inputs, over the full horizon.
+//! Evaluates some services of one design at a *point*, which is one draw of its uncertain inputs.
+//!
+//! Each input is a range, and its value is given by a standard normal *score*, with 0 at its centre. A
+//! point is evaluated over the whole *horizon*, the period that a run covers. That is done by solving a
+//! Markov chain, by plain simulation, or by sampling *incidents*: the periods from a fault until the
+//! cluster is healthy again. All three give their result as [`IncidentTotals`].
 
 use super::layout::Layout;
 use crate::design::absorbing;
@@ -22,11 +27,14 @@ use quorate_model::model::with_width;
 const MAX_STATES: usize = 200;
 /// The steady state stands for the horizon if they differ by less than this fraction.
 const MAX_TRANSIENT: f64 = 1e-3;
-/// The most replications of one point.
+/// The most replications of one point. Each point owns a block of this many replication numbers.
 pub(super) const MAX_ROUNDS: u64 = 1 << 8;
 
-/// An unbiased estimate of one model. The number of the point selects the random numbers, and its
-/// weight only guides the allocation.
+/// Gives an unbiased estimate for one model. The arguments are:
+///
+/// 1. the number of the point, which selects the random numbers;
+/// 2. its weight (likelihood ratio), which only guides the allocation of incidents;
+/// 3. the work to do.
 pub(super) type Evaluate<'a> =
     dyn Fn(usize, f64, &Work) -> Result<PointResult, RunError> + Sync + 'a;
 
@@ -35,7 +43,9 @@ pub(super) type Evaluate<'a> =
 pub(super) enum Method {
     Solve,
     Incidents {
+        /// The number of incidents for each stratum (class of incidents) in a round.
         allocation: Allocation,
+        /// The number of replications that are averaged.
         rounds: u64,
         /// Whether a separate simulation decides between incidents and plain simulation. Where that
         /// choice is often close, making it from the result itself would bias the result.
@@ -48,19 +58,29 @@ pub(super) enum Method {
 #[derive(Clone)]
 pub(super) struct Work {
     pub method: Method,
-    /// The replications of any plain simulation.
-    pub rounds: u64,
+    /// The replications of plain simulation, if that is the method or has to stand in for it.
+    pub plain_rounds: u64,
 }
 
 pub(super) struct PointResult {
     pub services: Vec<ServiceShares>,
     pub totals: IncidentTotals,
+    /// What the indices in `totals` stand for in the model of this point.
     pub layout: Layout,
-    /// Proxies for the downtime from overlaps: of any two faults, and of two node failures.
-    pub overlaps: [f64; 2],
+    pub overlaps: OverlapProxies,
 }
 
-/// A scenario with its ranges at these scores.
+/// Two proxies for the downtime from overlapping faults. A small sample sees few such outages, so these
+/// show in their place which inputs drive them.
+#[derive(Clone, Copy)]
+pub(super) struct OverlapProxies {
+    /// The downtime if every overlap of two faults were a long outage, in seconds.
+    pub any_two_faults_s: f64,
+    /// The expected number of pairs of nodes that are under repair together.
+    pub node_pairs_down: f64,
+}
+
+/// Reads a scenario again with its ranges at these scores, which are in the order of its ranges.
 pub(super) fn at_scores(
     scenario: &Scenario,
     files: &dyn Files,
@@ -71,6 +91,7 @@ pub(super) fn at_scores(
             .ranges()
             .iter()
             .position(|range| range.name == name);
+        // The reader asks by name. A range that the scenario does not list stays at its centre.
         index.map_or(0.0, |index| scores[index])
     };
     read::drawn(scenario, files, &score).map_err(RunError::Scenario)
@@ -98,11 +119,12 @@ impl PointEvaluator<'_> {
         part
     }
 
-    /// Whether the design has a small exact chain, which is in its steady state for nearly all of
-    /// the horizon.
+    /// Whether the points can be solved. That needs a small exact chain, which is in its steady state
+    /// for nearly all of the horizon, because only the steady state is solved at each point.
     pub fn is_solvable(&self) -> bool {
         let part = self.part(self.scenario);
-        // Finding out that the chain of a protocol is too large can take longer than a forecast.
+        // With cluster software (`protocols`), finding out that the chain is too large can take longer
+        // than a forecast. An `omission` is load or maintenance, which a chain cannot report.
         if !part.protocols.is_empty() || applicability::omission(&part).is_some() {
             return false;
         }
@@ -121,7 +143,8 @@ impl PointEvaluator<'_> {
         })
     }
 
-    /// Whether a service stays down for good after the loss of a whole cluster.
+    /// Whether a service stays down for good after the loss of a whole cluster, because no operator
+    /// restarts it.
     pub fn may_stay_down(&self) -> bool {
         let part = self.part(self.scenario);
         // An error shows when the points are evaluated.
@@ -129,7 +152,8 @@ impl PointEvaluator<'_> {
             .is_ok_and(|(model, _)| absorbing::is_possible(&part, &model, &self.config)))
     }
 
-    /// The measures that a service has.
+    /// The measures of a service, by its index in `services`. It has requests if the scenario gives it
+    /// a demand or a rule for their success.
     pub fn measures(&self, service: usize) -> Vec<Measure> {
         let (scenario, name) = (self.scenario, &self.services[service]);
         let has_requests = scenario
@@ -164,6 +188,8 @@ impl PointEvaluator<'_> {
         Vec::from_iter(self.services.iter().map(|name| index_of(name, &part)))
     }
 
+    /// The totals over the horizon from the steady state of a point's chain. None if it has no small
+    /// exact chain.
     pub fn solve(&self, part: &Scenario) -> Option<IncidentTotals> {
         let all = solver::steady_state(
             part,
@@ -186,13 +212,20 @@ impl PointEvaluator<'_> {
         Some(IncidentTotals::exact(per_second.collect()).scaled(self.config.horizon.seconds()))
     }
 
-    /// Names the causes and risks of each service, from independent means over the inputs.
+    /// Divides the downtime of each service among named causes, from independent estimates of its mean
+    /// over the inputs.
+    ///
+    /// A breakdown includes a table of *risks*: for each cause, its incidents per year and the downtime
+    /// of one.
     pub fn breakdowns(&self, means: &[IncidentTotals]) -> Result<Vec<Breakdown>, RunError> {
         let part = self.part(self.scenario);
         let runs = Replications {
             all: means,
             config: &self.config,
         };
+        // As in a run at the central values, risks are shown only if incident sampling is the first
+        // choice for the whole design (`suits`). They also need sampled incidents, whereas the solver
+        // and plain simulation put all downtime into the one stratum `UNDIVIDED`.
         let has_risks = applicability::suits(self.scenario, &self.config)
             && runs
                 .strata()
@@ -206,6 +239,7 @@ impl PointEvaluator<'_> {
             Vec::from_iter(self.services.iter().map(breakdown))
         });
         for (name, breakdown) in self.services.iter().zip(&mut all) {
+            // Adds the texts that reports show for the causes.
             main_cause::describe(
                 self.scenario,
                 name,

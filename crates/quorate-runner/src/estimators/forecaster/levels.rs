@@ -1,4 +1,18 @@
-//! Which inputs each incident draws for itself, and which are drawn once for a whole model.
+//! Decides at which *level* each uncertain input of a forecast is drawn.
+//!
+//! - *Per model*: one draw, called a *point*, gets a model of its own. That works for any input, but is
+//!   slow.
+//! - *Per incident*: each incident, the period from a fault until the cluster is healthy again, draws
+//!   the input anew in a shared model. The input may then only multiply *quantities*: rates, durations
+//!   and probabilities.
+//!
+//! An input's value is given by a standard normal *score*. The factor on a quantity is a product of
+//! [`Power`]s of the inputs. Quantities with the same powers and the same *role* (rate, duration or
+//! probability) share one [`Scaling`].
+//!
+//! Incidents begin in *start states*, which come from one plain simulation. A scaling's `start` is its
+//! factor in that simulation. It is usually its mean factor, and the incidents' weights make up for any
+//! difference.
 
 use super::dependence::Dependence;
 use super::evaluator::PointEvaluator;
@@ -10,21 +24,29 @@ use quorate_core::scenario::{Files, Scenario};
 use quorate_engine::engine::incidents::{IncidentInputs, Power, Scaling, ScalingId};
 use std::sync::Arc;
 
-/// The quantities of each scaling are marked by another multiple of this relative change.
+/// The quantities of scaling k are changed by k + 1 times this fraction, so that they can be told apart
+/// in the built model. It is too small to affect a result.
 const MARK: f64 = 1e-8;
-/// A variant shares the start states of its design if no quantity differs by more than this factor.
+/// A variant shares the start states of its design if no quantity differs by more than this factor. The
+/// limit is a heuristic: the further apart they are, the worse those states represent the variant.
 const MAX_SHARED_FACTOR: f64 = 4.0;
+
+/// The `starts` with which every scaling starts at its mean factor.
+const MEAN_STARTS: Option<&[f64]> = None;
+/// Two scores at which powers are compared. Powers that agree on both sides of the centre are taken as equal.
+const COMPARED_SCORES: [f64; 2] = [-1.0, 1.0];
 
 /// The level of each input of one design.
 #[derive(Clone)]
 pub(super) struct Levels {
-    /// For each input, the key of its random numbers if incidents draw it.
+    /// For each input, the key of its random numbers if incidents draw it; none if it is drawn per model.
     keys: Vec<Option<u64>>,
     pub scalings: Arc<[Scaling]>,
-    /// For each quantity of the scenario.
+    /// For each quantity of the scenario, its scaling; none if incidents leave it as it is.
     scaling_of: Vec<Option<ScalingId>>,
-    /// Why some inputs are drawn per model.
+    /// Why some inputs are drawn per model; none if incidents draw them all.
     pub reason: Option<LevelReason>,
+    /// How the quantities depend on the inputs; none if all inputs are drawn per model.
     dependence: Option<Arc<Dependence>>,
 }
 
@@ -49,14 +71,18 @@ impl Levels {
         let keys = ranges.iter().zip(&dependence.only_scales);
         let keys = keys.map(|(range, only_scales)| only_scales.then(|| fnv1a(range.name.bytes())));
         let mut keys = Vec::from_iter(keys);
+        // If a duration races with an uncertain timeout, the downtime depends on their ratio, which the
+        // fit can follow only if both are drawn at the same level. The timeout is drawn per model, so
+        // it also supplies the `reason` below.
         for input in dependence.racing_with_timeouts(ranges) {
             keys[input] = None;
         }
         let reason = (dependence.only_scales.contains(&false)).then_some(LevelReason::ChangesModel);
-        Levels::new(keys, Arc::new(dependence), reason, None)
+        Levels::new(keys, Arc::new(dependence), reason, MEAN_STARTS)
     }
 
-    /// `starts` has the [`Scaling::start`] of each quantity, if that is not its mean factor.
+    /// Groups the quantities into scalings, by the powers of the inputs that have a key. `starts` has
+    /// the start factor of each quantity, if that is not its mean factor.
     fn new(
         keys: Vec<Option<u64>>,
         dependence: Arc<Dependence>,
@@ -68,6 +94,8 @@ impl Levels {
             let drawn = powers.iter().filter(|power| keys[power.input].is_some());
             let (role, powers) = (quantity.role(), Vec::from_iter(drawn.copied()));
             let start = starts.map(|starts| starts[scaling_of.len()]);
+            // A quantity without drawn inputs still needs a scaling if the start states have it at
+            // another value.
             if powers.is_empty() && start.is_none_or(|start| start == 1.0) {
                 scaling_of.push(None);
                 continue;
@@ -85,7 +113,8 @@ impl Levels {
             });
             scaling_of.push(Some(ScalingId(index as u16)));
         }
-        // Inputs without any effect gain nothing from incidents if the others need points anyway.
+        // If the incidents have nothing to scale, and some inputs need a model per point anyway, all
+        // are drawn there.
         if let Some(reason) = reason.filter(|_| scalings.is_empty()) {
             return Levels::all_per_model(keys.len(), reason);
         }
@@ -98,18 +127,18 @@ impl Levels {
         }
     }
 
-    /// These levels, with some more inputs drawn per model.
+    /// These levels, with the given inputs drawn per model too.
     #[must_use]
     pub fn moving(&self, inputs: &[usize], reason: LevelReason) -> Levels {
         let mut keys = self.keys.clone();
         inputs.iter().for_each(|input| keys[*input] = None);
         match &self.dependence {
-            Some(dependence) => Levels::new(keys, dependence.clone(), Some(reason), None),
+            Some(dependence) => Levels::new(keys, dependence.clone(), Some(reason), MEAN_STARTS),
             None => self.clone(),
         }
     }
 
-    /// The levels to try after these have failed their test.
+    /// The levels to try next, after a sample has shown that incidents cannot draw some inputs well.
     #[must_use]
     pub fn after(&self, Rejection { inputs, reason }: &Rejection) -> Levels {
         match inputs {
@@ -130,8 +159,9 @@ impl Levels {
         self.keys[input].is_none()
     }
 
-    /// Marks the quantities that incidents rescale, and returns how to find them in the model. None if
-    /// the inputs of this model have added or removed some.
+    /// Marks the quantities that incidents rescale by a tiny change of their values. The result pairs
+    /// each marked value with its scaling, so that the sampler can find it in the model. None if the
+    /// per-model inputs of `part` have added or removed quantities.
     pub fn mark(&self, part: &mut Scenario, files: &dyn Files) -> Option<IncidentInputs> {
         let Some(dependence) = &self.dependence else {
             return Some(IncidentInputs::default());
@@ -156,8 +186,9 @@ impl Levels {
         })
     }
 
-    /// These levels, with the start states of `base` if this design only rescales its quantities. The
-    /// incidents that the change does not affect are then the same in both, and cancel exactly.
+    /// These levels of a variant, with the start states of its `base` design if it only rescales that
+    /// design's quantities. The incidents that the change does not affect are then the same in both,
+    /// and cancel exactly in their difference.
     #[must_use]
     pub fn starting_like(self, base: &Levels) -> Levels {
         let is_moderate = |factor: &f64| factor.max(1.0 / factor) <= MAX_SHARED_FACTOR;
@@ -166,11 +197,15 @@ impl Levels {
         let Some((factors, dependence)) = factors.zip(self.dependence.clone()) else {
             return self;
         };
+        // The variant's quantity is `factor` times the base's. Dividing its start factor by that gives
+        // the plain simulation the very values that it has in the base.
         let start = |(scaling, factor): (&Option<ScalingId>, f64)| {
             scaling.map_or(1.0, |id| base.scalings[id.index()].start) / factor
         };
         let starts = Vec::from_iter(base.scaling_of.iter().zip(factors).map(start));
-        Levels::new(self.keys, dependence, None, Some(&starts))
+        // There are `factors` only if incidents draw all inputs.
+        let reason = None;
+        Levels::new(self.keys, dependence, reason, Some(&starts))
     }
 
     /// The factor of each quantity over that of `base`, at the central values. None if the designs differ
@@ -181,15 +216,16 @@ impl Levels {
         is_per_incident.then(|| this.central.factors_over(&other.central))?
     }
 
-    /// The factor of each scaling by which this design differs from `base`. None if they differ in
-    /// anything else, or if some inputs are drawn per model.
+    /// The factor of each scaling by which this design differs from `base`. With these, the base's
+    /// incidents can be reweighted in place of a new simulation. None if the designs differ in anything
+    /// else, or if some inputs are drawn per model.
     pub fn factors_over(&self, base: &Levels) -> Option<Vec<f64>> {
         let is_close = |a: f64, b: f64| (a - b).abs() <= RATIO_TOLERANCE * a.abs();
         let is_same = |(a, b): (&Power, &Power)| {
             a.input == b.input
-                && [-1.0, 1.0]
+                && COMPARED_SCORES
                     .iter()
-                    .all(|z| is_close(a.log_at(*z), b.log_at(*z)))
+                    .all(|score| is_close(a.log_at(*score), b.log_at(*score)))
         };
         let has_same_shape = |(a, b): (&Scaling, &Scaling)| {
             a.powers.len() == b.powers.len() && a.powers.iter().zip(&b.powers).all(is_same)
@@ -200,6 +236,8 @@ impl Levels {
         let of_quantities = self.quantities_over(base).filter(|_| is_alike)?;
         let mut factors = vec![None; self.scalings.len()];
         for (factor, scaling) in of_quantities.iter().zip(&self.scaling_of) {
+            // All quantities of a scaling must have the same factor, and those without a scaling must
+            // be unchanged.
             let common = scaling.map_or(1.0, |id| *factors[id.index()].get_or_insert(*factor));
             if !is_close(common, *factor) {
                 return None;

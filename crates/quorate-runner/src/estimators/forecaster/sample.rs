@@ -1,4 +1,8 @@
 //! The evaluated points of one design, and their weighted sums.
+//!
+//! A *point* is one draw of the uncertain inputs by importance sampling, and its weight is its
+//! likelihood ratio. The points belong in turn to several independent scramblings of a Sobol sequence.
+//! Those of the *pilot* only shaped the plan, and stay out of the mean.
 
 use super::evaluator::Method;
 use super::plan::ForecastPlan;
@@ -22,7 +26,7 @@ pub(super) struct ForecastSample {
     pub failures: Vec<(f64, RunError)>,
     /// The weighted sum over each scrambling.
     pub totals: Vec<IncidentTotals>,
-    /// See [`IncidentTotals::rare_rates`].
+    /// The uncertain rates whose faults so seldom overlap that their downtime is proportional to them.
     pub rare_rates: Vec<ScalingId>,
 }
 
@@ -44,7 +48,10 @@ impl ForecastSample {
         matches!(self.plan.work.method, Method::Solve)
     }
 
-    /// The number of times that the inputs were drawn.
+    /// The number of times that the inputs were drawn, for reports.
+    ///
+    /// At the level `Model`, each point draws all inputs once. At the other levels, every simulated
+    /// incident draws some or all of them anew, so the incidents of all strata are counted.
     pub fn draws(&self) -> usize {
         if self.plan.levels.level() == DrawLevel::Model {
             return self.drawn;
@@ -63,7 +70,12 @@ impl ForecastSample {
         failed / (failed + others)
     }
 
-    /// The weighted value of each drawn point. Their mean is that over the valid inputs.
+    /// The term of each drawn point in the mean of a measure, whose values are the `series`. Dividing
+    /// by the probability of the valid inputs makes it the mean over those alone.
+    ///
+    /// The series' `floor` is a part that all points have, as under a permanent overload. It is known
+    /// exactly, and weighting it would only add the noise of the weights. So only the excess over it is
+    /// weighted, and a point that failed has no excess.
     pub fn weighted(&self, series: &Series) -> Vec<f64> {
         let (mut values, valid) = (vec![series.floor; self.drawn], 1.0 - self.failed_share());
         for (point, value) in self
@@ -77,7 +89,8 @@ impl ForecastSample {
         values
     }
 
-    /// The work of all its points, in events.
+    /// The work of all its points, in events. The pilot's points are taken to cost as much as the
+    /// others, of which there must be some.
     pub fn events(&self) -> u64 {
         let simulated: u64 = self.totals.iter().map(|totals| totals.events).sum();
         self.points.len() as u64 * (POINT_EVENTS + simulated / self.drawn as u64)

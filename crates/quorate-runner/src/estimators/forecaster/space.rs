@@ -1,4 +1,7 @@
 //! The uncertain inputs of the designs that are compared, as dimensions of a Sobol sequence.
+//!
+//! Each input is a range. Inputs of different designs that mean the same share a dimension, and so get
+//! the same draws (common random numbers).
 
 use quorate_core::automaton::special::normal_quantile;
 use quorate_core::scenario::Scenario;
@@ -37,8 +40,9 @@ impl Space {
         self.clone().add(scenario.ranges())
     }
 
-    /// A range shares the dimension of the same name. Failing that, it shares one with the same key
-    /// and ends: designs often call the same servers `db` and `server`.
+    /// Returns the dimension of each range, and adds those that are new. A range shares the dimension
+    /// of the same name. Failing that, it shares a free one with the same ends and the same *key*, the
+    /// last part of the name: designs often call the same servers `db` and `server`.
     fn add(&mut self, ranges: &[Range]) -> Vec<usize> {
         let named = |range: &Range| self.ranges.iter().position(|old| old.name == range.name);
         let mut assigned: Vec<Option<usize>> = ranges.iter().map(named).collect();
@@ -71,7 +75,10 @@ pub(super) struct SobolPoint {
 }
 
 impl SobolPoint {
+    /// The point with this index in a scrambling. Different scramblings are independent randomisations
+    /// of the sequence.
     pub fn new(seed: u64, scrambling: usize, index: usize) -> SobolPoint {
+        // The block number goes into the high bits, clear of the number of the scrambling.
         let block = ((index / LENGTH) as u64) << 32;
         SobolPoint {
             seed: split_mix(split_mix(seed) ^ scrambling as u64 ^ block),
@@ -79,16 +86,20 @@ impl SobolPoint {
         }
     }
 
-    /// A uniform number that belongs to no input.
+    /// A uniform number that picks the component when the point is drawn from a mixture distribution.
+    /// It has the first axis to itself, so it is stratified like the inputs and independent of them.
     pub fn selector(self) -> f64 {
         self.coordinate(0)
     }
 
-    /// The standard normal score of an input.
+    /// The standard normal score of an input, by inversion. The inputs take the axes after the
+    /// selector.
     pub fn score(self, dimension: usize) -> f64 {
         normal_quantile(self.coordinate(dimension as u32 + 1))
     }
 
+    /// The uniform coordinate on an axis. Beyond the library's dimensions, the axes repeat with another
+    /// seed.
     fn coordinate(self, axis: u32) -> f64 {
         let available = sobol_burley::NUM_DIMENSIONS;
         let seed = (self.seed as u32).wrapping_add(axis / available);

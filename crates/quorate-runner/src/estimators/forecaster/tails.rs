@@ -1,5 +1,9 @@
-//! Tells whether a mean rests on inputs beyond the stated ends of their ranges. The user has said nothing
-//! about those values: their probability follows from the lognormal shape alone.
+//! Tells whether a mean rests on uncertain inputs beyond the stated ends of their ranges. The user has
+//! said nothing about those values: their probability follows from the lognormal shape alone.
+//!
+//! An input's value is given by a standard normal *score*, and the ends are its 5th and 95th
+//! percentile. A forecast draws some inputs once for each *point* of its sample. It leaves the others
+//! to the point's simulated *incidents*, each of which draws them anew.
 
 use super::sample::ForecastSample;
 use crate::forecast::points::{Measure, Point};
@@ -52,13 +56,16 @@ pub(crate) fn if_beyond_ends(
 pub(super) struct Tails<'a> {
     pub sample: &'a ForecastSample,
     pub ranges: &'a [Range],
-    /// The index of the service in the sample, and in the model.
+    /// The index of the service among those of the sample.
     pub service: usize,
+    /// Its index in the model, by which incidents list their harm.
     pub in_model: usize,
     pub horizon_s: f64,
 }
 
 impl Tails<'_> {
+    /// The warning for the service's downtime, if it needs one. The pilot's points come before
+    /// `first_averaged`, and are no part of the mean.
     pub fn warning(&self) -> Option<Diagnostic> {
         let points = &self.sample.points[self.sample.first_averaged..];
         let all = Vec::from_iter(points.iter().flat_map(|point| self.contributions(point)));
@@ -69,9 +76,12 @@ impl Tails<'_> {
         )
     }
 
-    /// One for each incident, or one for a point without incidents. Its value is a share of the time.
+    /// The terms that a point adds to the mean, as shares of the time: one for each incident with
+    /// downtime, or a single one if the point was evaluated without incidents (`is_plain`).
     fn contributions(&self, point: &Point) -> Vec<Contribution> {
         if point.is_plain() {
+            // Without incidents, the point has drawn every input itself. `all_scores` has these draws,
+            // whereas `scores` is zero for the inputs that it would have left to incidents.
             let downtime = point.weight * point.services[self.service].total(Measure::Downtime);
             return vec![Contribution::new(
                 point.all_scores.iter().copied(),
@@ -79,7 +89,8 @@ impl Tails<'_> {
             )];
         }
         let of_incident = point.incidents.iter().map(|incident| {
-            // Each input is drawn at one of the two levels, and has the score 0 at the other.
+            // Either the point or the incident has drawn an input, and the other has the score 0. So
+            // their sum is the score that applied.
             let own = |input: usize| incident.inputs.scores.get(input).copied().unwrap_or(0.0);
             let scores = point.scores.iter().enumerate();
             let down_s = incident.harm[self.in_model].down_s;

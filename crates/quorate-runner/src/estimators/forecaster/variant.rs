@@ -1,4 +1,15 @@
-//! Forecasts of a changed design, whose difference from the unchanged one has to be precise.
+//! Forecasts a *variant*, a changed design, so that its difference from the unchanged *baseline* is
+//! precise.
+//!
+//! A forecast averages the downtime over the uncertain inputs. The [`Levels`] say how each input is
+//! drawn: *per model*, once for each *point* of the sample, or *per incident*, anew for each simulated
+//! fault. A variant takes the first of these ways that works:
+//!
+//! 1. If it only scales the rates of rare faults, the baseline's incidents get other weights, and
+//!    nothing is simulated.
+//! 2. If it can draw at the baseline's levels, it is simulated at the baseline's first points, on
+//!    common random numbers.
+//! 3. Otherwise it gets a sample of its own.
 
 use super::evaluator::PointEvaluator;
 use super::levels::Levels;
@@ -14,9 +25,15 @@ use crate::forecast::{Cases, DrawLevel, Forecast, InputLevel, Mean, Response};
 use crate::record::EngineKind;
 use std::sync::Arc;
 
+/// The service that is forecast comes first among those of a variant's evaluator.
+const FORECAST_SERVICE: usize = 0;
+/// A variant may always try incident sampling. Where that fails, its points fall back to plain simulation.
+const TAKES_INCIDENTS: bool = true;
+
 impl Forecaster {
-    /// Forecasts one service of a variant from the incidents of its `baseline`, if it only scales the
-    /// rate of a rare fault. Otherwise it simulates the baseline's first points in the variant.
+    /// Forecasts one service of a variant. `baseline` has the unchanged design's forecasts of downtime
+    /// and, if it has requests, of failed requests. None if the variant lacks the service or cannot be
+    /// simulated, or if the baseline was read from a file and so has no sample.
     pub fn forecast_variant(
         &self,
         design: Design<'_>,
@@ -25,6 +42,8 @@ impl Forecaster {
         observer: &dyn ProgressObserver,
     ) -> Result<Option<ServiceForecast>, RunError> {
         let exists = |name: &str| design.scenario.service(name).is_some();
+        // The difference has to be precise in failed requests if there are any, and otherwise in
+        // downtime.
         let (judged, measure) = match baseline {
             (_, Some(requests)) => (requests, Measure::FailedRequests),
             (downtime, None) => (downtime, Measure::Downtime),
@@ -32,32 +51,40 @@ impl Forecaster {
         let Some(mean) = judged.average().filter(|_| exists(service)) else {
             return Ok(None);
         };
-        // With the same services, an incident ends where it does in the baseline.
+        // An incident ends when all simulated services are up. So the variant keeps the baseline's
+        // other services, and its incidents end at the same moments.
         let others = ForecastPlan::of(mean).services.iter();
         let others = others.filter(|name| *name != service && exists(name));
         let services = [service.to_owned()].into_iter().chain(others.cloned());
         let evaluator = self.evaluator(design, services.collect(), observer);
         let cases = self.cases(design.scenario);
         let levels = levels_like(ForecastPlan::of(mean), &evaluator, &cases);
-        // The baseline has no incidents of a latency objective to offer.
-        if evaluator.allowed_misses(0).is_none()
+        // Way 1 is closed to a service with a latency objective, because the baseline passes no
+        // forecast of that.
+        if evaluator.allowed_misses(FORECAST_SERVICE).is_none()
             && let Some(forecast) = rescaled(baseline, &levels, &cases)
         {
             return Ok(Some(forecast));
         }
+        // Incidents start from states of a plain simulation. Using the baseline's makes the incidents
+        // that the change does not affect cancel exactly. Way 1 simulates nothing, and so had no need
+        // of this.
         let levels = levels.starting_like(&ForecastPlan::of(mean).levels);
-        let (sampler, sample, has_followed) =
-            match paired(&evaluator, levels, &cases, mean, measure) {
-                // A variant that cannot be simulated has no forecast, and does not end the analysis.
-                Err(RunError::Play { .. }) => return Ok(None),
-                other => other?,
-            };
+        let VariantSample {
+            sampler,
+            sample,
+            is_paired,
+        } = match sample_variant(&evaluator, levels, &cases, mean, measure) {
+            // A variant that cannot be simulated has no forecast, and does not end the analysis.
+            Err(RunError::Play { .. }) => return Ok(None),
+            other => other?,
+        };
         let summary = ForecastSummary {
             sampler: &sampler,
             sample,
             cases: &cases,
             is_variant: true,
-            baseline: has_followed.then_some(baseline),
+            baseline: is_paired.then_some(baseline),
         };
         let mut all = Forecasts::default();
         summary.add_to(&mut all)?;
@@ -65,12 +92,16 @@ impl Forecaster {
     }
 }
 
-/// The levels of a variant, with all inputs per model that its baseline draws so.
+/// The levels of a variant. Every input that the baseline draws per model is drawn so here too, so that
+/// both can have the same points. The variant's own structure decides for the others.
 fn levels_like(baseline: &ForecastPlan, evaluator: &PointEvaluator<'_>, cases: &Cases) -> Levels {
     let inputs = 0..cases.dimensions.len();
+    // `reason` says why the baseline draws some inputs per model, and is none if it draws none so. At
+    // `DrawLevel::Model` it draws all of them so.
     match (baseline.levels.level(), baseline.levels.reason) {
         (DrawLevel::Model, Some(reason)) => Levels::all_per_model(inputs.len(), reason),
         (_, Some(reason)) => {
+            // Inputs of two designs are matched by their Sobol dimension.
             let per_model =
                 inputs.filter(|input| baseline.per_model.contains(&cases.dimensions[*input]));
             Levels::by_structure(evaluator).moving(&Vec::from_iter(per_model), reason)
@@ -79,7 +110,8 @@ fn levels_like(baseline: &ForecastPlan, evaluator: &PointEvaluator<'_>, cases: &
     }
 }
 
-/// The forecasts from the incidents of the baseline, with other weights.
+/// Way 1: the forecasts from the incidents of the baseline, with other weights. None if the variant
+/// changes more than the rates of rare faults.
 fn rescaled(
     (downtime, requests): Baseline<'_>,
     levels: &Levels,
@@ -90,6 +122,7 @@ fn rescaled(
     let factors = levels.factors_over(&plan.levels)?;
     let rescale = |forecast: &Forecast| {
         let harm = forecast.harm()?.rescaled(&factors)?;
+        // The reweighted sample has all points of the baseline, so it needs no control variate.
         let mean = Mean::new(harm.values(), of_baseline.plan.clone(), None);
         Some(Forecast::new(
             mean,
@@ -107,27 +140,50 @@ fn rescaled(
     })
 }
 
-/// The sample of a variant, and whether it has the points of the `baseline`. It gets its own if it
-/// needs other levels.
-fn paired<'a>(
+struct VariantSample<'a> {
+    sampler: Sampler<'a>,
+    sample: ForecastSample,
+    /// Whether it has the points of the baseline.
+    is_paired: bool,
+}
+
+/// Ways 2 and 3: samples a variant at the points of the `baseline`, or at its own if it needs other levels.
+fn sample_variant<'a>(
     evaluator: &'a PointEvaluator<'a>,
     mut levels: Levels,
     cases: &'a Cases,
     baseline: &Mean,
     measure: Measure,
-) -> Result<(Sampler<'a>, ForecastSample, bool), RunError> {
-    let sampler = Sampler::new(evaluator, levels.clone(), &cases.dimensions, true)?;
+) -> Result<VariantSample<'a>, RunError> {
+    let sampler = Sampler::new(
+        evaluator,
+        levels.clone(),
+        &cases.dimensions,
+        TAKES_INCIDENTS,
+    )?;
     let has_same_levels = levels.level() == ForecastPlan::of(baseline).levels.level()
         && (levels.level() == DrawLevel::Model
             || sampler.per_model() == ForecastPlan::of(baseline).per_model);
     if has_same_levels {
         match sampler.follow(baseline, measure)? {
-            Ok(sample) => return Ok((sampler, sample, true)),
+            Ok(sample) => {
+                return Ok(VariantSample {
+                    sampler,
+                    sample,
+                    is_paired: true,
+                });
+            }
+            // The sample shows that incidents cannot draw some inputs well in the variant, for example
+            // because its cluster is often unhealthy. Those inputs move to the models.
             Err(rejection) => levels = levels.after(&rejection),
         }
     }
-    let (sampler, sample) = sample(evaluator, levels, cases, true)?;
-    Ok((sampler, sample, false))
+    let (sampler, sample) = sample(evaluator, levels, cases, TAKES_INCIDENTS)?;
+    Ok(VariantSample {
+        sampler,
+        sample,
+        is_paired: false,
+    })
 }
 
 #[cfg(test)]

@@ -1,5 +1,21 @@
-//! Samples one design over its inputs: a pilot, the plan that follows from it, and the points that
-//! are averaged. The pilot stays out of the mean, which it would bias.
+//! Samples one design over its uncertain inputs, for a forecast of its downtime and other measures.
+//!
+//! A *point* is one draw of the inputs by importance sampling, as standard normal *scores*, with 0 at
+//! the centre of each range. It is usually evaluated by sampling *incidents*, the periods from a fault
+//! until the cluster is healthy again, in *strata* (classes). The [`Levels`] say how each input is
+//! drawn:
+//!
+//! - *per model*: once for a point, which gets a model of its own;
+//! - *per incident*: anew by each incident. This shortcut assumes a cluster that is usually healthy.
+//!
+//! The [`DrawLevel`] sums that up as `Model`, `Incident` or `Both`. Sampling has three steps:
+//!
+//! 1. A pilot finds where the downtime lies, and yields a plan. It stays out of the mean, which it
+//!    would bias.
+//! 2. Points are added until every measure is precise. They belong in turn to independent scramblings
+//!    of a Sobol sequence.
+//! 3. Along the way, the sample tests the assumptions of the shortcut. If they fail, it is rejected,
+//!    and the caller starts again with more inputs per model.
 
 mod follow;
 mod pilot;
@@ -21,11 +37,17 @@ use quorate_engine::estimate::Moments;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// The fewest incidents of each stratum at a point of its first round.
+/// The fewest incidents of each stratum at a point, before a pilot has allocated them. Fewer would show
+/// no variance.
 const PILOT_INCIDENTS: u32 = 2;
 /// Extreme inputs can leave software retrying until the horizon. So a point is given up at this
 /// multiple of the usual events.
 const RUNAWAY: u64 = 200;
+
+/// The number of the point that measures the cost. No other point has it, and so its random numbers.
+const PROBE_NUMBER: usize = FIRST_PILOT - 1;
+/// An imprecise sample grows by its size divided by this. Small steps overshoot the needed size by little.
+const GROWTH_DIVISOR: usize = 8;
 
 /// A point with only its number, scores and weight, and its evaluation.
 type Evaluated = (Point, Result<PointResult, RunError>);
@@ -33,7 +55,8 @@ type Evaluated = (Point, Result<PointResult, RunError>);
 /// Evaluates a point.
 type PointModels<'a> = dyn Fn(&Point, &Work) -> Result<PointResult, RunError> + Sync + 'a;
 
-/// A sample, unless it fails the test of its levels.
+/// A sample, or in the inner error the inputs that incidents must not draw. The outer error ends the
+/// run.
 pub(super) type Tested = Result<Result<ForecastSample, Rejection>, RunError>;
 
 impl Point {
@@ -51,6 +74,7 @@ impl Point {
 pub(super) struct Sampler<'a> {
     pub evaluator: &'a PointEvaluator<'a>,
     pub levels: Levels,
+    /// For each input, its dimension of the Sobol sequence.
     dimensions: &'a [usize],
     /// The index of each service in the model.
     pub service_indices: Vec<usize>,
@@ -59,37 +83,45 @@ pub(super) struct Sampler<'a> {
     max_events: u64,
     /// The work of a simulated point before any pilot.
     initial_work: Work,
-    /// The layout of the model at the central values.
+    /// What the indices of causes stand for in the model at the central values. All totals are
+    /// converted to these.
     layout: Layout,
+    /// The points evaluated so far, for progress reports.
     done: AtomicU64,
 }
 
 impl<'a> Sampler<'a> {
-    /// Measures the cost of a point at the central values.
+    /// Measures the cost of a point at the central values, and sizes the work by it. Without
+    /// `takes_incidents`, the points get plain simulation.
     pub fn new(
         evaluator: &'a PointEvaluator<'a>,
         levels: Levels,
         dimensions: &'a [usize],
         takes_incidents: bool,
     ) -> Result<Sampler<'a>, RunError> {
-        let method = |count, rounds| {
+        // Incidents are sampled in `rounds`, each with start states from a plain simulation of its own.
+        let method = |per_stratum, rounds| {
             if takes_incidents {
                 Method::Incidents {
-                    allocation: Allocation::even(count),
+                    allocation: Allocation::even(per_stratum),
                     rounds,
+                    // A trial run that chooses between incidents and plain simulation is added by the
+                    // pilot, if it finds that the choice is open.
                     has_trial: false,
                 }
             } else {
                 Method::Simulate
             }
         };
+        // The least possible work: one round, with one incident of each stratum.
         let minimal = Work {
             method: method(1, 1),
-            rounds: 1,
+            plain_rounds: 1,
         };
-        let centre = vec![0.0; dimensions.len()];
-        let probe = evaluator.with_model(&centre, &levels, u64::MAX, |evaluate| {
-            evaluate(FIRST_PILOT - 1, 1.0, &minimal)
+        let (centre, no_event_limit) = (vec![0.0; dimensions.len()], u64::MAX);
+        let probe = evaluator.with_model(&centre, &levels, no_event_limit, |evaluate| {
+            let weight = 1.0;
+            evaluate(PROBE_NUMBER, weight, &minimal)
         })?;
         let effort = Effort::new(
             levels.level(),
@@ -97,17 +129,22 @@ impl<'a> Sampler<'a> {
             evaluator.config.replications,
             probe.totals.plain_events,
         );
+        // The events that one incident of each stratum takes, and so how many of each a round can
+        // afford.
         let cost: u64 = probe.totals.strata.iter().map(|totals| totals.work).sum();
         let count = if cost > 0 {
             (effort.events / cost as f64) as u32
         } else {
             0
         };
+        // Rounded down to a power of two. The incidents' Sobol sequences are balanced there, and similar
+        // designs get the same count, which keeps their incidents paired.
+        let per_stratum = 1 << count.max(PILOT_INCIDENTS).ilog2();
         let max_events = RUNAWAY * (probe.totals.events + effort.events as u64);
         Ok(Sampler {
             initial_work: Work {
-                method: method(1 << count.max(PILOT_INCIDENTS).ilog2(), effort.rounds),
-                rounds: effort.plain_rounds,
+                method: method(per_stratum, effort.rounds),
+                plain_rounds: effort.plain_rounds,
             },
             max_events,
             service_indices: evaluator.service_indices(),
@@ -120,10 +157,16 @@ impl<'a> Sampler<'a> {
         })
     }
 
+    /// One measure of a service at each of these points, for regressions on the inputs.
+    ///
+    /// It includes each input's sigma, the standard deviation of its logarithm. A sigma of zero keeps
+    /// the input out of the regressions, where it could only fit noise.
     pub fn series(&self, points: &[Point], service: usize, measure: Measure) -> Series {
         let scenario = self.evaluator.scenario;
         let reads_load = measure != Measure::Downtime || scenario.load_feeds_back();
         let sigma = |(input, range): (usize, &Range)| {
+            // An input matters only if it differs between the points. An input of the load cannot
+            // affect the downtime, unless load feeds back into failures.
             let varies = self.levels.is_per_model(input) && (reads_load || !range.is_of_load);
             range.sigma() * f64::from(varies)
         };
@@ -135,6 +178,7 @@ impl<'a> Sampler<'a> {
         )
     }
 
+    /// The series of every measure of every service.
     fn all_series(&self, points: &[Point]) -> Vec<Series> {
         let of_service = |service| {
             self.evaluator
@@ -147,23 +191,34 @@ impl<'a> Sampler<'a> {
             .collect()
     }
 
-    /// The incidents of the averaged points, for one measure of a service.
+    /// The incidents of the averaged points, with what each adds to one measure of a service (its
+    /// *harm*). Regressions on the inputs that incidents draw are made from these.
     pub fn harm(&self, sample: &ForecastSample, service: usize, measure: Measure) -> HarmSample {
+        // Dividing by the probability of the inputs that could be evaluated gives the mean over those.
         let valid = 1.0 - sample.failed_share();
         let horizon_s = self.evaluator.config.horizon.seconds();
         let mut replications = vec![Replication::default(); sample.drawn];
         for point in &sample.points[sample.first_averaged..] {
             let weight = point.weight / valid;
             replications[point.number] = Replication {
+                // An incident's harm is in seconds, and this turns it into a share of the simulated
+                // time.
                 weight: weight / horizon_s,
                 incidents: point.incidents.clone(),
+                // The requests that fail outside incidents, as in a daily overload. That is a share
+                // already.
                 outside: weight * point.services[service].outside(measure),
             };
         }
         HarmSample {
             replications,
+            // A *scaling* is the factor that the inputs put on some rates or durations. A variant of
+            // the design can reuse these incidents with a further factor on each; the design itself has
+            // none.
             factors: vec![1.0; self.levels.scalings.len()],
             scalings: self.levels.scalings.clone(),
+            // The scalings that allow such reuse: rates whose faults so seldom overlap that their
+            // downtime is proportional to them.
             rare_rates: sample.rare_rates.clone(),
             service: self.service_indices[service],
             measure,
@@ -179,7 +234,8 @@ impl<'a> Sampler<'a> {
         all
     }
 
-    /// The dimensions of the inputs that are drawn per model.
+    /// The Sobol dimensions of the inputs that are drawn per model. A plan shifts only these, and two
+    /// designs can share points if they agree in them.
     pub fn per_model(&self) -> Vec<usize> {
         let all = self.dimensions.iter().enumerate();
         let per_model = all.filter(|(input, _)| self.levels.is_per_model(*input));
@@ -199,6 +255,7 @@ impl<'a> Sampler<'a> {
             .with_model(&centre, &self.levels, self.max_events, in_one_model)
     }
 
+    /// Evaluates a point in a model that is built for it. `number` selects the random numbers.
     fn in_own_model(
         &self,
         point: &Point,
@@ -208,10 +265,13 @@ impl<'a> Sampler<'a> {
         let evaluate = |evaluate: &Evaluate<'_>| evaluate(number, point.weight, work);
         let (evaluator, max_events) = (self.evaluator, self.max_events);
         let evaluation = evaluator.with_model(&point.scores, &self.levels, max_events, evaluate)?;
-        if self.levels.level() == DrawLevel::Model || !evaluation.totals.is_undivided() {
+        // The totals are not divided into strata if plain simulation has taken the place of incidents.
+        let has_incidents = !evaluation.totals.is_undivided();
+        if self.levels.level() == DrawLevel::Model || has_incidents {
             return Ok(evaluation);
         }
-        // The cluster is seldom healthy here, so no incidents have drawn the other inputs.
+        // The cluster is seldom healthy here, so no incidents have drawn their inputs, which are zero
+        // in `scores`. The point is simulated again with `all_scores`, which has a draw for those too.
         let levels = Levels::all_per_model(point.scores.len(), LevelReason::OftenUnhealthy);
         let plainly = Work {
             method: Method::Simulate,
@@ -221,8 +281,10 @@ impl<'a> Sampler<'a> {
         evaluator.with_model(&point.all_scores, &levels, max_events, simulate)
     }
 
-    /// Tests the levels by the plain simulations of a sample, unless all inputs are drawn per model.
-    fn test_states(&self, sample: &ForecastSample) -> Option<Rejection> {
+    /// Rejects drawing per incident if the cluster is too often unhealthy, keeps unrepaired faults, or
+    /// fails to simulate at some inputs. This needs no incidents, so even the pilot can fail it. With
+    /// all inputs per model there is nothing to test.
+    fn test_health(&self, sample: &ForecastSample) -> Option<Rejection> {
         if self.levels.level() == DrawLevel::Model {
             return None;
         }
@@ -230,13 +292,15 @@ impl<'a> Sampler<'a> {
         level_test::check_states(&sample.points, level, has_failures)
     }
 
-    /// Tests them by its incidents too.
-    fn test(&self, sample: &ForecastSample) -> Option<Rejection> {
+    /// [`Self::test_health`], and a test of the incidents too. They reject drawing per incident if they
+    /// do not end, or if their harm is too skewed or too far from a power law of the inputs to give
+    /// percentiles.
+    fn test_levels(&self, sample: &ForecastSample) -> Option<Rejection> {
         if self.levels.level() == DrawLevel::Model {
             return None;
         }
         let horizon = self.evaluator.config.horizon;
-        self.test_states(sample)
+        self.test_health(sample)
             .or_else(|| level_test::check_incidents(&self.all_harm(sample), horizon))
     }
 
@@ -244,24 +308,26 @@ impl<'a> Sampler<'a> {
     pub fn sample(&self) -> Tested {
         self.with_models(&|models| {
             let mut sample = self.pilot(models)?;
-            if let Some(rejection) = self.test_states(&sample) {
+            if let Some(rejection) = self.test_health(&sample) {
                 return Ok(Err(rejection));
             }
             self.extend(models, &mut sample, self.effort.first_points)?;
-            if let Some(rejection) = self.test(&sample) {
+            if let Some(rejection) = self.test_levels(&sample) {
                 return Ok(Err(rejection));
             }
             while sample.drawn < self.effort.max_points && !self.is_precise(&sample) {
                 self.reallocate(&mut sample);
-                let more = (sample.drawn / 8).next_multiple_of(self.effort.batch);
+                let more = (sample.drawn / GROWTH_DIVISOR).next_multiple_of(self.effort.batch);
                 self.extend(models, &mut sample, more)?;
             }
             // Later points can still meet a cluster that is seldom healthy.
-            Ok(self.test_states(&sample).map_or(Ok(sample), Err))
+            Ok(self.test_health(&sample).map_or(Ok(sample), Err))
         })
     }
 
-    /// The first large replications are a better pilot than the small ones before them.
+    /// If incidents draw all inputs, each point is a large replication. The first of these show the
+    /// strata's variances better than the small pilot did, so the later ones get a new Neyman
+    /// allocation, once.
     fn reallocate(&self, sample: &mut ForecastSample) {
         if self.levels.level() == DrawLevel::Incident && sample.plan.later_work.is_none() {
             let mut work = sample.plan.work.clone();
@@ -291,6 +357,7 @@ impl<'a> Sampler<'a> {
         }
     }
 
+    /// Evaluates `count` more points and adds them to the sample, in their order.
     fn extend(
         &self,
         models: &PointModels<'_>,
@@ -298,6 +365,7 @@ impl<'a> Sampler<'a> {
         count: usize,
     ) -> Result<(), RunError> {
         let end = sample.drawn + count;
+        // The results of only this many points are held in memory at once.
         let size = self.effort.batch * parallel::current_num_threads();
         for first in (sample.drawn..end).step_by(size) {
             for (point, result) in
@@ -305,12 +373,15 @@ impl<'a> Sampler<'a> {
             {
                 match result {
                     Ok(mut evaluation) => {
+                        // An input can add or remove parts of a model, which shifts the indices of its causes.
                         evaluation
                             .layout
                             .translate(&mut evaluation.totals, &self.layout);
                         sample.totals[point.number % SCRAMBLINGS]
                             .add(&evaluation.totals, point.weight);
                         sample.points.push(point.completed(&mut evaluation));
+                        // A list of rates cannot be averaged. It is used only if all points share one
+                        // model, so the last stands for all.
                         sample.rare_rates = evaluation.totals.rare_rates;
                     }
                     Err(error) => sample.failures.push((point.weight, error)),
@@ -321,8 +392,9 @@ impl<'a> Sampler<'a> {
         Ok(())
     }
 
-    /// Judged as if the points were independent. The few scramblings would agree by chance, and
-    /// stopping then would make their interval too narrow.
+    /// Whether every measure has reached the target error. That is judged as if the points were
+    /// independent. The few scramblings could agree by chance, and stopping then would make their
+    /// interval too narrow.
     fn is_precise(&self, sample: &ForecastSample) -> bool {
         let is_narrow = |series: &Series| {
             let values = Moments::from_iter(sample.weighted(series));
@@ -332,7 +404,9 @@ impl<'a> Sampler<'a> {
             && self.has_enough_second_faults(sample)
     }
 
-    /// A sample that lacks their long outages looks precise, and is too low.
+    /// Whether enough incidents with a second fault were sampled. Their long outages are rare, and a
+    /// sample that lacks them looks precise but is too low. So `least_error` computes a floor on the
+    /// relative error from their number alone, and that has to meet the target too.
     fn has_enough_second_faults(&self, sample: &ForecastSample) -> bool {
         let mut all = IncidentTotals::default();
         sample.totals.iter().for_each(|totals| all.add(totals, 1.0));
@@ -340,6 +414,8 @@ impl<'a> Sampler<'a> {
         services.all(|service| all.least_error(*service) < self.effort.error)
     }
 
+    /// Evaluates the points with these numbers in parallel. A point that fails keeps its error; only an
+    /// interruption ends the run.
     fn evaluate(
         &self,
         models: &PointModels<'_>,
