@@ -1,4 +1,9 @@
-//! Estimates of single plausible cases, from which a sequential test builds its own paired sample.
+//! Estimates the downtime in single *cases*. A case is one draw of all the uncertain inputs of a
+//! design.
+//!
+//! A sequential test that compares designs draws the cases itself, and evaluates every design in each
+//! of them, which gives it a paired sample. It either solves the design's Markov chain, or samples
+//! *incidents*: the periods from a fault until the cluster is healthy again.
 
 use super::incidents::Incidents;
 use super::solver;
@@ -9,15 +14,18 @@ use quorate_core::scenario::{Files, Scenario};
 use quorate_engine::engine::incidents::{Allocation, IncidentTotals};
 use quorate_engine::engine::solve::Limits;
 
-/// The largest chain that is solved for a design.
+/// The most states of a Markov chain that is solved once for a design.
 pub const DESIGN_STATES: usize = Budget::ALONE.states;
-/// The largest chain that is solved for each of many cases.
+/// The most states of a Markov chain that is solved again in each of many cases.
 pub const CASE_STATES: usize = Budget::AMONG_MANY.states;
 
-/// The incidents of a case get this many times the events of a plain run.
+/// The incidents of a case get this many times the events of one ordinary Monte Carlo replication. The
+/// value is a heuristic: a larger one makes each case less noisy, and a smaller one leaves time for
+/// more cases.
 const RELATIVE_EVENTS: f64 = 3.0;
 
-/// The exact solution, if there is one with at most this many states.
+/// The exact solution of the scenario's Markov chain. None if the caller has to sample instead: the
+/// chain has more than `states` states, needs an approximation, or would omit load or maintenance.
 pub fn solve(
     scenario: &Scenario,
     files: &dyn Files,
@@ -35,19 +43,23 @@ pub fn solve(
     }
 }
 
-/// Samples the same incidents in any design, one small replication for each case.
+/// Samples one replication of incidents for each case. The allocation is fixed, and the number of the
+/// case selects the random numbers, so all designs meet the same incidents (common random numbers).
 pub struct CaseIncidents<'a> {
+    /// The number of incidents that each stratum (class of incidents) gets in a replication.
     allocation: Allocation,
     config: RunConfig,
     observer: &'a dyn ProgressObserver,
 }
 
 impl<'a> CaseIncidents<'a> {
+    /// Whether incident sampling is the method of choice for this scenario, and so worth a pilot.
     pub fn suit(scenario: &Scenario, config: &RunConfig) -> bool {
         applicability::takes_incidents(scenario, config)
     }
 
-    /// Allocates incidents from a pilot of this design; none if the method fails for it.
+    /// Allocates the incidents to the strata by a pilot run of this design. None if incident sampling
+    /// fails for it, for example because an incident never ends.
     pub fn new(
         scenario: &Scenario,
         files: &dyn Files,

@@ -1,6 +1,13 @@
 //! Estimates the means of some services again, with one engine on the part of the scenario that they
-//! need. Each attempt returns what it found as [`Refinement`]s, and nothing if the engine has no answer.
-//! [`central`](super::central) decides which attempts are made.
+//! need. Each attempt returns what it found as a [`Refinement`], and nothing if the engine has no
+//! answer. [`central`](super::central) decides which attempts are made.
+//!
+//! Two of the engines are for rare outages:
+//!
+//! - *Importance splitting* clones a run that comes close to a *cut set*, a set of failures that
+//!   together stop the service. The *order* of a cut set is the number of its failures.
+//! - *Incident sampling* injects each kind of fault into a healthy cluster, and simulates until the
+//!   cluster is healthy again.
 
 use super::incidents::Incidents;
 use super::{rare, simulation, solver};
@@ -22,7 +29,8 @@ use std::sync::Arc;
 
 /// Largest order of the cut sets that are searched, enough to see whether one event suffices.
 const CUT_ORDER: usize = 2;
-/// Faults in quick succession are so rare that they matter only beyond six nines.
+/// Splitting is checked only below this unavailability (six nines). The faults in quick succession that
+/// it can miss are too rare to matter above it.
 const CHECKED_BELOW: f64 = 1e-6;
 
 /// Runs engines on parts of a scenario.
@@ -38,7 +46,8 @@ pub(super) struct ShortestCut {
     pub service: String,
     /// Lower bound on the number of events that take the service down; 1 if nothing is known.
     pub order: usize,
-    /// See [`absorbing::unavailability_bound`].
+    /// An upper bound on the unavailability from an absorbing failure: the loss of a whole cluster that
+    /// no operator restarts.
     absorbing_bound: f64,
     /// Whether the work budget ended the search.
     over_budget: bool,
@@ -51,7 +60,8 @@ impl ShortestCut {
         self.over_budget.then_some(Refinement::Note(note))
     }
 
-    /// What splitting cannot see, because it is too rare for any sample.
+    /// Raises the upper end of the service's interval by the bound on absorbing failures. They are too
+    /// rare for any sample, but last to the end of a run.
     pub fn absorbing_failure(&self) -> Refinement {
         Refinement::AbsorbingFailure {
             service: self.service.clone(),
@@ -71,6 +81,7 @@ impl<'a> Refiner<'a> {
             scenario,
             files,
             config: RunConfig {
+                // An attempt has a fixed size, so it ignores any requested precision.
                 relative_error: None,
                 ..*config
             },
@@ -122,9 +133,14 @@ impl<'a> Refiner<'a> {
         self.answer(result, EngineKind::Rare, services)
     }
 
-    /// Incident sampling as the first choice, or the note why it does not apply. It follows the `plan` of
-    /// another design if one is given.
-    pub fn incidents(
+    /// Incident sampling as the first choice, or a note that says why it does not apply.
+    pub fn incidents(&self, services: &[String]) -> Result<Option<Refinement>, RunError> {
+        self.incidents_by_plan(services, None)
+    }
+
+    /// Like [`Self::incidents`]. With the `plan` of another design it samples the same incidents as that
+    /// design, so that their difference is precise. Without one, a pilot run makes a plan.
+    pub fn incidents_by_plan(
         &self,
         services: &[String],
         plan: Option<&Arc<IncidentPlan>>,
@@ -139,13 +155,14 @@ impl<'a> Refiner<'a> {
                 let note = Diagnostic::note("incidents-not-used").value("reason", reason);
                 Ok(Some(Refinement::Note(note)))
             }
-            // The caller sees the flag, and says what is missing.
+            // The caller sees the observer's stop flag too, and says what is missing.
             Err(RunError::Interrupted) => Ok(None),
             Err(other) => Err(other),
         }
     }
 
-    /// Incident sampling as the last resort, unless the design tries that method first anyway.
+    /// Incident sampling as the last resort. It is skipped if it cannot be used (`applies`), or if it
+    /// is this scenario's first choice (`suits`) and so has been tried already.
     pub fn incidents_last(&self, services: &[String]) -> Result<Option<Refinement>, RunError> {
         if applicability::suits(self.scenario, &self.config)
             || !applicability::applies(self.scenario, &self.config)
@@ -182,6 +199,8 @@ impl<'a> Refiner<'a> {
         with_width!(&part, W => self.search_cuts::<W>(&part))
     }
 
+    /// Searches the cut sets of each service up to [`CUT_ORDER`], in a model of only what that service
+    /// needs. `W` is the number of words in a set of nodes.
     fn search_cuts<const W: usize>(&self, part: &Scenario) -> Result<Vec<ShortestCut>, RunError> {
         let build = || build::model::<W>(part, self.files).map_err(RunError::Scenario);
         let whole = build()?;
@@ -200,6 +219,8 @@ impl<'a> Refiner<'a> {
                 self.observer.stop(),
             )
             .ok();
+            // A search that fails, or a service that is down from the start, tells nothing. Both give
+            // the order 1.
             let result = result.filter(|result| !result.down_at_start);
             // If no cut set was found, the shortest is longer than all orders searched in full.
             let order = result.as_ref().map_or(1, |result| {
@@ -222,20 +243,24 @@ impl<'a> Refiner<'a> {
         (0..whole.services().len()).map(search).collect()
     }
 
-    /// Incidents that nobody asked for, so it needs no note if they do not apply.
+    /// Incident sampling as a check or a last resort. The user does not expect it, so there is no note
+    /// if it does not apply.
     fn second_opinion(
         &self,
         part: &Scenario,
         services: &[String],
         role: IncidentRole,
     ) -> Result<Option<Refinement>, RunError> {
-        match self.sample(part, services, None) {
+        let shared_plan = None;
+        match self.sample(part, services, shared_plan) {
             Ok(sampled) => Ok(sampled.ok().map(|means| Refinement::Incidents(means, role))),
             Err(RunError::Interrupted) => Ok(Some(Refinement::Interrupted)),
             Err(other) => Err(other),
         }
     }
 
+    /// Samples the incidents of a part of the scenario. The inner error says why the method does not
+    /// apply.
     fn sample(
         &self,
         part: &Scenario,
@@ -251,7 +276,9 @@ impl<'a> Refiner<'a> {
         incidents.estimate_of(services, plan)
     }
 
-    /// The complete run of an engine. A refusal is no error, since the next engine may have an answer.
+    /// Turns the complete run of an engine into a refinement. An interrupted run is dropped, because it
+    /// may be less precise than the estimate that it would replace. A refusal is no error, since the
+    /// next engine may have an answer.
     fn answer(
         &self,
         result: Result<RunOutcome, RunError>,
@@ -271,6 +298,9 @@ impl<'a> Refiner<'a> {
                 | RunError::Effort(_)
                 | RunError::Interrupted,
             ) => Ok(None),
+            // `Play` means that a replication could not go on, as when it exceeds the limit on events.
+            // Another engine may have driven the model there itself. In plain simulation it is an error
+            // of the scenario, which the user has to see.
             Err(RunError::Play { .. }) if engine != EngineKind::Simulate => Ok(None),
             Err(other) => Err(other),
         }

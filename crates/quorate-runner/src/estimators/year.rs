@@ -13,35 +13,43 @@ use quorate_engine::engine::solve::year::DownTime;
 use quorate_engine::engine::solve::{Chain, transient};
 use std::sync::atomic::AtomicBool;
 
-/// The whole years of the horizon, where there is one.
+/// The number of whole years in the horizon, the period that a run measures. None if it is under a
+/// year.
 fn years(config: &RunConfig) -> Option<u32> {
     let years = config.horizon.years().floor() as u32;
     (years > 0).then_some(years)
 }
 
-/// The downtime of a service in a year chosen at random from the horizon. `None` if the chain is
-/// too large or truncated, or the horizon is shorter than a year.
+/// The distribution of a service's downtime in a year chosen at random from the horizon, computed from
+/// a Markov chain. None if the chain is too large or truncated, or the horizon is shorter than a year.
 pub fn solved(
     chain: &Chain,
-    run: &SteadyState,
+    steady: &SteadyState,
     config: &RunConfig,
     service: usize,
     stop: &AtomicBool,
 ) -> Result<Option<YearOutcome>, Stopped> {
-    let Some(years) = years(config).filter(|_| chain.beyond.is_none()) else {
+    // A truncated chain has a state `beyond` for all that it left out, whose downtime is unknown.
+    let is_complete = chain.beyond.is_none();
+    let Some(years) = years(config).filter(|_| is_complete) else {
         return Ok(None);
     };
     let (warm_up_s, year_s) = (config.warm_up.seconds(), Nanos::SECONDS_PER_YEAR);
-    let start = transient::starts(chain, run, warm_up_s, year_s, years, stop)?;
+    // The probability of each state at the start of a year, averaged over the years.
+    let start = transient::starts(chain, steady, warm_up_s, year_s, years, stop)?;
     let down = start.and_then(|start| DownTime::of(chain, service, &start, year_s));
     let Some(down) = down else {
         return Ok(None);
     };
+    // The downtime that a year exceeds with this probability. Each such quantile is slow to compute.
     let exceeded_with = |probability| {
         check_cancelled(stop)?;
         Ok(down.exceeded_with(probability))
     };
-    let is_exact = chain.approximations.is_empty() && !chain.clocks.contains(&true);
+    // `clocks` marks each state that a timeout of fixed length ends. The method needs exponential times,
+    // so it approximates such a timeout by an Erlang distribution.
+    let has_fixed_timeouts = chain.clocks.contains(&true);
+    let is_exact = chain.approximations.is_empty() && !has_fixed_timeouts;
     Ok(Some(YearOutcome {
         how: if is_exact { "exact" } else { "approximate" },
         no_downtime: 1.0 - down.any,
@@ -52,7 +60,8 @@ pub fn solved(
     }))
 }
 
-/// The distribution over the whole years that were simulated.
+/// The empirical distribution of `down_s`, the downtime of each simulated year, with nearest-rank
+/// quantiles. None without any whole year.
 pub fn simulated(down_s: &[f64], config: &RunConfig) -> Option<YearOutcome> {
     years(config)?;
     let mut sorted = down_s.to_vec();

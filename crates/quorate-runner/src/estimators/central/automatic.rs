@@ -21,6 +21,9 @@ use quorate_model::model::with_width;
 const AUTO_STATES: usize = 20_000;
 /// Memory limit of that state space, in bytes.
 const AUTO_BYTES: usize = 256 << 20;
+/// A cluster whose node sets need more than one word has large states, whereas simulating it needs a few
+/// megabytes. So the solver gives up on it early.
+const AUTO_BYTES_IF_LARGE: usize = AUTO_BYTES / 64;
 /// Replications of the pilot run that measures how rare outages are. It sees an outage that occurs in 1%
 /// of them with a probability of 92%.
 const PILOT_REPLICATIONS: u64 = 256;
@@ -40,28 +43,34 @@ impl CentralEstimator<'_> {
             Some(pilot) if pilot.interrupted => return Ok(pilot),
             pilot => pilot.and_then(|pilot| why_simulation_is_too_slow(&pilot, self.config)),
         };
+        // Splitting is only an attempt to save time. If it fails for any reason, simulation takes over,
+        // and reports an error of the scenario or an interruption itself.
         if let Some(too_slow) = too_slow
             && let Ok(split) = self.by_rare_events(VarianceReduction::Splitting)
         {
             let note = Diagnostic::note("auto-took-rare")
                 .value("reason", not_solved)
                 .value("simulation", too_slow);
+            // Splitting does not model load, so a simulation adds the figures of the clients' requests.
             return self.with_simulated_requests(split.with_first_diagnostics([note]));
         }
         let note = Diagnostic::note("auto-took-simulate").value("reason", not_solved);
         Ok(self.simulate()?.with_first_diagnostics([note]))
     }
 
-    /// The exact solution, if the chain is small and tells all that a simulation would.
+    /// The exact solution, if the chain is small and omits nothing that the scenario has, such as load
+    /// or maintenance.
     fn solve_exactly(&self) -> Result<RunOutcome, SolveError> {
         if let Some(omission) = applicability::omission(self.scenario) {
             return Err(SolveError::refused(omission));
         }
         let limits = Limits {
             states: AUTO_STATES,
-            // States of large clusters are large, whereas simulating them needs a few megabytes.
-            bytes: with_width!(self.scenario, narrow => AUTO_BYTES, wide => AUTO_BYTES / 64),
+            bytes: with_width!(self.scenario, narrow => AUTO_BYTES, wide => AUTO_BYTES_IF_LARGE),
+            // Refuse a chain that would need any approximation.
             exact: true,
+            // Also compute the distribution of one year's downtime, which a simulation would report
+            // too.
             years: true,
             ..Limits::default()
         };
@@ -74,8 +83,8 @@ impl CentralEstimator<'_> {
         )
     }
 
-    /// The chain gives means only; the lengths of outages need a simulation. A user who asks for a
-    /// precision wants just the means.
+    /// Adds the distribution of outage lengths from a simulation, because a chain has no individual
+    /// outages. A user who asks for a precision wants just the means.
     fn with_simulated_lengths(&self, exact: RunOutcome) -> Result<RunOutcome, RunError> {
         let simulates = self.config.relative_error.is_none();
         let run = if simulates {
@@ -101,9 +110,12 @@ impl CentralEstimator<'_> {
     }
 }
 
-/// None if simulation can reach the requested precision within its limit.
+/// A note that says why simulation cannot reach the requested precision within its limit; none if it
+/// can.
 fn why_simulation_is_too_slow(pilot: &RunOutcome, config: &RunConfig) -> Option<Diagnostic> {
     let (done, error) = (pilot.replications as f64, pilot.worst_relative_error());
+    // The error falls with the square root of the replications. It is infinite if the pilot saw no
+    // outage.
     let needed = done * (error / config.relative_error?).powi(2);
     let too_many = needed > (config.limit as f64).min(MAX_PILOT_MULTIPLE * done);
     too_many.then(|| {

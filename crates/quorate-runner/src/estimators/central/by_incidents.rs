@@ -87,7 +87,7 @@ impl CentralEstimator<'_> {
         let sampled = if names.is_empty() || short.interrupted {
             None
         } else {
-            refiner.incidents(&names, effort.plan)?
+            refiner.incidents_by_plan(&names, effort.plan)?
         };
 
         let unanswered = service_names(&short, |name, _| {

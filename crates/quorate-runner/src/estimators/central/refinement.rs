@@ -2,13 +2,19 @@
 //! that of their precision for the cost:
 //!
 //! 1. the exact solution, if the Markov chain of that service is small;
-//! 2. incident sampling, under a realistic profile;
+//! 2. incident sampling, if most of the scenario's events are routine, such as deploys and reboots;
 //! 3. the simulation itself, if its interval is narrow enough;
 //! 4. importance splitting, if no single event takes the service down;
 //! 5. many more replications of that service alone;
-//! 6. incident sampling without a profile, for downtime, failed requests or lost writes that are still imprecise.
+//! 6. incident sampling in other scenarios, for downtime, failed requests or lost writes that are still
+//!    imprecise.
 //!
-//! Outage lengths, months, load and the rows of replications remain those of the simulation.
+//! *Incident sampling* injects each kind of fault into a healthy cluster, and simulates until it is
+//! healthy again. *Importance splitting* clones a run that comes close to a *cut set*, a set of
+//! failures that together stop the service.
+//!
+//! Outage lengths, monthly figures, load and the results of single replications remain those of the
+//! simulation.
 
 use super::{CentralEstimator, Wanted, mostly_up, service_names};
 use crate::design::part::restricted_to;
@@ -22,10 +28,16 @@ use quorate_core::diagnostic::Diagnostic;
 
 /// More replications aim at an upper interval end that is this fraction above the mean.
 const TARGET_EXCESS: f64 = 0.1;
-/// With its clones, splitting may take this multiple of the events of a [`Budget`].
+/// A [`Budget`] counts the events of splitting without its clones. With them, splitting may take this
+/// multiple. The value is a heuristic, which trades waiting time against how often splitting is
+/// refused.
 const WITH_CLONES: u64 = 4;
-/// Splitting needs this many replications to estimate its own variance.
-const MIN_SPLIT_REPLICATIONS: u64 = 32;
+/// Splitting and the last resort are not started with less effort than this many replications. A
+/// smaller sample would estimate its own variance poorly.
+const MIN_REPLICATIONS: u64 = 32;
+
+/// Caps the growth of the sample for a service without any downtime, whose relative error is unbounded.
+const MAX_GROWTH: f64 = 1e9;
 
 /// A run after an attempt at splitting, and the services whose means came from it.
 struct AfterSplitting {
@@ -46,6 +58,7 @@ impl CentralEstimator<'_> {
             return Ok(run);
         }
         let all = service_names(&run, |name, _| wanted(name));
+        // A chain omits load and maintenance, so it cannot answer for services that have those.
         let may_solve = !all.is_empty()
             && !self.is_stopped()
             && applicability::omission(&restricted_to(self.scenario, &all)).is_none();
@@ -53,20 +66,25 @@ impl CentralEstimator<'_> {
         if may_solve {
             better = self.refiner().solve(&all, budget.states)?;
         }
+        // The incidents of a service that is often down would not end, and the simulation measures it
+        // well.
         let names = mostly_up(&run, wanted);
+        // `takes_incidents` is the condition of step 2.
         let may_sample = !names.is_empty()
             && !self.is_stopped()
             && applicability::takes_incidents(self.scenario, self.config);
         if better.is_none() && may_sample {
-            better = self.refiner().incidents(&names, None)?;
+            better = self.refiner().incidents(&names)?;
         }
         self.refined_by_sampling(run.refined_by(better), wanted, budget)
     }
 
-    /// [`Self::refined`] for one service of one of many variants. With cluster software, splitting takes
-    /// several times as long as incident sampling, so it comes second.
+    /// [`Self::refined`] for one service of one of many variants of a design, with a smaller budget.
+    /// With cluster software (`protocols`), splitting takes several times as long as incident sampling,
+    /// so step 6 comes before steps 4 and 5.
     pub fn refined_variant(&self, run: RunOutcome, service: &str) -> Result<RunOutcome, RunError> {
         let (budget, wanted) = (Budget::AMONG_MANY, &|name: &str| name == service);
+        // A budget without events leaves only steps 1 to 3.
         let without_sampling = Budget {
             events: 0,
             ..budget
@@ -102,20 +120,23 @@ impl CentralEstimator<'_> {
             return Ok(run);
         }
         let affordable = budget.replications(&run);
-        let for_splitting = budget.split.min(affordable);
+        // A replication of these methods costs more than a plain one, so they have a limit of their own.
+        let for_rare_events = budget.split.min(affordable);
+        // A mean from incidents is kept, because the later steps would do no better for their cost.
         let mut imprecise = service_names(&run, |name, service| {
             wanted(name) && !is_precise(service) && service.incidents.is_none()
         });
-        let split = self.by_splitting(run, &imprecise, for_splitting, budget)?;
+        let split = self.by_splitting(run, &imprecise, for_rare_events, budget)?;
         imprecise.retain(|name| !split.services.contains(name));
         let run = self.by_more_replications(split.run, &imprecise, affordable)?;
-        let run = self.by_last_incidents(run, wanted, for_splitting)?;
+        let run = self.by_last_incidents(run, wanted, for_rare_events)?;
         if self.is_stopped() {
             return Ok(run.cut_short(Some(Diagnostic::warning("refinement-interrupted"))));
         }
         Ok(run)
     }
 
+    /// Step 4.
     fn by_splitting(
         &self,
         run: RunOutcome,
@@ -129,14 +150,15 @@ impl CentralEstimator<'_> {
         };
         if !self.is_worth_starting(imprecise)
             || !applicability::can_split(self.scenario)
-            || replications < MIN_SPLIT_REPLICATIONS
+            || replications < MIN_REPLICATIONS
         {
             return Ok(unchanged(run));
         }
         let refiner = self.refiner().sized(replications);
         let mut cuts = refiner.shortest_cuts(imprecise)?;
         let run = run.refined_by(cuts.iter().filter_map(ShortestCut::note));
-        // If one event takes a service down, splitting makes no clones and is a slow simulation.
+        // The order of a cut set is the number of its failures. If one event takes a service down,
+        // splitting makes no clones and is a slow simulation.
         cuts.retain(|cut| imprecise.contains(&cut.service) && cut.order > 1);
         let services = Vec::from_iter(cuts.iter().map(|cut| cut.service.clone()));
         if services.is_empty() {
@@ -146,14 +168,20 @@ impl CentralEstimator<'_> {
             return Ok(unchanged(run));
         };
         let run = run.refined_by([means]);
+        // Splitting can miss faults that stop cluster software only in quick succession, since they
+        // form no cut set. Incident sampling looks for those, and corrects the mean if it finds more
+        // downtime.
         let check = refiner.check_of_splitting(&run, &services)?;
-        let unseen = cuts.iter().map(ShortestCut::absorbing_failure);
+        // The loss of a whole cluster that no operator restarts is too rare for any sample, but lasts
+        // to the end of a run. An analytic bound on its downtime raises the upper end of the interval.
+        let permanent_losses = cuts.iter().map(ShortestCut::absorbing_failure);
         Ok(AfterSplitting {
-            run: run.refined_by(check).refined_by(unseen),
+            run: run.refined_by(check).refined_by(permanent_losses),
             services,
         })
     }
 
+    /// Step 5.
     fn by_more_replications(
         &self,
         run: RunOutcome,
@@ -168,6 +196,7 @@ impl CentralEstimator<'_> {
         Ok(run.refined_by(self.refiner().sized(replications).simulate(imprecise)?))
     }
 
+    /// Step 6.
     fn by_last_incidents(
         &self,
         run: RunOutcome,
@@ -178,9 +207,10 @@ impl CentralEstimator<'_> {
             wanted(name) && (needs_incidents(service) || has_imprecise_losses(service))
         });
         let replications = affordable.min(run.replications);
-        // With ranges, these means are only a detail beside the forecast.
+        // If inputs are uncertain ranges, the main result is the forecast over them. These means at
+        // their central values are then only a detail, and not worth the work.
         if !self.is_worth_starting(&remaining)
-            || replications < MIN_SPLIT_REPLICATIONS
+            || replications < MIN_REPLICATIONS
             || !self.scenario.ranges().is_empty()
         {
             return Ok(run);
@@ -200,7 +230,7 @@ fn replications_needed(run: &RunOutcome, services: &[String]) -> u64 {
     let needed = |service: &ServiceOutcome| {
         let down = &service.unavailability;
         let excess = (down.high - down.estimate) / down.estimate.max(f64::MIN_POSITIVE);
-        run.replications as f64 * (excess / TARGET_EXCESS).min(1e9)
+        run.replications as f64 * (excess / TARGET_EXCESS).min(MAX_GROWTH)
     };
     let services = services.iter().filter_map(|name| run.service(name));
     services.map(needed).fold(0.0, f64::max) as u64

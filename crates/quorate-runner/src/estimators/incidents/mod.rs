@@ -1,9 +1,18 @@
-//! Runs the stratified simulation of incidents.
+//! Incident sampling: stratified sampling of the faults of a cluster.
+//!
+//! An *incident* lasts from a fault until the cluster is healthy again, so all downtime lies in
+//! incidents. A *stratum* is a class of them, such as node crashes that meet a second fault. One
+//! replication takes healthy start states from a plain simulation, injects faults into them, and
+//! weights each incident by its probability. An [`Allocation`] gives the number of incidents for each
+//! stratum.
 //!
 //! 1. A pilot samples all strata alike, and shows which of them matter.
-//! 2. The `plan` divides the work by that. A variant takes the plan of its design, which pairs them.
-//! 3. The replications run, with a second stage if they are imprecise. The pilot is not among them,
-//!    because it has decided their allocation.
+//! 2. The `plan` divides the work accordingly (Neyman allocation). A variant of a design takes the
+//!    design's plan and so meets the same incidents, which makes their difference precise.
+//! 3. The replications run, with a second stage if they are imprecise. The pilot is not among them: it
+//!    has decided their allocation, and would bias the mean.
+//!
+//! `W` is the number of words in a set of nodes.
 //!
 //! See docs/explanation/methods.md#incident-sampling.
 
@@ -32,31 +41,45 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Replications of the pilot, and incidents of each stratum in one of them. A larger pilot allocates
-/// better, but its work adds nothing to the estimate.
-const PILOT: (u64, u32) = (6, 8);
-/// Fewer configured replications than this ask for a rough answer, whose pilot is smaller.
+/// The size of a pilot. A larger one allocates better, but its work adds nothing to the estimate.
+struct PilotSize {
+    replications: u64,
+    incidents_per_stratum: u32,
+}
+
+const PILOT: PilotSize = PilotSize {
+    replications: 6,
+    incidents_per_stratum: 8,
+};
+const SMALL_PILOT: PilotSize = PilotSize {
+    replications: 3,
+    incidents_per_stratum: 2,
+};
+/// Fewer configured replications than this ask for a rough answer, which gets the small pilot.
 const FEW_RUNS: u64 = 16;
-const SMALL_PILOT: (u64, u32) = (3, 2);
-/// The first replication of the pilot and of a plausible case, which are independent of the estimate.
+/// The number of a replication selects its random numbers. Those of an estimate count from zero, and the
+/// pilot's begin here, so the two are independent.
 const FIRST_PILOT: u64 = 1 << 48;
-const FIRST_POINT: u64 = 2 << 48;
+/// The same for the replications of [`Incidents::replicate`].
+const FIRST_CASE: u64 = 2 << 48;
 /// An incident that is open for this share of the horizon is taken to be permanent.
 const PERMANENT: f64 = 0.1;
-/// The method is given up if a replication has more events.
+/// The method is given up if a replication has more events. Its incidents then hardly end, and plain
+/// simulation is cheaper.
 const MAX_EVENTS: u64 = 20_000_000;
 
-/// The result, or why the method does not apply.
+/// The result, or in the inner error why the method does not apply, so that the caller can use another.
+/// The outer error ends the run.
 pub(crate) type Applied<T> = Result<Result<T, Diagnostic>, RunError>;
 
-/// The mask of these services.
+/// The bit set of these services, by their indices in the scenario.
 pub(super) fn mask(scenario: &Scenario, services: &[String]) -> u64 {
     let all = scenario.services.iter().enumerate();
     all.map(|(index, spec)| u64::from(services.contains(&spec.name)) << index)
         .sum()
 }
 
-/// The index of a service's demand.
+/// The index of a service's demand (its stream of requests), if it has one.
 pub(crate) fn demand_of<const W: usize>(model: &Model<W>, service: usize) -> Option<usize> {
     model
         .load()?
@@ -74,9 +97,10 @@ pub struct Incidents<'a> {
 }
 
 impl Incidents<'_> {
-    /// Follows the plan of another design if given, or else that of a pilot.
+    /// Estimates all services. It follows the plan of another design if given, or else that of a pilot.
     pub fn estimate(&self, plan: Option<&Arc<IncidentPlan>>) -> Applied<IncidentEstimates> {
-        with_width!(self.scenario, W => self.estimate_with_width::<W>(u64::MAX, plan))
+        let all_services = u64::MAX;
+        with_width!(self.scenario, W => self.estimate_with_width::<W>(all_services, plan))
     }
 
     /// Like [`Self::estimate`], for a subset of the services.
@@ -108,6 +132,8 @@ impl Incidents<'_> {
                 .map(IncidentEstimates::samples)
                 .unwrap_or_default())
         };
+        // The interim plan has only the first replications of the baseline's, which mostly suffice. If
+        // they do not, the full plan runs from its start, because an estimate cannot be continued.
         let plan = baseline.plan.interim();
         let first = sample(&plan)?;
         match first.get(service) {
@@ -116,6 +142,7 @@ impl Incidents<'_> {
         }
     }
 
+    /// Runs the steps of the header for the services in the bit set `measured`.
     fn estimate_with_width<const W: usize>(
         &self,
         measured: u64,
@@ -130,6 +157,7 @@ impl Incidents<'_> {
                 .cancellable(stop)
         });
         let (done, observer) = (AtomicU64::new(0), self.observer);
+        // Runs `count` replications in parallel, numbered from `first`.
         let replicate = |first: u64, count: u64, allocation: &Allocation| {
             done.store(0, Ordering::Relaxed);
             let all = parallel::try_count(count as usize, &|index| {
@@ -179,16 +207,24 @@ impl Incidents<'_> {
         )))
     }
 
+    /// The number of replications of the pilot, and the allocation of each.
     fn pilot_size(&self) -> (u64, Allocation) {
-        let (count, each) = if self.config.replications < FEW_RUNS {
+        let size = if self.config.replications < FEW_RUNS {
             SMALL_PILOT
         } else {
             PILOT
         };
-        (count, Allocation::even(each))
+        (
+            size.replications,
+            Allocation::even(size.incidents_per_stratum),
+        )
     }
 
-    /// The plan that a pilot gives, without any estimate.
+    /// Runs only a pilot and returns its plan, for a caller that then runs its own replications with
+    /// [`Self::replicate`].
+    ///
+    /// The pilot goes through that method too, with numbers far beyond any case's. So its random
+    /// numbers differ from those of the pilot of [`Self::estimate`], which affects only the allocation.
     pub fn pilot(&self) -> Applied<IncidentPlan> {
         let (count, allocation) = self.pilot_size();
         let mut pilot = Vec::new();
@@ -201,28 +237,34 @@ impl Incidents<'_> {
         Ok(suitable(pilot, self.config).map(|pilot| IncidentPlan::new(pilot, self.config)))
     }
 
-    /// One replication with root causes, for a plausible case.
+    /// One replication in a model of its own. It serves a caller that samples many *cases*, each a draw
+    /// of the uncertain inputs and so another scenario. `replication` is the number of the case.
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
-            let mut sampler = sampler(self.scenario, &model, &sources, self.config, true)
+            // Root causes are always recorded here. That costs some time, but changes no total.
+            let traces_causes = true;
+            let mut sampler = sampler(self.scenario, &model, &sources, self.config, traces_causes)
                 .cancellable(self.observer.stop());
-            checked(sampler.replicate(FIRST_POINT + replication, allocation), replication)
+            checked(sampler.replicate(FIRST_CASE + replication, allocation), replication)
         })
     }
 }
 
-/// The model, and its sources of events.
+/// Builds the model, and lists its sources of external events, such as nodes and maintenance. Each
+/// source begins the incidents of some strata.
 pub(crate) fn model<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
 ) -> Result<(Model<W>, Arc<Sources<W>>), RunError> {
     let model: Model<W> = build::model(scenario, files)?;
+    // For speed, the model stops updating the signals that no measured figure reads.
     let model = model.for_measures();
     let sources = Arc::new(Sources::new(&model, scenario));
     Ok((model, sources))
 }
 
+/// A sampler of incidents. If it `traces`, it also records the root cause of each outage.
 pub(crate) fn sampler<'m, const W: usize>(
     scenario: &Scenario,
     model: &'m Model<W>,
@@ -232,12 +274,17 @@ pub(crate) fn sampler<'m, const W: usize>(
 ) -> IncidentSampler<'m, W> {
     let (seed, period) = (config.seed, (config.warm_up, config.horizon));
     let limit = config.max_events.min(MAX_EVENTS);
+    // If no operator restarts a cluster that has lost all its nodes, the service stays down to the end of
+    // the run. Long chains of faults then matter although they are very rare, so the sampler favours them.
+    let may_stay_down = absorbing::is_possible(scenario, model, config);
     let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit)
-        .staying_down(absorbing::is_possible(scenario, model, config));
+        .staying_down(may_stay_down);
     if traces { sampler.tracing() } else { sampler }
 }
 
-/// Leaves a design that fails here to plain simulation, which reports the error if it meets it.
+/// Turns a replication that failed into the reason why the method does not apply. The sampler returns
+/// no totals if the cluster is too seldom healthy to supply start states. An error of the model is left
+/// to plain simulation, which reports it if it meets it too.
 fn checked(
     result: Result<Option<IncidentTotals>, SimulationError>,
     replication: u64,
@@ -253,7 +300,8 @@ fn checked(
     }
 }
 
-/// The pilot, unless it shows an incident that never ends.
+/// The pilot, unless it shows an incident that never ends. Such an incident takes away the healthy time
+/// in which all others would begin.
 fn suitable(
     pilot: Vec<IncidentTotals>,
     config: &RunConfig,

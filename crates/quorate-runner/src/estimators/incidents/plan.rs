@@ -1,4 +1,12 @@
 //! The effort of incident sampling, and its division into stages.
+//!
+//! Incident sampling is stratified sampling of the periods from a fault until the cluster is healthy
+//! again. A *stage* is an [`Allocation`], which gives each stratum its number of incidents, and a
+//! number of replications. Neyman allocation makes a stratum's number proportional to its standard
+//! deviation over the square root of its cost, both taken from a pilot.
+//!
+//! Work is counted in simulated events. It follows from n, the number of plain Monte Carlo runs that
+//! the user has configured.
 
 use super::replications::Replications;
 use crate::execution::RunConfig;
@@ -6,15 +14,17 @@ use crate::record::incident_sample::IncidentPlan;
 use quorate_engine::engine::incidents::{Allocation, IncidentTotals};
 use std::sync::Arc;
 
-/// Few large replications stratify better, but an interval needs several.
+/// The first stage has 1.5 √n replications, within these limits. The rule is a heuristic: a few large
+/// replications stratify better, but an interval needs several.
+const REPLICATIONS_PER_ROOT: f64 = 1.5;
 const MIN_REPLICATIONS: u64 = 8;
 const MAX_REPLICATIONS: u64 = 128;
-/// Incidents get this share of the events of the configured plain replications, and at least this
-/// many times the square root of their number.
+/// The first stage gets this share of the events that the n plain runs would take. This and the next value
+/// are heuristics, which trade time against precision.
 const RELATIVE_EVENTS: f64 = 0.15;
+/// It gets at least this many events times √n, for designs whose plain runs have few events.
 const MIN_EVENTS: f64 = 25_000.0;
-/// The relative half width that is aimed at, times the square root of the configured replications:
-/// 2.5% for the 300 of a template.
+/// The relative half width that is aimed at is this value over √n: 2.5% for the usual n of 300.
 const ERROR: f64 = 0.43;
 /// The work of a second stage, relative to the first. The maximum quadruples the total, which
 /// halves the interval.
@@ -25,7 +35,7 @@ const MAX_SECOND_STAGE: f64 = 3.0;
 const INTERIM_DIVISOR: u64 = 3;
 
 impl IncidentPlan {
-    /// The configured number of plain replications sets the effort.
+    /// A plan with its first stage, allocated by the `pilot`.
     pub(super) fn new(pilot: Vec<IncidentTotals>, config: &RunConfig) -> IncidentPlan {
         let runs = config.replications as f64;
         let mut plan = IncidentPlan {
@@ -37,7 +47,8 @@ impl IncidentPlan {
         plan.events = plan
             .events
             .max(RELATIVE_EVENTS * runs * plan.plain_events());
-        let count = (runs.sqrt() as u64 * 3 / 2).clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
+        let count = ((runs.sqrt().floor() * REPLICATIONS_PER_ROOT) as u64)
+            .clamp(MIN_REPLICATIONS, MAX_REPLICATIONS);
         let allocation = Allocation::neyman(&plan.pilot, plan.events / count as f64);
         plan.stages.push((allocation, count));
         plan
@@ -52,12 +63,15 @@ impl IncidentPlan {
         if excess > 1.0 {
             let count = first.len() as f64;
             let allocation = Allocation::neyman(first, self.events / count);
+            // The error falls with the square root of the work, so the total has to grow by `excess`
+            // squared.
             let more = count * (excess * excess - 1.0).clamp(MIN_SECOND_STAGE, MAX_SECOND_STAGE);
             self.stages.push((allocation, more as u64));
         }
     }
 
-    /// The first replications, which mostly suffice for a paired difference.
+    /// A plan of only the first replications. A variant of a design tries it first, because a paired
+    /// difference needs fewer replications than a mean.
     pub fn interim(&self) -> Arc<IncidentPlan> {
         let (allocation, count) = &self.stages[0];
         Arc::new(IncidentPlan {
@@ -71,18 +85,21 @@ impl IncidentPlan {
         })
     }
 
-    /// The events of a plain replication.
+    /// The mean number of events in one plain run, as the pilot has measured it.
     pub fn plain_events(&self) -> f64 {
         let all = self.pilot.iter().map(|totals| totals.plain_events);
         all.sum::<u64>() as f64 / self.pilot.len() as f64
     }
 
-    /// The allocation for a small replication that gets this share of the plan's events.
+    /// [`Self::for_events`] with this share of the plan's events. It is for the points of a sensitivity
+    /// analysis, each of which is the design with one setting changed.
     pub fn for_points(&self, share: f64) -> Allocation {
         self.for_events(share * self.events)
     }
 
-    /// The allocation for a small replication of this many events.
+    /// The allocation for a replication of only this many events, for a caller that evaluates many
+    /// scenarios cheaply. Plain Neyman allocation would give minor strata less than one incident.
+    /// `Allocation::small` gives each at least one, so that every cause shows in every scenario.
     pub fn for_events(&self, events: f64) -> Allocation {
         Allocation::small(&self.pilot, events)
     }

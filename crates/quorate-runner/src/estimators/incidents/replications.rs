@@ -1,4 +1,12 @@
-//! Means and intervals over the replications of incident sampling.
+//! Means and intervals over the independent replications of incident sampling.
+//!
+//! An *incident* lasts from a fault until the cluster is healthy again. A *stratum* is a class of
+//! incidents that is sampled by itself, such as node crashes that meet a second fault. A replication
+//! has the weighted sums of each stratum over the horizon, the period that a run covers. One that came
+//! from plain simulation instead has the single stratum [`Stratum::UNDIVIDED`].
+//!
+//! The intervals are gamma intervals (Fay and Feuer, 1997). Their upper end counts one more incident,
+//! as large as the largest weighted one, because a sample may lack a rare large incident.
 
 use crate::estimators::loss_causes::CauseEstimator;
 use crate::estimators::loss_sizes::{SizeEstimator, StoreSample};
@@ -24,8 +32,11 @@ pub(crate) struct Replications<'a> {
 /// The samples of one stratum in all replications, and what they stand for.
 #[derive(Default)]
 struct SampledIncidents {
+    /// The incidents that were simulated.
     samples: u32,
+    /// The expected number of real incidents that they stand for.
     incidents: f64,
+    /// The downtime of those, if each were one long outage.
     if_all_down_s: f64,
 }
 
@@ -34,12 +45,14 @@ impl Replications<'_> {
         self.all.iter().flat_map(|run| &run.strata)
     }
 
+    /// The sum of a measure over the strata, for each replication.
     pub fn totals(&self, measure: &dyn Fn(&StratumTotals) -> f64) -> impl Iterator<Item = f64> {
         self.all
             .iter()
             .map(move |run| run.strata.iter().map(measure).sum())
     }
 
+    /// The totals of a service over all strata and replications.
     pub fn sum(&self, service: usize) -> ServiceTotals {
         let mut sum = ServiceTotals::default();
         self.strata()
@@ -47,6 +60,7 @@ impl Replications<'_> {
         sum
     }
 
+    /// The maximum of a value over all strata and replications.
     pub fn largest(&self, of: impl Fn(&StratumTotals) -> f64) -> f64 {
         self.strata().map(of).fold(0.0, f64::max)
     }
@@ -54,14 +68,16 @@ impl Replications<'_> {
     /// The mean per year of a sum over strata, to which one incident adds at most `largest`.
     pub fn per_year(&self, measure: &dyn Fn(&StratumTotals) -> f64, largest: f64) -> Estimate {
         let totals = Moments::from_iter(self.totals(measure));
-        // No incident adds more than its stratum does.
+        // No incident adds more than its stratum does. A measure that was never seen gives no such
+        // bound.
         let bound = Some(self.largest(measure)).filter(|bound| *bound > 0.0);
         let largest = bound.map_or(largest, |bound| bound.min(largest));
         let total = weighted_total(&totals, largest, self.config.confidence);
         total.scaled(1.0 / self.config.horizon.years())
     }
 
-    /// The share of a demand's requests that are bad in this way.
+    /// The share of a demand's requests that fail, or that miss their latency objective, as `kind`
+    /// says. Requests are counted in seconds of the demand's mean rate, so the whole is the horizon.
     pub fn bad_share(&self, demand: usize, kind: BadRequests) -> Estimate {
         let totals = Moments::from_iter(
             self.all
@@ -91,13 +107,18 @@ impl Replications<'_> {
             .fold(0.0, f64::max)
     }
 
-    /// Losses need a fault in a short window, which a sample can miss. So upper bounds allow for one among
-    /// the second faults that are sampled most thinly. It may take all the writes of its incident.
+    /// Upper bounds per year on the losses of writes that the sample may lack.
+    ///
+    /// A loss needs a second fault in a short window, which a sample can miss. So the bounds allow for
+    /// one loss in the stratum where a single sample stands for the most. It may take all the writes of
+    /// its incident.
     fn unseen_losses(&self) -> Losses {
         let (mut events, mut seconds) = (0.0, 0.0);
         let mut second_faults = BTreeMap::<&Stratum, SampledIncidents>::new();
         for totals in self.strata() {
             if totals.stratum == Stratum::UNDIVIDED {
+                // Plain simulation can miss a loss too, which would have the weight of its replication.
+                // It has no incidents whose length could bound the seconds.
                 events = totals.largest_weight.max(events);
             } else if totals.stratum.course == Course::SecondFault {
                 let sum = second_faults.entry(&totals.stratum).or_default();
@@ -111,8 +132,15 @@ impl Replications<'_> {
             events = (sum.incidents / samples).max(events);
             seconds = (sum.if_all_down_s / samples).max(seconds);
         }
-        let [events, seconds] = [events, seconds].map(|one| self.per_year(&|_| 0.0, one).high);
-        Losses { events, seconds }
+        Losses {
+            events: self.bound_if_never_seen(events),
+            seconds: self.bound_if_never_seen(seconds),
+        }
+    }
+
+    /// The Poisson upper bound per year of something that no replication has, and that would add `size`.
+    fn bound_if_never_seen(&self, size: f64) -> f64 {
+        self.per_year(&|_| 0.0, size).high
     }
 
     /// The losses of these replicated systems, by their size.
@@ -151,6 +179,8 @@ impl Replications<'_> {
         sizes
     }
 
+    /// The yearly number of losses in these replicated systems, and the seconds of writes that they
+    /// take. The upper bounds allow for losses that the sample lacks.
     pub fn lost_writes(&self, systems: &[usize]) -> LostWrites {
         let sum = |sums: &StratumTotals, of: fn(&Losses) -> f64| -> f64 {
             systems.iter().map(|system| of(&sums.losses[*system])).sum()
@@ -164,8 +194,11 @@ impl Replications<'_> {
         let unseen = self.unseen_losses();
         let (events, seconds) = (&mut lost.data_loss_events, &mut lost.lost_seconds);
         let seconds_each = seconds.estimate / events.estimate.max(f64::MIN_POSITIVE);
+        // An unseen loss is taken to be at least as large as the mean of those seen. That matters where
+        // `unseen.seconds` is too low or zero, as after plain simulation.
         let unseen_s = unseen.seconds.max(unseen.events * seconds_each);
         for (mean, missed) in [(events, unseen.events), (seconds, unseen_s)] {
+            // The sampling error and the allowance are independent margins, so they add in quadrature.
             mean.high = mean.estimate + libm::hypot(mean.high - mean.estimate, missed);
         }
         lost

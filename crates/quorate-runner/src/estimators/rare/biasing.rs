@@ -1,6 +1,10 @@
-//! Importance sampling by failure biasing on regenerative cycles. Each steady-state measure is a
-//! ratio: its numerator comes from biased cycles, the mean cycle length from independent unbiased
-//! ones.
+//! Importance sampling by failure biasing on regenerative cycles.
+//!
+//! A *cycle* lasts from the initial state until the model returns to it. In a *biased* cycle failures
+//! are made more likely, and the result is weighted by its likelihood ratio. Each steady-state measure
+//! is a ratio, such as unavailability = E[downtime of a cycle] / E[length of a cycle]. Its numerator
+//! comes from biased cycles, and its denominator from independent unbiased ones. The means of batches
+//! of cycles are the observations for the intervals.
 //!
 //! Reference: Goyal, Shahabuddin, Heidelberger, Nicola and Glynn, A unified framework for
 //! simulating Markovian models of highly dependable systems, 1992.
@@ -22,7 +26,7 @@ use quorate_model::model::{Model, build};
 /// of a cycle.
 const BIASED_CYCLES: u64 = 64;
 const UNBIASED_CYCLES: u64 = 16;
-/// Consecutive batches that one thread simulates.
+/// The fewest consecutive batches that one thread simulates as a chunk.
 const CHUNK: u64 = 16;
 /// Chunks grow so that there are at most this many, because each builds its own state table.
 const MAX_CHUNKS: u64 = 8;
@@ -35,26 +39,40 @@ const DEFAULT_MAX_BATCHES: u64 = 20_000;
 /// The default target for the relative half width.
 const DEFAULT_ERROR: f64 = 0.01;
 
-/// The running sums of one service.
+/// The next check comes at this multiple of the predicted sample size, so that it is likely to pass.
+const SIZE_MARGIN: f64 = 1.1;
+/// What one unobserved outage adds to a count of outages.
+const ONE_OUTAGE: f64 = 1.0;
+
+/// The running sums of one service. Each [`Moments`] gets one value per batch: the mean over its cycles.
 #[derive(Default)]
-struct Sum {
+struct CycleSums {
+    /// Seconds down, read-only and of failed requests in a biased cycle.
     down: Moments,
     read_only: Moments,
     failed: Moments,
+    /// The number of outages in a biased cycle.
     outages: Moments,
+    /// The probability that a cycle has any outage.
     with_outage: Moments,
+    /// The seconds of an unbiased cycle.
     length: Moments,
-    up_to_outage: Moments,
+    /// The seconds until its first outage, or until its end if it has none.
+    until_outage_or_end: Moments,
+    /// The downtime of each batch.
     totals: Vec<f64>,
+    /// The downtime by the part of the service's condition that was false.
     cause_s: Vec<f64>,
     cycles: u64,
     steps: u64,
+    /// The most states in the table that a sampler builds of those it has visited.
     states: usize,
     interrupted: bool,
     confidence: f64,
 }
 
-/// Runs all services.
+/// Estimates each service in a model of only the parts that it needs. `W` is the number of words in a
+/// set of nodes.
 pub fn run<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
@@ -64,6 +82,7 @@ pub fn run<const W: usize>(
     let whole: Model<W> = build::model(scenario, files)?;
     let (mut services, mut diagnostics) = (Vec::new(), Vec::new());
     if !scenario.tallies.is_empty() {
+        // Tallies are counts that the scenario asks for, such as the number of nodes down.
         diagnostics.push(Diagnostic::note("tallies-not-computed"));
     }
     let (mut cycles, mut states, mut events, mut interrupted) = (0, 0, 0, false);
@@ -76,6 +95,7 @@ pub fn run<const W: usize>(
         let causes = model.services()[index].blame.causes();
         let mut result = sum.outcome(spec, causes);
         if result.unavailability.estimate > 0.0 {
+            // Cycles trace no root causes, so those come from the Markov chain if it is small enough.
             result.causes = long_run_causes(&model, scenario, index, observer.stop())
                 .unwrap_or_else(|| {
                     diagnostics.push(unknown_note(&spec.name));
@@ -116,12 +136,14 @@ fn concentration(totals: &[f64]) -> Option<Diagnostic> {
     Some(warning.value("batches", totals.len()))
 }
 
+/// Simulates batches until the unavailability is precise enough. The stopping rule is checked only at
+/// sample sizes that do not depend on the threads.
 fn simulate<const W: usize>(
     model: &Model<W>,
     service: usize,
     config: &RunConfig,
     observer: &dyn ProgressObserver,
-) -> Result<Sum, RunError> {
+) -> Result<CycleSums, RunError> {
     let refuse = |error: NotBiased| {
         let name = &model.services()[service].name;
         match error {
@@ -131,7 +153,7 @@ fn simulate<const W: usize>(
     };
     let stop = observer.stop();
     let new = || Ok(ImportanceSampler::new(model, service, config.seed)?.cancellable(stop));
-    let mut sum = Sum::new(new().map_err(refuse)?.states(), config.confidence);
+    let mut sum = CycleSums::new(new().map_err(refuse)?.states(), config.confidence);
     let (wanted, limit) = match config.relative_error {
         Some(wanted) => (wanted, MAX_BATCHES),
         None => (DEFAULT_ERROR, DEFAULT_MAX_BATCHES),
@@ -158,6 +180,8 @@ fn simulate<const W: usize>(
             let (batches, states) = chunk.map_err(refuse)?;
             sum.states = sum.states.max(states);
             sum.interrupted |= (batches.len() as u64) < size.min(next_check - first);
+            // Only the batches before the first incomplete chunk count, so that they form an unbroken
+            // sequence.
             if !sum.interrupted {
                 batches
                     .iter()
@@ -172,8 +196,9 @@ fn simulate<const W: usize>(
             }
             return Ok(sum);
         }
-        // The error falls with the square root of the sample size. Add a margin of 10%.
-        let needed = (done as f64 * (error / wanted).powi(2) * 1.1).min(1e18) as u64;
+        // The error falls with the square root of the sample size. It is itself noisy, and infinite
+        // without any outage, so the sample grows by at least a quarter and at most fourfold.
+        let needed = (done as f64 * (error / wanted).powi(2) * SIZE_MARGIN).min(1e18) as u64;
         next_check = needed
             .clamp(done + done / 4, done * 4)
             .next_multiple_of(CHUNK)
@@ -181,12 +206,12 @@ fn simulate<const W: usize>(
     }
 }
 
-impl Sum {
-    fn new(states: usize, confidence: f64) -> Sum {
-        Sum {
+impl CycleSums {
+    fn new(states: usize, confidence: f64) -> CycleSums {
+        CycleSums {
             states,
             confidence,
-            ..Sum::default()
+            ..CycleSums::default()
         }
     }
 
@@ -198,7 +223,8 @@ impl Sum {
         self.outages.push(cycles.outages / biased);
         self.with_outage.push(cycles.with_outage / biased);
         self.length.push(lengths.length_s / unbiased);
-        self.up_to_outage.push(lengths.up_to_outage_s / unbiased);
+        self.until_outage_or_end
+            .push(lengths.up_to_outage_s / unbiased);
         self.totals.push(cycles.down_s);
         self.cause_s.resize(cycles.cause_s.len(), 0.0);
         for (sum, part) in self.cause_s.iter_mut().zip(&cycles.cause_s) {
@@ -208,10 +234,11 @@ impl Sum {
         self.steps += lengths.steps;
     }
 
-    /// The ratio of a mean over biased cycles to a mean over unbiased ones. The two are
-    /// independent, so their relative errors add in quadrature.
-    fn ratio(&self, numerator: &Moments, denominator: &Moments, assumed: f64) -> Estimate {
-        let numerator = rare_total(numerator, assumed, self.confidence);
+    /// The ratio of a mean over biased cycles to a mean over unbiased ones. The two are independent, so
+    /// their relative errors add in quadrature. If the numerator is zero in all batches, its upper
+    /// bound allows for one batch with the value `unobserved`.
+    fn ratio(&self, numerator: &Moments, denominator: &Moments, unobserved: f64) -> Estimate {
+        let numerator = rare_total(numerator, unobserved, self.confidence);
         let denominator = mean(denominator, self.confidence);
         let estimate = numerator.estimate / denominator.estimate;
         let spread = estimate * denominator.relative_half_width();
@@ -232,13 +259,16 @@ impl Sum {
         self.ratio(seconds, &self.length, assumed).clamped(0.0, 1.0)
     }
 
+    /// The service's steady-state figures. `causes` has the names for `cause_s`.
     fn outcome(&self, spec: &ServiceSpec, causes: &[String]) -> ServiceOutcome {
         let unavailability = self.share(&self.down);
-        let outages_per_s = self.ratio(&self.outages, &self.length, 1.0);
-        let rate = self.ratio(&self.with_outage, &self.up_to_outage, 1.0);
+        let outages_per_s = self.ratio(&self.outages, &self.length, ONE_OUTAGE);
+        // The regenerative formula: 1 / MTTF = P(a cycle has an outage) / E[time until its outage or
+        // its end].
+        let rate = self.ratio(&self.with_outage, &self.until_outage_or_end, ONE_OUTAGE);
         let has_outages = outages_per_s.estimate > 0.0;
-        // Numerator and denominator are correlated, so the interval conservatively combines the
-        // ends of both.
+        // The mean length of a down or up period is its share of the time over the outage rate. The two
+        // are correlated, so the interval conservatively combines the ends of both.
         let length = |seconds: &Estimate| Estimate {
             estimate: seconds.estimate / outages_per_s.estimate,
             low: seconds.low / outages_per_s.high,
@@ -260,6 +290,7 @@ impl Sum {
                 confidence: self.confidence,
             },
             mttf_assumes_constant_rate: false,
+            // The probability of a whole horizon without an outage is no steady-state figure.
             no_outage: unknown_share(self.confidence),
             mean_outage_s: has_outages.then(|| length(&unavailability)),
             mean_time_between_outages_s: has_outages.then(|| length(&unavailability.complement())),

@@ -1,5 +1,10 @@
-//! The engine `rare`: rare-event simulation by importance splitting or failure biasing. As in
+//! The engine `rare`: rare-event simulation by one of two methods. As in
 //! [`simulation`](super::simulation), the result does not depend on the number of threads.
+//!
+//! - *Importance splitting* clones a run whenever it comes closer to an outage, and divides its weight
+//!   among the clones.
+//! - *Failure biasing* is importance sampling: it makes failures more likely, and corrects for that
+//!   with likelihood ratios.
 //!
 //! Reference: Rubino and Tuffin (editors), Rare Event Simulation using Monte Carlo Methods, 2009.
 
@@ -36,10 +41,12 @@ pub(super) fn run_within(
     method: VarianceReduction,
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
+    // Neither method models queues of requests, so they cannot serve if a backlog affects the cluster.
     if scenario.follows_queues() {
         let refusal = quorate_core::diagnostic::Diagnostic::note("queues-need-simulation");
         return Err(RunError::Rare(refusal.to_string()));
     }
+    // Biasing needs a Markov chain, which cannot represent some gray failures.
     if let (VarianceReduction::Biasing, Some(reason)) = (method, scenario.gray.needs_simulation()) {
         return Err(RunError::Rare(reason.to_string()));
     }
@@ -50,10 +57,15 @@ pub(super) fn run_within(
              write failure = {{ dist = \"exponential\", mean = ... }}, or use the engine `simulate`"
         )));
     }
+    // The model is compiled for two sizes of its node sets. `W` is their number of words.
     let outcome = with_width!(scenario, W => run_with_width::<W>(scenario, files, config, budget, method, observer));
+    // Without queues, the client requests that fail by overload would be missed. The request
+    // availability of a service with traffic is therefore marked as unknown.
     Ok(requests::withdrawn(outcome?, scenario))
 }
 
+/// Runs the chosen method. Only splitting takes the `budget`, because its clones make its cost hard to
+/// foresee.
 fn run_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,

@@ -1,8 +1,9 @@
-//! Cut sets for every placement of roles.
+//! Cut sets for every placement of roles. A *cut set* is a set of failures that together stop a
+//! service. Importance splitting clones a run that comes close to one.
 //!
-//! The cut-set search starts from the initial state, in which the first node is the master and
-//! the pods run on the first workers. After a failover other nodes matter. Where roles stay where
-//! a failover has put them, the cut sets are therefore repeated for all nodes that run the same
+//! The cut-set search starts from the initial state, in which the first node is the master and the pods
+//! run on the first workers. After a failover other nodes matter. Where roles stay where a failover has
+//! put them, the cut sets are therefore repeated for all *peers*, the nodes that run the same
 //! protocols. A set that is no cut set in the state at hand costs clones but adds no bias.
 //!
 //! See docs/contributing/algorithms.md#importance-splitting.
@@ -18,8 +19,12 @@ use quorate_model::model::Model;
 /// Nodes that run the same protocols, each with the event of its failure.
 type Peers = Vec<(Node, Event)>;
 
-/// Nodes whose failover is simulated to see whether roles move, at most, for each set of peers.
+/// For each group of peers, the failover of at most this many nodes is simulated to see whether roles
+/// move. Each probe costs a simulation, and one moved role is enough.
 const PROBES: usize = 4;
+
+/// The random seed of the probes. Any fixed one serves, as long as the runs that are compared share it.
+const PROBE_SEED: u64 = 0;
 
 /// The cut sets and their images under exchanges of peers, the shortest first.
 pub(super) fn for_every_placement<const W: usize>(
@@ -38,6 +43,7 @@ pub(super) fn for_every_placement<const W: usize>(
     all
 }
 
+/// Groups the nodes by the protocols that they run. Nodes that run none or never fail are left out.
 fn peer_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<Peers> {
     let mut groups: Vec<(Vec<bool>, Peers)> = Vec::new();
     let registry = model.registry();
@@ -81,6 +87,7 @@ fn with_exchanges(cuts: &[Vec<Event>], peers: &Peers) -> Vec<Vec<Event>> {
                 }
                 let mut image = cut.clone();
                 image[index] = *other;
+                // A set that contains a known cut set is not minimal, and adds nothing.
                 if !(all.iter()).any(|set| set.iter().all(|event| has(&image, event))) {
                     all.push(image);
                 }
@@ -92,7 +99,10 @@ fn with_exchanges(cuts: &[Vec<Event>], peers: &Peers) -> Vec<Vec<Event>> {
 
 /// Whether the loss and return of a peer that is in a cut set leaves the cluster in another state.
 fn roles_move<const W: usize>(cuts: &[Vec<Event>], peers: &Peers, model: &Model<W>) -> bool {
-    let after = |lost| loss::after_return(model, lost, 0).ok();
+    // A simulation that fails, as when the software never settles, gives None, which is compared like a
+    // state. The answer only steers the cloning, so a wrong one costs work or precision but adds no
+    // bias.
+    let after = |lost| loss::after_return(model, lost, PROBE_SEED).ok();
     let untouched = after(NodeSet::EMPTY);
     peers
         .iter()

@@ -1,10 +1,22 @@
-//! Importance splitting. The importance function is the distance to the nearest minimal cut set, so
-//! services with the same cut sets share one pass of replications.
+//! Importance splitting (RESTART): a run is cloned whenever it comes closer to an outage, and its
+//! weight is divided among the clones.
+//!
+//! A *cut set* is a set of failures that together stop a service. The importance function is the
+//! *distance*, the number of failures that the nearest minimal cut set still lacks. The [`Levels`] say
+//! how many clones each distance gets. Services with the same cut sets share one *pass*, which has
+//! three steps:
+//!
+//! 1. A pilot run tunes the levels.
+//! 2. If there is a budget, a few trial replications show whether the pass fits into it.
+//! 3. Replications run until their number or the requested precision is reached.
+//!
+//! A *tally* is a count that the scenario asks for, such as the number of nodes down. The model
+//! consists of *automata* (state machines), and `W` is the number of words in a set of its nodes.
 //!
 //! Reference: Villén-Altamirano and Villén-Altamirano, RESTART: a method for accelerating rare
 //! event simulations, 1991.
 
-use super::sums::{self, Scale, SplittingSum};
+use super::sums::{self, IntervalRule, SplittingSum};
 use super::{empty_outcome, roles};
 use crate::estimators::cause_names::Names;
 use crate::estimators::simulation::{max_rows, target};
@@ -44,19 +56,36 @@ const TRIALS: std::ops::Range<u64> = 1 << 48..(1 << 48) + 4;
 /// Untuned levels can clone without end, so a replication of the pilot gets a budget divided by this.
 const PILOT_DIVISOR: u64 = 8;
 
+/// Each thread gets this many chunks between two progress reports, which evens out their costs.
+const CHUNKS_PER_THREAD: u64 = 4;
+/// The next check comes at this multiple of the predicted sample size, so that it is likely to pass.
+const SIZE_MARGIN: f64 = 1.1;
+/// The bit set of all automata.
+const WHOLE_MODEL: u128 = u128::MAX;
+
+/// Where a pass lies in the progress of the whole run, in replications.
+#[derive(Clone, Copy)]
+struct PassProgress {
+    before: u64,
+    total: u64,
+}
+
 /// Services that share their levels.
 struct LevelGroup {
     services: Vec<usize>,
+    /// The bit set of the automata that they need.
     needed: u128,
     cuts: Cuts,
 }
 
 /// The results of one pass.
 struct Pass {
+    /// The index and the sums of each of its services.
     services: Vec<(usize, SplittingSum)>,
     tallies: Vec<TallySum>,
     /// For each replication and service: seconds down, seconds failed, outages.
     rows: Vec<Vec<(f64, f64, f64)>>,
+    /// The events of each replication, with its clones.
     events: Vec<u64>,
     /// Describes the levels.
     note: Diagnostic,
@@ -69,6 +98,7 @@ struct Runner<'a, const W: usize> {
     config: &'a RunConfig,
     observer: &'a dyn ProgressObserver,
     whole: Model<W>,
+    /// The sources of external events, by which root causes are traced.
     sources: Arc<Sources<W>>,
 }
 
@@ -81,22 +111,21 @@ pub fn run<const W: usize>(
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, RunError> {
     let runner = Runner::<W>::new(scenario, files, config, observer)?;
+    // The most replications of a pass.
     let target = target(config, scenario.services.len(), max_rows(scenario))?;
     let mut passes = Vec::new();
     let groups = runner.groups()?;
     let count = groups.len() as u64;
     for (index, group) in groups.into_iter().enumerate() {
-        let before = index as u64 * target;
+        let progress = PassProgress {
+            before: index as u64 * target,
+            total: count * target,
+        };
         let events_each = budget.map(|events| events / (count * target));
+        // Tallies belong to no service, and every pass would estimate them alike. So only the first
+        // does.
         let with_tallies = index == 0;
-        let pass = runner.pass(
-            &group,
-            with_tallies,
-            target,
-            events_each,
-            before,
-            count * target,
-        )?;
+        let pass = runner.pass(&group, with_tallies, target, events_each, progress)?;
         let interrupted = pass.interrupted;
         if interrupted && pass.rows.is_empty() {
             return Err(RunError::Interrupted);
@@ -134,12 +163,16 @@ impl<'a, const W: usize> Runner<'a, W> {
     /// The levels of a group before a pilot run has tuned them.
     fn untuned(&self, group: &LevelGroup, model: &Model<W>) -> Levels {
         let registry = model.registry();
+        // The search found the cut sets with each role, such as the primary, on its first node. A
+        // failover moves the role, so the same sets are added for the other nodes.
         let cuts = roles::for_every_placement(&group.cuts.cuts, self.scenario, model);
+        // A failure is identified by its timer, so the distance keeps a table of all timers.
         let distance = Distance::new(&cuts, registry.timer_count());
-        let services = group.services.iter().fold(0, |all, at| all | 1 << at);
-        Levels::new(registry, distance, services)
+        let service_mask = group.services.iter().fold(0, |all, at| all | 1 << at);
+        Levels::new(registry, distance, service_mask)
     }
 
+    /// Groups the services that need the same automata and have the same cut sets.
     fn groups(&self) -> Result<Vec<LevelGroup>, RunError> {
         let mut groups: Vec<LevelGroup> = Vec::new();
         for service in 0..self.whole.services().len() {
@@ -159,24 +192,27 @@ impl<'a, const W: usize> Runner<'a, W> {
         Ok(groups)
     }
 
-    /// The automata that a service needs; all of them if there are tallies or maintenance.
+    /// The automata to simulate for a service. Fewer are faster, but tallies and the figures of
+    /// maintenance (`rounds`) can come from automata that the service does not need. With those, all
+    /// are kept.
     fn needed(&self, service: usize) -> u128 {
         if self.whole.tallies().is_empty() && self.whole.rounds().is_empty() {
             self.whole.needed_by(service)
         } else {
-            u128::MAX
+            WHOLE_MODEL
         }
     }
 
     fn model(&self, needed: u128) -> Result<Model<W>, RunError> {
         let model = build::model(self.scenario, self.files)?;
-        Ok(if needed == u128::MAX {
+        Ok(if needed == WHOLE_MODEL {
             model
         } else {
             model.restricted_to(needed)
         })
     }
 
+    /// Searches the minimal cut sets of a service. Read-only counts as down.
     fn cuts(&self, service: usize, limits: CutLimits) -> Result<Cuts, RunError> {
         let model = self.model(self.whole.needed_by(service))?;
         let mut generator = searcher(&model);
@@ -189,17 +225,19 @@ impl<'a, const W: usize> Runner<'a, W> {
         result.map_err(|overflow| RunError::Rare(overflow.to_string()))
     }
 
+    /// Runs the steps of the header, with at most `target` replications. `events_each` is the budget of
+    /// one replication, if there is one.
     fn pass(
         &self,
         group: &LevelGroup,
         with_tallies: bool,
         target: u64,
         events_each: Option<u64>,
-        before: u64,
-        total: u64,
+        progress: PassProgress,
     ) -> Result<Pass, RunError> {
         let model = self.model(group.needed)?;
         let levels = self.untuned(group, &model);
+        // Without any cut set there is nothing to tune, and the pass is a plain simulation.
         let levels = if levels.knows_anything() {
             let max_events = events_each.map_or(u64::MAX, |events| events * target / PILOT_DIVISOR);
             splitter(&model, levels, &self.config.limited_to(max_events))
@@ -218,7 +256,7 @@ impl<'a, const W: usize> Runner<'a, W> {
             None => target,
         };
         loop {
-            self.simulate_until(&model, &levels, check_at, before, total, &mut pass)?;
+            self.simulate_until(&model, &levels, check_at, progress, &mut pass)?;
             let done = pass.rows.len() as u64;
             let worst = self.worst_relative_error(&pass);
             let wanted = self.config.relative_error.unwrap_or(f64::INFINITY);
@@ -278,6 +316,7 @@ impl<'a, const W: usize> Runner<'a, W> {
         }
     }
 
+    /// The note that tells the user how the runs of a group were cloned, or why they were not.
     fn describe(&self, group: &LevelGroup, levels: &Levels) -> Diagnostic {
         let names = group
             .services
@@ -302,16 +341,17 @@ impl<'a, const W: usize> Runner<'a, W> {
             .value("shortest", group.cuts.cuts.first().map_or(0, Vec::len))
     }
 
+    /// Simulates replications in parallel until the pass has `until` of them. They are added in their
+    /// order, so that the result does not depend on the threads.
     fn simulate_until(
         &self,
         model: &Model<W>,
         levels: &Levels,
         until: u64,
-        before: u64,
-        total: u64,
+        progress: PassProgress,
         pass: &mut Pass,
     ) -> Result<(), RunError> {
-        let length = CHUNK * 4 * parallel::current_num_threads() as u64;
+        let length = CHUNK * CHUNKS_PER_THREAD * parallel::current_num_threads() as u64;
         let (stop, config) = (self.observer.stop(), self.config);
         let batch = Batch::new(self.observer);
         let (sources, traces) = (&self.sources, self.scenario.traces_causes);
@@ -339,7 +379,7 @@ impl<'a, const W: usize> Runner<'a, W> {
                 pass.add(&totals, self.config.horizon);
             })?;
             self.observer
-                .progress(before + pass.rows.len() as u64, total);
+                .progress(progress.before + pass.rows.len() as u64, progress.total);
             if stop.load(Ordering::Relaxed) {
                 pass.interrupted = true;
                 return Ok(());
@@ -348,29 +388,35 @@ impl<'a, const W: usize> Runner<'a, W> {
         Ok(())
     }
 
-    fn scale(&self) -> Scale {
+    /// How intervals are computed. If no replication had an outage, the upper bound has to assume a
+    /// length for one. It takes the slowest repair, up to the horizon.
+    fn interval_rule(&self) -> IntervalRule {
         let horizon_s = self.config.horizon.seconds();
-        Scale {
+        IntervalRule {
             config: *self.config,
-            assumed_s: self.whole.slowest_repair().seconds().min(horizon_s),
+            unobserved_outage_s: self.whole.slowest_repair().seconds().min(horizon_s),
         }
     }
 
+    /// The largest relative half width among the unavailabilities and the tallies' shares of time, for
+    /// the stopping rule.
     fn worst_relative_error(&self, pass: &Pass) -> f64 {
-        let scale = self.scale();
+        let rule = self.interval_rule();
         let services = pass.services.iter();
         let shares = pass
             .tallies
             .iter()
-            .flat_map(|tally| tally.shares(&scale.config, scale.assumed_s));
+            .flat_map(|tally| tally.shares(&rule.config, rule.unobserved_outage_s));
         worst_relative_error(
-            services.map(|(_, sum)| sum.unavailability(&scale)),
+            services.map(|(_, sum)| sum.unavailability(&rule)),
             shares.map(|level| level.share),
         )
     }
 
+    /// Combines the passes into one result. Its rows end with the shortest pass, because each row needs
+    /// all services.
     fn outcome(&self, passes: &[Pass]) -> RunOutcome {
-        let scale = self.scale();
+        let rule = self.interval_rule();
         let (mut services, mut diagnostics) = (Vec::new(), Vec::new());
         let maintained = !self.whole.rounds().is_empty();
         let names = Names::new(&self.whole, self.scenario, &self.sources);
@@ -384,9 +430,14 @@ impl<'a, const W: usize> Runner<'a, W> {
                 .expect("every service has a pass");
             let causes = self.whole.services()[index].blame.causes();
             let (_, sum) = &pass.services[at];
-            let service = sum.outcome(spec, causes, &names, maintained, &scale);
+            let service = sum.outcome(spec, causes, &names, maintained, &rule);
             services.push((spec.name.clone(), service));
-            let totals: Vec<f64> = pass.rows.iter().map(|row| row[at].0).collect();
+            let totals: Vec<f64> = pass
+                .rows
+                .iter()
+                .map(|row| row[at])
+                .map(|(down_s, _, _)| down_s)
+                .collect();
             diagnostics.extend(concentration(&totals).map(|warning| warning.service(&spec.name)));
             columns.push((pass, at));
         }
@@ -411,8 +462,8 @@ impl<'a, const W: usize> Runner<'a, W> {
             interrupted,
             services,
             per_replication,
-            tallies: tally_sum::levels(&passes[0].tallies, &scale.config, scale.assumed_s),
-            tally_means: tally_sum::means(&passes[0].tallies, &scale.config),
+            tallies: tally_sum::levels(&passes[0].tallies, &rule.config, rule.unobserved_outage_s),
+            tally_means: tally_sum::means(&passes[0].tallies, &rule.config),
             ..empty_outcome(self.scenario, self.config)
         };
         let stopped = || Diagnostic::warning("run-interrupted").value("replications", replications);
@@ -461,12 +512,15 @@ fn concentration(totals: &[f64]) -> Option<Diagnostic> {
 /// The sample size at the next check, given that the error after `done` replications is `too_large`
 /// times the target.
 fn next_check(done: u64, too_large: f64) -> u64 {
-    let needed = (done as f64 * too_large * too_large * 1.1).min(1e18);
+    // The error falls with the square root of the sample size. It is itself noisy, and infinite without
+    // any outage, so the sample grows by at least a quarter and at most fourfold.
+    let needed = (done as f64 * too_large * too_large * SIZE_MARGIN).min(1e18);
     (needed as u64)
         .clamp(done + done / 4 + 1, done * 4)
         .next_multiple_of(CHUNK)
 }
 
+/// The error of the run, given that its step `what` has failed. A cancellation is no failure.
 fn failed(what: &str, error: TreeError) -> RunError {
     match error {
         TreeError::Play(SimulationError::Stopped) => RunError::Interrupted,

@@ -1,4 +1,8 @@
-//! Accumulates the weighted totals of importance-splitting replications into estimates.
+//! Accumulates the replications of importance splitting into estimates.
+//!
+//! Splitting clones a run that comes close to an outage. The total of a replication is the weighted sum
+//! over its clones, and has the expectation of a plain run over the horizon, the period that is
+//! measured.
 //!
 //! See docs/contributing/algorithms.md#importance-splitting.
 
@@ -13,9 +17,10 @@ use quorate_engine::engine::rare::{ServiceTotals, Totals};
 use quorate_engine::engine::record::LOST_LEVELS;
 use quorate_engine::estimate::{Estimate, Moments, mean, rare_total};
 
-/// The running sums of one service.
+/// The running sums of one service. Each [`Moments`] gets one total per replication.
 #[derive(Default)]
 pub struct SplittingSum {
+    /// Seconds down, and likewise for the next four.
     down: Moments,
     failed: Moments,
     read_only: Moments,
@@ -24,27 +29,37 @@ pub struct SplittingSum {
     outages: Moments,
     planned_outages: Moments,
     unplanned_outages: Moments,
+    /// The weighted indicator of any outage.
     first_outage: Moments,
+    /// Seconds from the first outage to the end of the run; zero without an outage.
     since_first: Moments,
+    /// The weighted indicator of being down at the end.
     down_at_end: Moments,
+    /// Downtime by the part of the service's condition that was false. Results call this the
+    /// *attribution*.
     cause_s: Vec<f64>,
+    /// Downtime by the external event that began the outage. Results call these the *causes*.
     root_causes: CauseSum,
+    /// Downtime by the number of nodes that were down when its outage began.
     lost_s: [f64; LOST_LEVELS],
 }
 
-/// The run settings that all estimates depend on.
+/// Turns totals per replication into means with gamma intervals, which suit sums of rare events.
 #[derive(Clone, Copy)]
-pub struct Scale {
+pub struct IntervalRule {
     /// The run configuration.
     pub config: RunConfig,
-    /// The assumed length of an unobserved outage, in seconds.
-    pub assumed_s: f64,
+    /// If no replication had an outage, the upper bound allows for one of this many seconds.
+    pub unobserved_outage_s: f64,
 }
 
-impl Scale {
+/// What one unobserved event adds to a count or to an indicator.
+const ONE_EVENT: f64 = 1.0;
+
+impl IntervalRule {
     /// The share of time of a quantity in seconds per replication.
     pub fn share(&self, seconds: &Moments) -> Estimate {
-        self.total(seconds, self.assumed_s)
+        self.total(seconds, self.unobserved_outage_s)
             .scaled(1.0 / self.config.horizon.seconds())
             .clamped(0.0, 1.0)
     }
@@ -52,15 +67,17 @@ impl Scale {
     /// Events per year of a count per replication.
     fn per_year(&self, counts: &Moments) -> Estimate {
         let years = self.config.horizon.years();
-        self.total(counts, 1.0).scaled(1.0 / years)
+        self.total(counts, ONE_EVENT).scaled(1.0 / years)
     }
 
+    /// The probability of an event, from its weighted indicator in each replication.
     fn probability(&self, weights: &Moments) -> Estimate {
-        self.total(weights, 1.0).clamped(0.0, 1.0)
+        self.total(weights, ONE_EVENT).clamped(0.0, 1.0)
     }
 
-    /// The mean per replication. If all replications gave the same total, the sample variance is
-    /// zero; the interval then allows for a different total that was not observed.
+    /// The mean per replication. If all totals are zero, the upper bound allows for one of the size
+    /// `assumed`. If all are equal but positive, the sample variance is zero; the interval then allows
+    /// for a different total that was not observed.
     fn total(&self, values: &Moments, assumed: f64) -> Estimate {
         let total = rare_total(values, assumed, self.config.confidence);
         if values.variance() > 0.0 || values.sum() <= 0.0 {
@@ -77,7 +94,7 @@ impl Scale {
 }
 
 impl SplittingSum {
-    /// An empty sum of a service with this number of causes.
+    /// An empty sum of a service whose condition has this number of parts.
     pub fn new(causes: usize) -> SplittingSum {
         SplittingSum {
             cause_s: vec![0.0; causes],
@@ -110,34 +127,38 @@ impl SplittingSum {
     }
 
     /// The share of time not up.
-    pub fn unavailability(&self, scale: &Scale) -> Estimate {
-        scale.share(&self.down)
+    pub fn unavailability(&self, rule: &IntervalRule) -> Estimate {
+        rule.share(&self.down)
     }
 
-    /// The result.
+    /// The service's figures. `causes` has the names for `cause_s`, and `names` those for the root
+    /// causes. Planned downtime is reported only if the scenario is `maintained`, that is, has
+    /// maintenance.
     pub fn outcome(
         &self,
         spec: &ServiceSpec,
         causes: &[String],
         names: &Names,
         maintained: bool,
-        scale: &Scale,
+        rule: &IntervalRule,
     ) -> ServiceOutcome {
-        let unavailability = self.unavailability(scale);
-        let any_outage = scale.probability(&self.first_outage);
+        let unavailability = self.unavailability(rule);
+        let any_outage = rule.probability(&self.first_outage);
+        // Downtime that was not traced has unknown root causes, whereas no downtime has none.
+        let was_down = self.down.sum() > 0.0;
         ServiceOutcome {
-            request_availability: scale.share(&self.failed).complement(),
+            request_availability: rule.share(&self.failed).complement(),
             read_only: spec
                 .read_only
                 .is_some()
-                .then(|| scale.share(&self.read_only)),
-            outages_per_year: scale.per_year(&self.outages),
-            planned: maintained.then(|| self.planned(scale)),
-            up_at_end: scale.probability(&self.down_at_end).complement(),
-            mttf_s: self.mttf_s(any_outage, scale),
+                .then(|| rule.share(&self.read_only)),
+            outages_per_year: rule.per_year(&self.outages),
+            planned: maintained.then(|| self.planned(rule)),
+            up_at_end: rule.probability(&self.down_at_end).complement(),
+            mttf_s: self.mttf_s(any_outage, rule),
             mttf_assumes_constant_rate: true,
             no_outage: any_outage.complement(),
-            causes: self.root_causes.causes(names, self.down.sum() > 0.0),
+            causes: self.root_causes.causes(names, was_down),
             attribution: attribution(causes, &self.cause_s),
             nodes_down: nodes_down(&self.lost_s),
             claimed: spec.claimed,
@@ -147,9 +168,10 @@ impl SplittingSum {
 
     /// MTTF as exposure time divided by first outages, which assumes a constant failure rate. The
     /// interval conservatively combines the ends of both intervals.
-    fn mttf_s(&self, any_outage: Estimate, scale: &Scale) -> Estimate {
-        let whole = (scale.config.warm_up + scale.config.horizon).seconds();
-        let since = mean(&self.since_first, scale.config.confidence);
+    fn mttf_s(&self, any_outage: Estimate, rule: &IntervalRule) -> Estimate {
+        let whole = (rule.config.warm_up + rule.config.horizon).seconds();
+        let since = mean(&self.since_first, rule.config.confidence);
+        // The exposure is the time until the first outage, or the whole run if there is none.
         let waited = |since: f64| (whole - since).clamp(0.0, whole);
         Estimate {
             estimate: waited(since.estimate) / any_outage.estimate,
@@ -159,13 +181,13 @@ impl SplittingSum {
         }
     }
 
-    fn planned(&self, scale: &Scale) -> PlannedOutcome {
-        let yearly = |seconds| scale.share(seconds).scaled(Nanos::SECONDS_PER_YEAR);
+    fn planned(&self, rule: &IntervalRule) -> PlannedOutcome {
+        let yearly = |seconds| rule.share(seconds).scaled(Nanos::SECONDS_PER_YEAR);
         PlannedOutcome {
             planned_downtime_s_per_year: yearly(&self.planned),
             unplanned_downtime_s_per_year: yearly(&self.unplanned),
-            planned_outages_per_year: scale.per_year(&self.planned_outages),
-            unplanned_outages_per_year: scale.per_year(&self.unplanned_outages),
+            planned_outages_per_year: rule.per_year(&self.planned_outages),
+            unplanned_outages_per_year: rule.per_year(&self.unplanned_outages),
         }
     }
 }

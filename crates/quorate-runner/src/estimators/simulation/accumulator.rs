@@ -1,4 +1,15 @@
-//! Accumulates the records of replications, in order, into estimates with confidence intervals.
+//! Accumulates the records of independent replications, in order, into estimates with confidence
+//! intervals.
+//!
+//! Each replication measures the *horizon*, which follows an optional warm-up. A *tally* is a count
+//! that the scenario asks for, such as the number of nodes down, and its *levels* are its values.
+//!
+//! Sums of rare events get a gamma interval (Fay and Feuer, 1997), in one of two forms. Both are given
+//! the size of an event that the sample may lack:
+//!
+//! - `rare_total` uses that size only if it has seen nothing at all.
+//! - `open_total` always adds such an event to the upper bound, because many short outages do not rule
+//!   out a rare long one.
 //!
 //! See docs/explanation/methods.md#confidence-intervals.
 
@@ -31,12 +42,25 @@ use quorate_model::model::Model;
 /// Points of an empirical distribution function kept for plots.
 const CURVE_POINTS: usize = 2000;
 
+/// What one unobserved event adds to a count.
+const ONE_EVENT: f64 = 1.0;
+
+/// Whether a result includes the distributions of the lengths of outages and failovers.
+#[derive(Clone, Copy, PartialEq)]
+enum LengthDistributions {
+    Included,
+    Omitted,
+}
+
 /// The running sums of one run.
 pub struct Accumulator {
     scenario: Scenario,
     config: RunConfig,
     services: Vec<ServiceSum>,
+    /// The names of this model's root causes.
     names: Names,
+    /// Tracing root causes is slow. So a first sample of replications is traced, and after it only
+    /// those with unusually much downtime.
     to_trace: TraceSampling,
     tallies: Vec<TallySum>,
     /// For each maintenance: rounds begun, completed, abandoned, postponed.
@@ -44,16 +68,20 @@ pub struct Accumulator {
     load: Option<LoadSum>,
     losses: LossSum,
     replications: u64,
+    /// The main figures of each replication, for paired comparisons and CSV files.
     rows: Vec<ReplicationRow>,
     keeps_rows: bool,
     events: u64,
     slowest_repair: Nanos,
 }
 
+/// The running sums of one service. Times are in seconds, with one value per replication.
 struct ServiceSum {
     spec: ServiceSpec,
+    /// The names of the parts of the service's condition.
     causes: Vec<String>,
     down: Totals,
+    /// The fraction of requests that fail, integrated over time.
     failed: Moments,
     read_only: Moments,
     outages: Moments,
@@ -65,13 +93,18 @@ struct ServiceSum {
     outage_lengths: Durations,
     failovers: Durations,
     outages_after_fault: u64,
+    /// Downtime by the part of the condition that was false. Results call this the *attribution*.
     cause_s: Vec<f64>,
+    /// Downtime by the external event that began the outage. Results call these the *causes*.
     root_causes: CauseSum,
     /// Downtime by the number of nodes that were down when its outage began.
     lost_s: [f64; LOST_LEVELS],
+    /// The downtime of each month, up to a limit on their number that bounds the memory.
     months: Months,
-    /// Observed times to the first outage, in seconds.
+    /// Observed times to the first outage. They count from the start of the warm-up, when the cluster
+    /// is new.
     first_outages: Moments,
+    /// The sum of those times, and of the whole length of each replication without an outage.
     exposure_s: f64,
 }
 
@@ -150,7 +183,10 @@ impl Accumulator {
         self
     }
 
-    /// Continues from earlier replications of the same design, or of a larger part of it.
+    /// Continues from the `first` replications, which simulated the same design or a larger part of it.
+    /// Only the services and tallies of this accumulator are kept.
+    ///
+    /// `to_trace` starts afresh, because this model needs a traced sample of its own.
     pub(super) fn take_over(&mut self, mut first: Accumulator) {
         let is_kept = |sum: &ServiceSum| {
             self.services
@@ -163,6 +199,8 @@ impl Accumulator {
         }
         first.services.retain(is_kept);
         for sum in &mut first.services {
+            // Root causes are stored by index, and the indices differ between models. So those of the
+            // earlier model are converted to names.
             sum.root_causes.leave_model(&first.names);
         }
         first
@@ -189,6 +227,7 @@ impl Accumulator {
     pub fn add(&mut self, record: ReplicationRecord) {
         self.events += record.events;
         self.replications += 1;
+        // The `ledgers` have the lost writes of each replicated system.
         self.losses.add(&record.ledgers, self.config.horizon);
         let end = self.config.warm_up + self.config.horizon;
         let sums = self.services.iter_mut().zip(&record.services);
@@ -197,7 +236,9 @@ impl Accumulator {
             let mut services: Vec<_> = row.collect();
             if let (Some(sum), Some(load)) = (&self.load, &record.load) {
                 for (service, share) in sum.failed_shares(load) {
-                    services[service].1 = share * self.config.horizon.seconds();
+                    // The load model also counts the requests that fail by overload, so its figure is better.
+                    let (_down_s, failed_s, _outages) = &mut services[service];
+                    *failed_s = share * self.config.horizon.seconds();
                 }
             }
             self.rows.push(ReplicationRow {
@@ -205,6 +246,7 @@ impl Accumulator {
                 events: record.events,
             });
         } else {
+            // The iterator is lazy, and has to run for the sums to be updated.
             row.for_each(drop);
         }
         for ((_, sums), rounds) in self.rounds.iter_mut().zip(&record.rounds) {
@@ -219,10 +261,11 @@ impl Accumulator {
             sum.add(load);
         }
         let downtimes = self.services.iter().map(|sum| sum.down.moments());
-        if self
-            .to_trace
-            .review(self.replications, self.events, downtimes)
-        {
+        let is_traced_sample_complete =
+            self.to_trace
+                .review(self.replications, self.events, downtimes);
+        if is_traced_sample_complete {
+            // The sample's proportions will divide the downtime of the untraced replications.
             self.services
                 .iter_mut()
                 .for_each(|sum| sum.root_causes.end_sample());
@@ -234,12 +277,13 @@ impl Accumulator {
         &self.to_trace
     }
 
-    /// See [`RunOutcome::worst_relative_error`].
+    /// The largest relative half width among the intervals of the services' unavailabilities and of the
+    /// tallies' shares of time. A run with a requested precision stops when it is small enough.
     pub fn worst_relative_error(&self) -> f64 {
         let levels = self
             .tallies
             .iter()
-            .flat_map(|tally| tally.shares(&self.config, self.assumed_s()));
+            .flat_map(|tally| tally.shares(&self.config, self.unobserved_outage_s()));
         worst_relative_error(
             self.services.iter().map(|sum| self.unavailability(sum)),
             levels.map(|level| level.share),
@@ -247,7 +291,7 @@ impl Accumulator {
     }
 
     /// The assumed length of an unobserved outage, in seconds: the slowest repair.
-    fn assumed_s(&self) -> f64 {
+    fn unobserved_outage_s(&self) -> f64 {
         let horizon = self.config.horizon.seconds();
         self.slowest_repair.seconds().min(horizon)
     }
@@ -257,7 +301,7 @@ impl Accumulator {
     fn share_of_time(&self, seconds: &Moments) -> Estimate {
         self.share_of(open_total(
             seconds,
-            self.assumed_s(),
+            self.unobserved_outage_s(),
             self.config.confidence,
         ))
     }
@@ -273,9 +317,9 @@ impl Accumulator {
         self.share_of_time(sum.down.moments())
     }
 
-    /// The result.
+    /// The final result.
     pub fn finish(self, interrupted: bool) -> RunOutcome {
-        let sums = self.sums(interrupted, true);
+        let sums = self.sums(interrupted, LengthDistributions::Included);
         RunOutcome {
             per_replication: self.rows,
             ..sums
@@ -285,9 +329,10 @@ impl Accumulator {
     /// An interim result without the distributions of lengths, which are slow to compute and which
     /// no stopping rule reads.
     pub(crate) fn so_far(&self) -> RunOutcome {
+        let interrupted = false;
         RunOutcome {
             per_replication: self.rows.clone(),
-            ..self.sums(false, false)
+            ..self.sums(interrupted, LengthDistributions::Omitted)
         }
     }
 
@@ -295,11 +340,13 @@ impl Accumulator {
     pub(crate) fn in_full(&self, interrupted: bool) -> RunOutcome {
         RunOutcome {
             per_replication: self.rows.clone(),
-            ..self.sums(interrupted, true)
+            ..self.sums(interrupted, LengthDistributions::Included)
         }
     }
 
-    fn sums(&self, interrupted: bool, with_lengths: bool) -> RunOutcome {
+    /// The result without the rows of the replications.
+    fn sums(&self, interrupted: bool, lengths: LengthDistributions) -> RunOutcome {
+        let with_lengths = lengths == LengthDistributions::Included;
         let replications = self.replications();
         let services: Vec<_> = self
             .services
@@ -323,14 +370,21 @@ impl Accumulator {
                 .iter()
                 .map(|(name, sums)| (name.clone(), self.rounds_of(sums)))
                 .collect(),
-            load: self.load.as_ref().map(|load| load.nodes(self.assumed_s())),
-            data_loss: self.losses.of_systems(&self.config, self.assumed_s()),
-            tallies: tally_sum::levels(&self.tallies, &self.config, self.assumed_s()),
+            load: self
+                .load
+                .as_ref()
+                .map(|load| load.nodes(self.unobserved_outage_s())),
+            data_loss: self
+                .losses
+                .of_systems(&self.config, self.unobserved_outage_s()),
+            tallies: tally_sum::levels(&self.tallies, &self.config, self.unobserved_outage_s()),
             tally_means: tally_sum::means(&self.tallies, &self.config),
             ..RunOutcome::empty(&self.scenario, &self.config, EngineKind::Simulate)
         };
         let stopped = || Diagnostic::warning("run-interrupted").value("replications", replications);
         let stopped = interrupted.then(stopped).into_iter();
+        // The tracker of lost writes sees every move of a primary, so it also warns if one keeps
+        // moving.
         let flapping = self.losses.warnings(replications);
         outcome.with_diagnostics(stopped.chain(flapping).chain(self.warnings_about_means()))
     }
@@ -338,7 +392,7 @@ impl Accumulator {
     /// Events per year that were counted in each replication.
     fn per_year(&self, counts: &Moments) -> Estimate {
         let years = self.config.horizon.years();
-        rare_total(counts, 1.0, self.config.confidence).scaled(1.0 / years)
+        rare_total(counts, ONE_EVENT, self.config.confidence).scaled(1.0 / years)
     }
 
     fn rounds_of(&self, [begun, completed, abandoned, postponed]: &[Moments; 4]) -> RoundsOutcome {
@@ -352,8 +406,13 @@ impl Accumulator {
 
     fn planned(&self, sum: &ServiceSum) -> PlannedOutcome {
         let yearly = |share: Estimate| share.scaled(Nanos::SECONDS_PER_YEAR);
-        // Planned downtime follows a schedule, so no long planned outage goes unobserved.
-        let planned = rare_total(&sum.planned, self.assumed_s(), self.config.confidence);
+        // Planned downtime follows a schedule, so a sample that has any lacks no long planned outage.
+        // It needs no `open_total`.
+        let planned = rare_total(
+            &sum.planned,
+            self.unobserved_outage_s(),
+            self.config.confidence,
+        );
         PlannedOutcome {
             planned_downtime_s_per_year: yearly(self.share_of(planned)),
             unplanned_downtime_s_per_year: yearly(self.share_of_time(&sum.unplanned)),
@@ -380,7 +439,7 @@ impl Accumulator {
     fn unobserved(&self, sum: &ServiceSum) -> Option<Diagnostic> {
         let confidence = self.config.confidence;
         let longest_s = sum.outage_lengths.longest_s()?;
-        let (total_s, possible_s) = (sum.down.moments().sum(), self.assumed_s());
+        let (total_s, possible_s) = (sum.down.moments().sum(), self.unobserved_outage_s());
         let unobserved = Unseen::of(
             self.replications(),
             total_s,
@@ -402,6 +461,7 @@ impl Accumulator {
         )
     }
 
+    /// The figures of the service with this index.
     fn service(&self, index: usize, sum: &ServiceSum, with_lengths: bool) -> ServiceOutcome {
         let none = Durations::new();
         let (outages, failovers) = if with_lengths {
@@ -412,17 +472,20 @@ impl Accumulator {
         let confidence = self.config.confidence;
         let unavailability = self.unavailability(sum);
         let load = self.load.as_ref();
-        let mut load = load.and_then(|load| load.demand(index, self.assumed_s()));
+        let mut load = load.and_then(|load| load.demand(index, self.unobserved_outage_s()));
         if let Some(load) = &mut load {
+            // Every request fails during downtime, so the excess is what fails while the service is up.
             let failed_s = sum.failed.mean() - sum.down.moments().mean();
             load.failed_while_up = failed_s / self.config.horizon.seconds();
         }
         let failed = match (&load, &sum.spec.demand) {
             (Some(load), _) => load.failed_share,
+            // The service has a demand, but load was left out to save time, so its overload is unknown.
             (None, Some(_)) => unknown_share(confidence),
             (None, None) => self.share_of_time(&sum.failed),
         };
-        let total: f64 = sum.cause_s.iter().sum();
+        // Downtime that was not traced has unknown root causes, whereas no downtime has none.
+        let was_down = sum.cause_s.iter().sum::<f64>() > 0.0;
         let yearly_downtime_s = sum.months.yearly_downtime_s();
         ServiceOutcome {
             request_availability: failed.complement(),
@@ -435,7 +498,7 @@ impl Accumulator {
             planned: (!self.rounds.is_empty()).then(|| self.planned(sum)),
             lost_writes: self
                 .losses
-                .of_service(index, &self.config, self.assumed_s()),
+                .of_service(index, &self.config, self.unobserved_outage_s()),
             loss_sizes: self.losses.sizes(index, &self.scenario, &self.config),
             up_at_end: proportion(sum.up_at_end, self.replications(), confidence),
             mttf_s: sum.mttf_s(confidence),
@@ -448,7 +511,7 @@ impl Accumulator {
             outage_s: outages.quantiles(confidence),
             failover_s: failovers.quantiles(confidence),
             outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
-            causes: sum.root_causes.causes(&self.names, total > 0.0),
+            causes: sum.root_causes.causes(&self.names, was_down),
             attribution: attribution(&sum.causes, &sum.cause_s),
             nodes_down: nodes_down(&sum.lost_s),
             load,
@@ -457,7 +520,7 @@ impl Accumulator {
             outage_steps: outages.cdf_points(CURVE_POINTS),
             year: year::simulated(&yearly_downtime_s, &self.config),
             yearly_downtime_s,
-            months: sum.months.clone().with_unseen(self.assumed_s()),
+            months: sum.months.clone().with_unseen(self.unobserved_outage_s()),
             ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Simulate)
         }
     }
@@ -485,7 +548,8 @@ impl ServiceSum {
         }
     }
 
-    /// Returns the service's entry of [`ReplicationRow::services`].
+    /// Adds a replication that ends at `end`, which includes the warm-up. Returns its seconds down, its
+    /// seconds of failed requests and its outages, for the replication's row.
     fn add(&mut self, record: &ServiceRecord, end: Nanos) -> (f64, f64, f64) {
         if let Some(first) = record.first_outage_ns {
             self.first_outages.push(Nanos(first).seconds());

@@ -1,5 +1,12 @@
 //! Accumulates failed and delayed requests and node utilisation over replications.
 //!
+//! A *demand* is the stream of requests to one service. Each replication covers the same period, the
+//! *horizon*.
+//!
+//! Totals get a gamma interval for rare events, in one of two forms. Both are given the size of an
+//! outage that the sample may lack. `open_total` always adds such an outage to the upper bound, whereas
+//! `rare_total` uses it only if it has seen nothing at all.
+//!
 //! See docs/contributing/algorithms.md#load.
 
 use crate::execution::RunConfig;
@@ -10,7 +17,7 @@ use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::service_time::cautions;
 use quorate_core::scenario::traffic::LatencyObjective;
-use quorate_engine::engine::load::record::{DemandRecord, LoadRecord};
+use quorate_engine::engine::load::record::{DemandRecord, Disruption, LoadRecord};
 use quorate_engine::estimate::{
     Durations, Estimate, Moments, Quantiles, mean, open_total, rare_total, unseen_share,
 };
@@ -20,36 +27,54 @@ use quorate_model::world::workload::Stream;
 /// The running sums of the load in one run.
 pub struct LoadSum {
     config: RunConfig,
+    /// The utilisation that the scenario allows a node, such as 0.8.
     limit: f64,
     /// Each demand with the index of its service.
     demands: Vec<(usize, DemandSum)>,
     nodes: Vec<NodeSum>,
+    /// The seconds of a replication in which some node is above that limit.
     above_limit: Moments,
+    /// The seconds in which some node gets more work than it can do.
     overload: Moments,
 }
 
+/// The sums of one demand. Each [`Moments`] gets one total per replication.
 #[derive(Default)]
 struct DemandSum {
     rate_per_s: f64,
+    /// Whether requests queue for as long as it takes, and are never shed.
     waits_without_limit: bool,
     requests: Moments,
     failed: Moments,
+    /// The requests that were served late.
     delayed: Moments,
+    /// The waiting time of all requests, in seconds.
     waited: Moments,
-    /// The failed, delayed and queued requests of each disruption.
-    per_outage: [Durations; 3],
+    /// The requests that each single disruption has failed, delayed and queued. See [`as_duration`].
+    failed_per_outage: Durations,
+    delayed_per_outage: Durations,
+    queued_per_outage: Durations,
+    /// The failed requests of each month, up to a limit on their number that bounds the memory.
     months: Months,
+    /// The response times of the served requests.
     served: ServedSum,
     objective: Option<LatencyObjective>,
+    /// The requests that failed or missed the latency objective, in total and by month.
     missed: Moments,
     missed_months: Months,
+    /// Notes on where the queueing formulas are only approximate for this demand.
     cautions: Vec<Diagnostic>,
 }
 
+/// The index of each resource in the arrays of a node.
+const CPU: usize = 0;
+const MEMORY: usize = 1;
+
 struct NodeSum {
     name: String,
-    /// Processors, then memory.
+    /// For each resource, its utilisation integrated over a replication, in seconds.
     busy: [Moments; 2],
+    /// For each resource, its highest utilisation.
     peak: [f64; 2],
 }
 
@@ -106,7 +131,10 @@ impl LoadSum {
         let (_, sum) = self.demands.iter().find(|(number, _)| *number == service)?;
         let confidence = self.config.confidence;
         let years = self.config.horizon.years();
+        // The requests that arrive during an unobserved outage.
         let assumed = sum.rate_per_s * assumed_s;
+        // A long outage fails requests, and makes them miss the latency objective, so those two figures
+        // always allow for one. Delays and waits are secondary figures, and get the plain interval.
         let failed = open_total(&sum.failed, assumed, confidence);
         let delayed = rare_total(&sum.delayed, assumed, confidence);
         // The number of requests is deterministic.
@@ -119,8 +147,13 @@ impl LoadSum {
             }
         };
         let served = requests - sum.failed.mean();
+        // Each request of an unobserved outage would wait for up to its whole length.
         let waited = rare_total(&sum.waited, assumed * assumed_s, confidence);
-        let per_outage = |kind: usize| sum.per_outage[kind].quantiles(confidence).map(as_requests);
+        let per_outage = |counts: &Durations| counts.quantiles(confidence).map(as_requests);
+        // The upper ends of the latency percentiles allow for the requests of an unobserved outage. The
+        // response times are pooled over all replications, so the allowance is that of a single sample.
+        let pooled_samples = 1;
+        let unobserved_requests = unseen_share(assumed, pooled_samples, confidence);
         Some(DemandOutcome {
             requests_per_s: sum.rate_per_s,
             failed_requests_per_year: failed.scaled(1.0 / years),
@@ -128,18 +161,19 @@ impl LoadSum {
             failed_share: share(failed),
             delayed_share: share(delayed),
             mean_wait_s: (served > 0.0).then(|| waited.scaled(1.0 / served)),
-            failed_per_outage: per_outage(0),
-            delayed_per_outage: per_outage(1),
-            queued_per_outage: per_outage(2),
+            failed_per_outage: per_outage(&sum.failed_per_outage),
+            delayed_per_outage: per_outage(&sum.delayed_per_outage),
+            queued_per_outage: per_outage(&sum.queued_per_outage),
             waits_without_limit: sum.waits_without_limit,
+            // The caller fills this in, because it has the service's downtime.
             failed_while_up: 0.0,
+            // These need no allowance (`with_unseen`): the service's own months carry it.
             months: sum.months.clone(),
-            latency: sum
-                .served
-                .distribution(unseen_share(assumed, 1, confidence), confidence),
+            latency: sum.served.distribution(unobserved_requests, confidence),
             latency_objective: sum.objective.map(|objective| LatencyObjectiveOutcome {
                 under_s: objective.under_s,
                 share: objective.share,
+                // A forecast over the uncertain inputs fills this in later, if there is one.
                 expected_missed_share: None,
                 missed_share: share(open_total(&sum.missed, assumed, confidence)),
                 months: sum.missed_months.clone().with_unseen(assumed_s),
@@ -148,7 +182,8 @@ impl LoadSum {
         })
     }
 
-    /// How busy the nodes were.
+    /// The utilisation of each node, and the shares of time above the limit and in overload. If these
+    /// were never seen, their upper bounds allow for an outage of `assumed_s` that causes them.
     pub fn nodes(&self, assumed_s: f64) -> NodesOutcome {
         let horizon = self.config.horizon.seconds();
         let confidence = self.config.confidence;
@@ -157,6 +192,7 @@ impl LoadSum {
                 .scaled(1.0 / horizon)
                 .clamped(0.0, 1.0)
         };
+        // Utilisation is offered work over capacity, so an overloaded node exceeds 1.
         let utilisation = |node: &NodeSum, resource: usize| Utilisation {
             mean: mean(&node.busy[resource], confidence)
                 .scaled(1.0 / horizon)
@@ -172,8 +208,8 @@ impl LoadSum {
                 .iter()
                 .map(|node| {
                     let load = NodeLoad {
-                        cpu: utilisation(node, 0),
-                        memory: utilisation(node, 1),
+                        cpu: utilisation(node, CPU),
+                        memory: utilisation(node, MEMORY),
                     };
                     (node.name.clone(), load)
                 })
@@ -215,13 +251,16 @@ impl DemandSum {
                 .add_failed(&record.missed_by_month, self.rate_per_s);
         }
         let mut counts = Vec::with_capacity(record.troubles.len());
-        for (kind, all) in self.per_outage.iter_mut().enumerate() {
+        let mut record_each = |histogram: &mut Durations, requests: fn(&Disruption) -> f64| {
             counts.clear();
-            counts.extend(record.troubles.iter().map(|trouble| {
-                as_duration([trouble.failed, trouble.delayed, trouble.queued][kind])
-            }));
-            all.record_all(&counts);
-        }
+            counts.extend(record.troubles.iter().map(requests).map(as_duration));
+            histogram.record_all(&counts);
+        };
+        record_each(&mut self.failed_per_outage, |disruption| disruption.failed);
+        record_each(&mut self.delayed_per_outage, |disruption| {
+            disruption.delayed
+        });
+        record_each(&mut self.queued_per_outage, |disruption| disruption.queued);
     }
 }
 

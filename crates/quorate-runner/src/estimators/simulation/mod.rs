@@ -1,9 +1,13 @@
-//! Runs a scenario by the method of independent replications.
+//! Monte Carlo simulation of a scenario, by the method of independent replications.
 //!
-//! 1. Threads simulate a batch of replications.
+//! 1. Threads simulate a batch of replications. The number of a replication selects its random numbers.
 //! 2. The [`accumulator`] adds them up in their order.
 //! 3. The stopping rule, if there is one, is checked. That happens only at fixed sample sizes, so the
 //!    result does not depend on the number of threads.
+//!
+//! *Tracing* records the root cause of each outage: the external event that began it, such as a crash.
+//! It is slow, so only a first sample of replications is traced, and later those with unusually much
+//! downtime.
 //!
 //! Reference: Law, Simulation Modeling and Analysis, 5th edition, 2015.
 
@@ -30,6 +34,8 @@ use trace_sampling::TraceSampling;
 /// The most consecutive replications that one thread simulates. Longer chunks need less scheduling, but hold more
 /// records in memory and balance the threads less well.
 pub const CHUNK: u64 = 16;
+/// Each thread gets this many chunks in a batch, which keeps all threads busy and still fits in memory.
+const CHUNKS_PER_THREAD: u64 = 4;
 /// Sample size at the first check of the stopping rule. It is fixed, so that results do not depend
 /// on the number of threads.
 const FIRST_CHECK: u64 = 256;
@@ -57,14 +63,18 @@ pub struct PartialRun {
 }
 
 impl PartialRun {
+    /// A cheap interim result for stopping rules. It lacks the distributions of the lengths of outages
+    /// and failovers, which are slow to compute.
     pub fn so_far(&self) -> RunOutcome {
         self.sums.so_far()
     }
 
+    /// The result with those distributions. The run can still be continued.
     pub fn in_full(&self) -> RunOutcome {
         self.sums.in_full(self.interrupted)
     }
 
+    /// The result with those distributions, which ends the run.
     pub fn finish(self) -> RunOutcome {
         self.sums.finish(self.interrupted)
     }
@@ -76,9 +86,12 @@ pub struct InterimAnalysis<'a> {
     pub partial: Option<PartialRun>,
     /// Sample size at the first check; each further check comes at twice the size.
     pub first: u64,
+    /// Whether the run may stop at this interim result.
     pub is_enough: &'a dyn Fn(&RunOutcome) -> bool,
 }
 
+/// Simulates until the configured sample size, the requested precision or the `interim` rule is met,
+/// and returns a run that can be continued.
 pub fn run_until(
     scenario: &Scenario,
     files: &dyn Files,
@@ -89,6 +102,7 @@ pub fn run_until(
     with_width!(scenario, W => run_with_width::<W>(scenario, files, config, interim, observer))
 }
 
+/// [`run_until`] for a model whose node sets have `W` words.
 fn run_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
@@ -97,6 +111,8 @@ fn run_with_width<const W: usize>(
     observer: &dyn ProgressObserver,
 ) -> Result<PartialRun, RunError> {
     let model: Model<W> = build::model(scenario, files)?;
+    // For speed, the model leaves out the load if nobody reads it. `for_measures` also stops it from
+    // updating the signals that no measured figure reads.
     let model = if observer.reads_load() {
         model.for_measures()
     } else {
@@ -107,6 +123,7 @@ fn run_with_width<const W: usize>(
         accumulator.take_over(partial.sums);
     }
     let interim = interim.as_ref();
+    // A *row* keeps the main figures of one replication, so only rows limit the sample size by memory.
     let mut max_replications = u64::MAX;
     if observer.reads_rows() {
         max_replications = max_rows(scenario);
@@ -117,9 +134,11 @@ fn run_with_width<const W: usize>(
     let mut next_check = interim
         .map_or(FIRST_CHECK, |interim| interim.first)
         .min(target);
-    // With a requested precision, the final sample size is not known yet.
+    // The total for progress reports. With a requested precision, the final sample size is not known
+    // yet.
     let mut expected = config.relative_error.map_or(target, |_| next_check);
     let mut interrupted = false;
+    // The sources of external events, which tracing names as root causes.
     let sources = Arc::new(Sources::new(&model, scenario));
     let simulator = || config.simulator(&model, observer.stop());
     let (plain, tracing) = (
@@ -131,6 +150,8 @@ fn run_with_width<const W: usize>(
         if *to_trace == TraceSampling::All {
             return traced();
         }
+        // Only its result shows whether a replication is unusual. If so, it is simulated again with
+        // tracing: the same number gives the same course.
         match plain.with(|simulator| simulator.replicate(replication))? {
             record if to_trace.includes(&record) => traced(),
             record => Ok(record),
@@ -208,15 +229,16 @@ fn simulate_until(
     expected: u64,
     accumulator: &mut Accumulator,
 ) -> Result<bool, RunError> {
-    // A batch keeps every thread busy and still fits in memory.
     let threads = parallel::current_num_threads() as u64;
-    let length = CHUNK * 4 * threads;
+    let length = CHUNK * CHUNKS_PER_THREAD * threads;
     let batch = Batch::new(observer);
     while accumulator.replications() < until {
         let from = accumulator.replications();
         let to_trace = accumulator.to_trace().clone();
+        // A batch ends where the choice of what to trace may change, so that the threads do not affect
+        // it.
         let to = (from + length).min(until).min(to_trace.holds_until(from));
-        // The short simulation beside incident sampling would otherwise be a single chunk.
+        // A short run gets smaller chunks, so that it still uses all threads.
         let chunk = (to - from).div_ceil(threads).clamp(1, CHUNK);
         let chunks: Vec<u64> = (from..to).step_by(chunk as usize).collect();
         let done: Vec<Results<ReplicationRecord>> = parallel::map(&chunks, |&first| {

@@ -1,5 +1,17 @@
 //! The engine `solve`: numerical solution of a continuous-time Markov chain (CTMC) or semi-Markov
-//! chain. Measures that depend on the same automata share one chain.
+//! chain.
+//!
+//! A *measure* is a service or a *tally*, which is a count such as the number of nodes that are down.
+//! Measures are numbered with the services first. The model consists of *automata* (state machines),
+//! and measures that depend on the same automata share one chain. For each chain:
+//!
+//! 1. Its states are generated, and equivalent ones are merged (ordinary lumping).
+//! 2. Its steady state is solved, and if possible its *span*: the means over the horizon, the finite
+//!    period that a run covers.
+//! 3. If it needed approximations, it is solved again with coarser ones. The difference estimates the
+//!    error, and widens the intervals.
+//!
+//! `W` is the number of words in a set of nodes.
 //!
 //! Reference: Stewart, Introduction to the Numerical Solution of Markov Chains, 1994.
 
@@ -8,7 +20,7 @@ mod error;
 mod numbers;
 mod steady;
 
-use super::chain_causes::Traced;
+use super::chain_causes::{CausesWanted, Traced};
 use super::year;
 use crate::execution::{ProgressObserver, RunConfig, RunError};
 use crate::record::causes::Causes;
@@ -49,6 +61,8 @@ pub(super) fn try_run(
     observer: &dyn ProgressObserver,
 ) -> Result<RunOutcome, SolveError> {
     let outcome = with_width!(scenario, W => Solver::<W>::new(scenario, files, config, limits, observer)?.run());
+    // A chain has no queues, so it would miss the client requests that fail by overload. The request
+    // availability of a service with traffic is therefore marked as unknown.
     Ok(requests::withdrawn(outcome?, scenario))
 }
 
@@ -56,8 +70,13 @@ pub(super) fn try_run(
 const NEGLIGIBLE_IF_EXACT: f64 = 1e-6;
 /// The same threshold for a result that is approximate anyway.
 const NEGLIGIBLE_IF_APPROXIMATE: f64 = 1e-3;
-/// Largest state space in which time-outs are expanded into phases.
+/// Largest state space in which time-outs are expanded into phases. Each phase multiplies the states,
+/// and so the cost of the transient analysis.
 const MAX_EXPANDED_STATES: usize = 4000;
+
+/// A coarse solution ignores interruptions of a time-out that are up to this many times as probable. The
+/// factor is a heuristic: large enough for the error of ignoring them to show.
+const COARSE_PATIENCE: f64 = 10.0;
 
 /// A bit set of automata, and the measures that depend on exactly those.
 type MeasureGroup = (u128, Vec<usize>);
@@ -85,11 +104,13 @@ struct Lumped<const W: usize> {
 /// The solution of one chain.
 #[derive(Clone)]
 struct Solution {
+    /// The answer for each service, with its index.
     services: Vec<(usize, ServiceAnswer)>,
     /// The distribution of yearly downtime, by the index of the service.
     years: BTreeMap<usize, YearOutcome>,
     /// Root causes of each service, where they could be computed.
     causes: BTreeMap<usize, Causes>,
+    /// The answer for each tally, with its index among the tallies.
     tallies: Vec<(usize, TallyAnswer)>,
     /// Number of states generated.
     states: usize,
@@ -101,7 +122,8 @@ struct Solution {
     method: &'static str,
     /// Steady-state probability of the states beyond the truncation, if there is one.
     beyond: Option<f64>,
-    /// Whether the chain has transient states and is too large for a transient analysis.
+    /// Whether the span is approximate, because the chain has transient states and is too large for a
+    /// transient analysis.
     approximates_absorption: bool,
     /// The services that are down in some state, however unlikely.
     can_fail: Vec<usize>,
@@ -141,6 +163,7 @@ impl<'a, const W: usize> Solver<'a, W> {
                 "queues-need-simulation",
             )));
         }
+        // Some gray failures, such as packet loss, have no representation in a chain.
         if let Some(reason) = scenario.gray.needs_simulation() {
             return Err(SolveError::refused(reason));
         }
@@ -154,10 +177,12 @@ impl<'a, const W: usize> Solver<'a, W> {
         })
     }
 
+    /// Solves the chain of each group of measures, and combines the results.
     fn run(&self) -> Result<RunOutcome, SolveError> {
         let groups = self.groups();
         let mut generated = self.generate_exact(&groups)?;
         let (mut solved, mut refused) = (Vec::new(), Vec::new());
+        // List k has the kth alternative solution of each chain that has one.
         let mut others: Vec<Vec<Solution>> = Vec::new();
         for (index, (needed, measures)) in groups.iter().enumerate() {
             self.observer.progress(index as u64, groups.len() as u64);
@@ -185,6 +210,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             let reasons = Diagnostic::note("all-chains-unsolved").value("reasons", refused);
             return Err(SolveError::refused(reasons));
         }
+        // Each alternative widens the intervals of the measures in which it differs.
         let others = others.iter().map(|other| self.outcome(other));
         let outcome = others.fold(self.outcome(&solved), |outcome, other| {
             approximation_error::widened(outcome, &other)
@@ -233,8 +259,8 @@ impl<'a, const W: usize> Solver<'a, W> {
         groups
     }
 
-    /// Solves one chain. If it is approximate, also returns coarser solutions for the error
-    /// estimate.
+    /// Solves the chain of the `needed` automata, which may be `generated` already. If the solution is
+    /// approximate, this also returns alternative ones, whose differences from it estimate its error.
     fn solve(
         &self,
         needed: u128,
@@ -257,31 +283,13 @@ impl<'a, const W: usize> Solver<'a, W> {
         let solved = self.answer(generated, measures, needed, &limits)?;
         let mut others = Vec::new();
         if solved.approximates_absorption {
+            // The steady state shows how much the approximate span matters.
             others.push(solved.without_spans());
         }
         if solved.approximations.is_empty() {
             return Ok((solved, others));
         }
-        let mut variants = Vec::new();
-        let coarser = Limits {
-            points: (limits.points - 1).max(1),
-            patience: 10.0 * limits.patience,
-            coarse: true,
-            years: false,
-            ..limits
-        };
-        variants.push(coarser);
-        if solved
-            .approximations
-            .iter()
-            .any(|reason| reason.is("racing-offsets"))
-        {
-            variants.push(Limits {
-                ends: true,
-                ..coarser
-            });
-        }
-        for limits in variants {
+        for limits in coarser_limits(&limits, &solved.approximations) {
             let generated = self.generate(self.model(needed)?, &limits)?;
             others.push(self.answer(generated, measures, needed, &limits)?);
         }
@@ -295,6 +303,7 @@ impl<'a, const W: usize> Solver<'a, W> {
         Ok(model.restricted_to(needed))
     }
 
+    /// Generates the chain of a model and lumps it. Root causes need a copy from before the lumping.
     fn generate(&self, model: Model<W>, limits: &Limits) -> Result<Lumped<W>, SolveError> {
         let stop = self.observer.stop();
         // A coarse solution only widens intervals, so it needs no root causes.
@@ -335,21 +344,26 @@ impl<'a, const W: usize> Solver<'a, W> {
             mut approximations,
         } = generated;
         let is_lumped = chain.len() < states;
-        let chain = self.with_short_horizon(chain, limits, &mut approximations)?;
+        let chain = self.with_long_timeouts_in_phases(chain, limits, &mut approximations)?;
         let stop = self.observer.stop();
-        let run = stationary::long_run_cancellable(&chain, stop)?;
-        // A coarse chain may be truncated further; it only serves the error estimate.
-        let worst = self.worst_truncation(&model, &chain, &run, measures);
+        let steady = stationary::long_run_cancellable(&chain, stop)?;
+        // A chain is truncated if it exceeds the limits, and refused if the states left out are too
+        // probable. A coarse chain is exempt, because it only serves the error estimate.
+        let worst = self.worst_truncation(&model, &chain, &steady, measures);
         if let Some(cut) = worst.filter(|cut| cut.is_useless() && !limits.coarse) {
-            // `states` includes the one that stands for the truncated rest.
-            return Err(self.too_large(needed, &cut, states > limits.states));
+            // The message names the limit that cut the chain: states, or else memory. A chain at the
+            // limit on states has one more, which stands for the truncated rest.
+            let hit_state_limit = states > limits.states;
+            return Err(self.too_large(needed, &cut, hit_state_limit));
         }
         let (warm_up, horizon) = (self.config.warm_up, self.config.horizon);
         let (warm_up_s, horizon_s) = (warm_up.seconds(), horizon.seconds());
-        let mut span = transient::span_cancellable(&chain, &run, warm_up_s, horizon_s, stop)?;
+        let mut span = transient::span_cancellable(&chain, &steady, warm_up_s, horizon_s, stop)?;
         let has_transient_solution = span.is_some();
         if !has_transient_solution {
-            span = self.span_with_absorption(&chain, &run, measures)?;
+            // The chain is too large for a transient analysis. If it has transient states, the span is
+            // approximated from the expected time in them.
+            span = self.span_with_absorption(&chain, &steady, measures)?;
             if span.is_some() && limits.exact {
                 return Err(SolveError::refused(Diagnostic::note("early-absorption")));
             }
@@ -362,22 +376,34 @@ impl<'a, const W: usize> Solver<'a, W> {
             states,
             lumped: chain.len(),
             approximations,
-            error: run.error,
-            method: run.method,
-            beyond: chain.beyond.map(|state| run.share[state as usize]),
+            error: steady.error,
+            method: steady.method,
+            beyond: chain.beyond.map(|state| steady.share[state as usize]),
             approximates_absorption: span.is_some() && !has_transient_solution,
             can_fail: Vec::new(),
         };
         for measure in measures {
-            let of = (*measure, limits);
-            self.read(&model, &chain, &run, span.as_ref(), of, &mut solved)?;
+            self.add_measure(
+                &model,
+                &chain,
+                &steady,
+                span.as_ref(),
+                (*measure, limits),
+                &mut solved,
+            )?;
         }
         if let Some(traced) = &traced {
-            let solution = (!is_lumped && chain.len() == states).then_some((&run, span.as_ref()));
+            // The traced chain has the states as generated. The solution above fits it only if neither
+            // lumping nor the phases of time-outs have changed them.
+            let has_same_states = !is_lumped && chain.len() == states;
+            let solution = has_same_states.then_some((&steady, span.as_ref()));
             let services: Vec<_> = solved
                 .services
                 .iter()
-                .map(|(service, answer)| (*service, numbers::span_of(answer, limits).is_some()))
+                .map(|(service, answer)| CausesWanted {
+                    service: *service,
+                    is_over_horizon: numbers::span_of(answer, limits).is_some(),
+                })
                 .collect();
             solved.causes = traced.causes(
                 &model,
@@ -391,23 +417,26 @@ impl<'a, const W: usize> Solver<'a, W> {
         Ok(solved)
     }
 
-    /// Transient analysis treats every sojourn time as exponential. If time-outs are not short
-    /// beside the horizon, they are expanded into phases to reduce their variance.
-    fn with_short_horizon(
+    /// Transient analysis treats every sojourn time as exponential, even a time-out of fixed length (a
+    /// *clock*). If time-outs are not short beside the horizon, each becomes an Erlang distribution of
+    /// several phases (`stages`), which has less variance. A chain that would grow too large stays as
+    /// it is.
+    fn with_long_timeouts_in_phases(
         &self,
         chain: Chain,
         limits: &Limits,
         approximations: &mut Vec<Diagnostic>,
     ) -> Result<Chain, SolveError> {
         let total_s = (self.config.warm_up + self.config.horizon).seconds();
-        let part = chain.longest_clock_s() / total_s;
+        let share_of_horizon = chain.longest_clock_s() / total_s;
         let threshold = if chain.approximations.is_empty() {
             NEGLIGIBLE_IF_EXACT
         } else {
             NEGLIGIBLE_IF_APPROXIMATE
         };
+        // The coarse solution has half the phases, so that the difference shows their error.
         let stages = limits.stages / if limits.coarse { 2 } else { 1 };
-        if part <= threshold || chain.len() * stages > MAX_EXPANDED_STATES {
+        if share_of_horizon <= threshold || chain.len() * stages > MAX_EXPANDED_STATES {
             return Ok(chain);
         }
         let reason = Diagnostic::note("long-timeouts").value("phases", limits.stages);
@@ -420,11 +449,12 @@ impl<'a, const W: usize> Solver<'a, W> {
         Ok(chain)
     }
 
-    fn read(
+    /// Computes one measure from the steady state and the span, and adds it to `solved`.
+    fn add_measure(
         &self,
         model: &Model<W>,
         chain: &Chain,
-        run: &stationary::SteadyState,
+        steady: &stationary::SteadyState,
         span: Option<&Span>,
         (measure, limits): (usize, &Limits),
         solved: &mut Solution,
@@ -436,26 +466,28 @@ impl<'a, const W: usize> Solver<'a, W> {
                 let total = self.config.warm_up + self.config.horizon;
                 let total_s = total.seconds();
                 let answer = measures::service_cancellable(
-                    chain, run, span, measure, causes, total_s, stop,
+                    chain, steady, span, measure, causes, total_s, stop,
                 )?;
                 solved.services.push((measure, answer));
                 if (0..chain.len()).any(|state| chain.look(state, measure).is_down()) {
                     solved.can_fail.push(measure);
                 }
                 if limits.years {
-                    let year = year::solved(chain, run, self.config, measure, stop)?;
+                    let year = year::solved(chain, steady, self.config, measure, stop)?;
                     solved.years.extend(year.map(|year| (measure, year)));
                 }
             }
             Some(tally) => {
                 let limit = model.tallies()[tally].limit;
-                let answer = measures::tally(chain, run, span, tally, limit);
+                let answer = measures::tally(chain, steady, span, tally, limit);
                 solved.tallies.push((tally, answer));
             }
         }
         Ok(())
     }
 
+    /// Combines the solutions of the chains into one result. A measure whose chain is not among them is
+    /// left out.
     fn outcome(&self, solved: &[Solution]) -> RunOutcome {
         let scenario = self.scenario;
         let mut services = Vec::new();
@@ -502,6 +534,35 @@ impl<'a, const W: usize> Solver<'a, W> {
     }
 }
 
+/// The settings with which a chain that has these `approximations` is solved again, to estimate its error.
+fn coarser_limits(limits: &Limits, approximations: &[Diagnostic]) -> Vec<Limits> {
+    let coarser = Limits {
+        // A fault strikes at a uniformly random *offset* within the period of a heartbeat. The chain
+        // represents that offset by this number of points.
+        points: (limits.points - 1).max(1),
+        // A failure that would interrupt a time-out with less than this probability waits for it instead.
+        patience: COARSE_PATIENCE * limits.patience,
+        // Non-exponential times get coarser phase-type fits.
+        coarse: true,
+        // The distribution of yearly downtime is slow, and has no interval to widen.
+        years: false,
+        ..*limits
+    };
+    let mut all = vec![coarser];
+    // If offsets decide which of two timers fires first, the rarer order may need an offset near an end of
+    // its period, which inner points all miss. So a further solution puts points at the `ends`.
+    if approximations
+        .iter()
+        .any(|reason| reason.is("racing-offsets"))
+    {
+        all.push(Limits {
+            ends: true,
+            ..coarser
+        });
+    }
+    all
+}
+
 /// The answer for the service or tally with this index, and the solution that has it.
 fn find<'s, A>(
     solved: &'s [Solution],
@@ -514,6 +575,7 @@ fn find<'s, A>(
     })
 }
 
+/// Describes for the user how the largest chain was solved.
 fn method(solved: &[Solution], exact: bool) -> String {
     let largest = solved.iter().max_by_key(|part| part.states);
     let states = largest.map_or_else(String::new, |part| {
