@@ -1,4 +1,7 @@
-//! Where garbd differs from a server.
+//! Where garbd, Galera's arbitrator, differs from a server. It votes but holds no data.
+//!
+//! A *primary view* is an agreed membership with quorum. The file gvwstate.dat keeps a member's
+//! identity (its UUID) and its last primary view across a crash.
 //!
 //! Sources: Debian 12's galera-arbitrator-4 26.4.23 (garb.service, garb-systemd) and its code
 //! (`garb_config.cpp`, `garb_gcs.cpp`, `pc.cpp`, `gcs_state_msg.cpp`, `gcs_group.cpp`).
@@ -25,31 +28,33 @@ pub(super) fn saves_view(ctx: &ProtocolContext<'_>) -> Result<bool> {
 
 impl<const W: usize> Galera<W> {
     pub(super) fn arbitrators(&self) -> NodeSet<W> {
-        self.members - self.data
+        self.members - self.servers
     }
 
     /// The running arbitrators whose primary view has no server.
     pub(super) fn lone_arbitrators(&self, step: &Step<'_, W>) -> NodeSet<W> {
-        let primary = step.get(self.vars.prim) & step.get(self.vars.alive);
-        (primary - self.data).filter(|node| !self.last_primary(node, step).intersects(self.data))
+        let primary = step.get(self.vars.in_primary) & step.get(self.vars.alive);
+        (primary - self.servers)
+            .filter(|node| !self.last_primary(node, step).intersects(self.servers))
     }
 
-    /// Those of `nodes` that can continue the primary view `last`. Servers abort if it had none.
-    pub(super) fn admit(
+    /// Returns those of `nodes` that can continue the primary view `last`. If that had no server,
+    /// the servers abort instead.
+    pub(super) fn abort_servers_if_garbd_was_alone(
         &self,
         nodes: NodeSet<W>,
         last: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> NodeSet<W> {
-        if last.intersects(self.data) {
+        if last.intersects(self.servers) {
             return nodes;
         }
-        for server in nodes & self.data {
+        for server in nodes & self.servers {
             // It closes its connection to the group first, which deletes gvwstate.dat.
-            step.remove(self.vars.record, server);
+            step.remove(self.vars.has_gvwstate, server);
             self.order_process(server, ProcessCommand::Kill(KillTarget::All), step);
         }
-        nodes - self.data
+        nodes - self.servers
     }
 
     /// Makes lone arbitrators give up their primary view, so that a server can begin a new one.
@@ -60,8 +65,10 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// The arbitrators of `nodes` whose identity has ended with their process.
-    pub(super) fn forgotten(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        nodes - self.recording - step.get(self.vars.memory)
+    /// The arbitrators of `nodes` that have lost their identity: they cannot save gvwstate.dat, as
+    /// every server can, and the process that remembered their primary view has ended. They return
+    /// as new members, so a cluster that needs all its old members back waits in vain.
+    pub(super) fn without_identity(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+        nodes - self.saves_gvwstate - step.get(self.vars.remembers_primary)
     }
 }

@@ -30,6 +30,6 @@ impl<const W: usize> Replication<W> for Galera<W> {
     }
 
     fn stored_on(&self, copy: Node) -> Option<Node> {
-        self.data.contains(copy).then_some(copy)
+        self.servers.contains(copy).then_some(copy)
     }
 }

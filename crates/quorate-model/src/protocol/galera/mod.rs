@@ -7,12 +7,10 @@
 //! MariaDB 10.11.19 with Galera 26.4.23 on Debian 12 (`crates/quorate-model/tests/protocols/galera/`).
 //! The defaults are in `models/galera/parameters.toml`.
 //!
-//! **Views** (`view`). Each member has installed one view: the nodes that deliver
-//! in the same order. A view is *primary* or not. Members that reach each other,
-//! directly or over others (gmcast relays), form a component; two nodes are
-//! *together* when each is in the view of the other and they reach each other. A
-//! restarted process is a new incarnation with an empty view: its old self still
-//! has to be noticed as missing.
+//! **Views** (`view`). A *view* is the set of members that deliver write sets in the same order.
+//! Each member has installed one, which is *primary* if it has quorum. Members that reach each
+//! other, directly or through others (gmcast relays), form a *component*. A restarted process is a
+//! new incarnation with an empty view: the others still have to notice that the old one is missing.
 //!
 //! **Writes** complete while every member of the primary view answers. From the
 //! first silent member until the next view every COMMIT hangs on every node; local
@@ -22,12 +20,14 @@
 //! U(0, 0.5 s) for the liveness check, gmcast.cpp `check_liveness`) and a third
 //! member relays; the view does not change (not measured).
 //!
-//! **From silence to the next view** (`membership`, `gather`):
+//! **From silence to the next view** (`detection`, `gather`). GATHER is the state in which members
+//! exchange join messages until they agree on the next view; one such exchange is a *formation*.
+//! In the lab it often took *extra rounds* of retransmission, whose number is drawn at random.
 //!
 //! ```text
 //! idle --silent for evs.suspect_timeout--> suspect pending
 //!      --first member's inactivity check, U(0, evs.inactive_check_period)--> GATHER
-//! idle --a member leaves gracefully, or strangers meet--> GATHER
+//! idle --a member leaves gracefully, or members of different views meet--> GATHER
 //! GATHER --retransmission tick, every evs.join_retrans_period--> is every missing
 //!      member declared gone, nobody dead who had sent a join message, and no extra
 //!      round left? then the view is installed, else wait for the next tick
@@ -36,15 +36,15 @@
 //!      merge again without quorum when the timer has run once more
 //! ```
 //!
-//! The stall is therefore 5 + U + (1 + r) s by default, U the smallest of the
-//! survivors' check phases; a closed connection does not shorten it. It counts from
-//! the last message of the dead peer (at most evs.inactive_timeout, whatever is suspected), which
-//! without writes (`traffic = false`, or no primary component) is up to evs.keepalive_period older.
-//! With more than 64 survivors U is one uniform draw with the mean of that smallest phase (below 8 ms).
+//! After a crash, writes therefore stall for evs.suspect_timeout (5 s), plus the time to the first
+//! inactivity check of any survivor, plus evs.join_retrans_period (1 s) for the first round and for
+//! each extra one. A closed connection does not shorten this. It counts from the last message of
+//! the dead peer, which without writes (`traffic = false`, or no primary component) is up to
+//! evs.keepalive_period older than the crash. evs.inactive_timeout caps evs.suspect_timeout.
 //!
 //! **Quorum** (`view`; `Proto::have_quorum`): with P the last primary view,
-//! `2 W(here & P) + W(left & P) > W(P)`; `left` left gracefully. P shrinks with every
-//! view, half is not enough.
+//! `2 W(here & P) + W(left & P) > W(P)`; W is the total pc.weight, `here` are the members
+//! present and `left` those that left gracefully. P shrinks with every view, and half is not enough.
 //!
 //! **Coming back** (`view`; `is_prim`, `deliver_view`): each node remembers its last
 //! primary view, a running one in memory, a crashed one in gvwstate.dat, which an
@@ -56,8 +56,8 @@
 //! pc.wait_prim_timeout for a primary component and gives up; one with gvwstate.dat
 //! waits for ever, with its client port closed.
 //!
-//! **State transfer** (`transfer`): a node as far as the others is Synced at once;
-//! else by IST while its absence fits the write-set cache, else by SST. One donor
+//! **State transfer** (`transfer`): a node that is up to date is Synced at once. Another gets the
+//! missing write sets (IST) while the write-set cache has them, else a full copy (SST). One donor
 //! serves one joiner; an rsync SST blocks the donor's writes; a joiner whose donor
 //! leaves the view aborts (`gu_abort`, an abnormal end). Donors in the joiner's
 //! gmcast.segment come first (gcs_group.cpp). A donor whose joiner falls silent stays blocked
@@ -81,12 +81,14 @@
 mod abandoned_copy;
 mod arbitrator;
 mod ballot;
+mod detection;
 mod flows;
 mod gather;
 mod gray;
 mod groups;
 mod membership;
 mod operator;
+mod processes;
 mod reasons;
 mod settings;
 mod transfer;
@@ -107,30 +109,37 @@ use groups::Groups;
 use quorate_core::{signals, variables};
 use settings::Settings;
 
-/// A Galera cluster.
+/// A Galera cluster. `W` is the width of a node set in 64-bit words.
 pub struct Galera<const W: usize> {
     name: String,
+    /// The names by which commands address mariadbd and garbd.
     process: String,
     garbd_process: String,
     mariadb: ProcessSignals,
     garbd: Option<ProcessSignals>,
+    /// Nodes that are switched on, even if frozen.
     node_up: SetId,
+    /// Nodes that are switched on and not frozen.
     node_running: SetId,
+    /// For each node, the nodes to which it has a direct path.
     reach: Sets,
+    /// Nodes with at least one cut path.
     severed: SetId,
+    /// Servers and arbitrators.
     members: NodeSet<W>,
-    data: NodeSet<W>,
+    /// Members that run mariadbd and hold data.
+    servers: NodeSet<W>,
     /// Members that can write gvwstate.dat.
-    recording: NodeSet<W>,
+    saves_gvwstate: NodeSet<W>,
     abandoned: abandoned_copy::AbandonedCopies,
     /// Members that cannot keep up with the writes.
     slow: OptionalSet<W>,
-    /// None if no path or disk can be impaired.
+    /// Gray failures: packet loss, delay and disk faults. `None` if the scenario has none.
     gray: Option<Gray<W>>,
     pauses: Option<gray::Pauses>,
     settings: Settings,
     vars: Variables,
-    slots: Slots,
+    formations: Formations,
     transfers: Transfers,
     timers: AllTimers,
     signals: Signals,
@@ -189,73 +198,81 @@ pub const ABOUT: About = About {
 
 const ACTIONS: [&str; 3] = names(ABOUT.actions);
 
+// A string after a field is the name under which data files and traces know it.
 variables! {
     /// The state of the members, in memory and on disk.
     struct Variables {
-        /// Members that execute, as seen at the last reaction.
+        /// Members whose process runs and is not frozen, as of the last reaction.
         alive: SetId,
-        /// Members whose process exists.
+        /// Members whose process exists, even if it is frozen.
         present: SetId,
         /// The component of each living member. Its first member, the *leader*, has its timers.
         component: Groups,
-        /// The members to which each has a direct path, and those that lack a path to any node.
-        paths: Sets,
-        severed: SetId,
+        /// `Galera::reach` and `Galera::severed` at the last reaction, to detect changes.
+        known_reach: Sets = "paths",
+        known_severed: SetId = "severed",
         /// The view that each member has installed.
         view: Groups,
-        /// The peers that left each member's view gracefully; then the members with such a peer.
-        left: Sets,
+        /// For each member, the peers that have left its view gracefully.
+        left_gracefully: Sets = "left",
+        /// Members whose `left_gracefully` is not empty.
         saw_leave: SetId = "bereft",
-        /// The last primary view of each member, and its rank among all primary views.
-        last: Groups,
-        sequence: Generations,
-        /// In a primary view.
-        prim: SetId,
-        /// Has run since its last primary view.
-        memory: SetId,
-        /// Has a gvwstate.dat.
-        record: SetId,
-        /// Has all data of its last primary view.
-        complete: SetId,
-        /// Synced or Donor.
+        /// The last primary view of each member.
+        last_primary: Groups = "last",
+        /// The sequence number of that view. Only the order of these numbers is stored.
+        primary_view_seq: Generations = "sequence",
+        /// Members whose view is primary.
+        in_primary: SetId = "prim",
+        /// Members whose process has been in a primary view since it started.
+        remembers_primary: SetId = "memory",
+        /// Members whose last primary view is saved in gvwstate.dat.
+        has_gvwstate: SetId = "record",
+        /// Members that have all data of their last primary view.
+        has_full_data: SetId = "complete",
+        /// Servers in the state Synced or Donor.
         synced: SetId,
-        /// Has opened its client port.
-        opened: SetId,
-        /// Was frozen and has resumed.
+        /// Servers that have opened their client port, which they do when first Synced.
+        port_open: SetId = "opened",
+        /// Members that were frozen and have resumed, but have not rejoined their peers yet.
         thawed: SetId,
-        /// safe_to_bootstrap: 1.
-        safe: SetId,
-        /// Ordered to start with --wsrep-new-cluster.
-        new_cluster: SetId,
-        /// Not empty while an operator means to start the others after a bootstrap.
-        operator_helps: SetId,
-        /// Missing members, and those silent for evs.suspect_timeout.
+        /// Servers whose grastate.dat says `safe_to_bootstrap: 1`.
+        safe_to_bootstrap: SetId = "safe",
+        /// Servers that are to start with --wsrep-new-cluster.
+        new_cluster_ordered: SetId = "new_cluster",
+        /// A flag (any member means true): the operator starts the others after the bootstrap.
+        start_others_after_bootstrap: SetId = "operator_helps",
+        /// Members that a peer has lost and not yet declared gone.
         missing: SetId,
-        silent: SetId,
-        /// Members that check who is inactive; leaders of components whose members seek each other.
+        /// Missing members that have been silent for evs.suspect_timeout.
+        suspected: SetId = "silent",
+        /// Members whose next inactivity check is scheduled.
         checking: SetId,
+        /// Leaders of components whose members have different views and have yet to make contact.
         seeking: SetId,
         /// Leaders of components whose writes hang until connections have recovered.
         hanging: SetId,
-        /// Not empty when the present cut is longer than gmcast.peer_timeout.
+        /// A flag (any member means true): the present cut has outlasted gmcast.peer_timeout.
         long_cut: SetId,
-        /// Absent nodes whose cache coverage timer is paused, because no member writes.
-        coverage_paused: SetId = "coverage_rests",
+        /// Absent servers whose `gcache_window` timer is paused, because no member writes.
+        gcache_window_paused: SetId = "coverage_rests",
     }
 }
 
 variables! {
-    /// The view formations under way, each in the slot of some member.
-    struct Slots {
-        busy: SetId,
+    /// The view formations under way. Each occupies a *slot*: a node index under which its state
+    /// and timers are stored.
+    struct Formations {
+        /// The slots in use.
+        slots: SetId = "busy",
         /// Members that have sent a join message and still take part.
         joined: Sets,
         /// Members that have been declared gone.
         gone: Sets,
         /// Members that died or were cut off after their join message.
-        dead: Sets,
-        /// Formations whose members have dropped each other.
-        broken: SetId,
+        dropped_out: Sets = "dead",
+        /// Slots whose members have evicted each other.
+        broken_up: SetId = "broken",
+        /// The extra rounds that remain.
         extra_rounds: Counters,
     }
 }
@@ -265,16 +282,19 @@ variables! {
     struct Transfers {
         /// Joiners that wait for a donor.
         queued: SetId,
+        /// Joiners in the handshake with their donor.
         preparing: SetId,
+        /// Joiners that receive data.
         copying: SetId,
+        /// Joiners that have the data and are catching up.
         finishing: SetId,
-        /// Joiners that take a full copy.
-        full: SetId,
-        /// Nodes that need a full copy when they come back.
-        stale: SetId,
-        /// Nodes whose absence the cache still bridges.
+        /// Joiners whose transfer is an SST.
+        by_sst: SetId = "full",
+        /// Servers that need an SST when they come back.
+        needs_sst: SetId = "stale",
+        /// Servers outside the primary view for which an IST is still possible.
         absent: SetId,
-        /// Index of the donor of each joiner.
+        /// The node index of the donor of each joiner.
         donor_of: Counters,
     }
 }
@@ -283,20 +303,25 @@ variables! {
     struct AllTimers {
         /// Per missing peer: until it is suspected.
         silence: Timers,
-        /// Per observer: its next inactivity check.
+        /// Per observer: until its next inactivity check.
         check: Timers,
-        /// Per slot: the next retransmission of join messages, and evs.install_timeout.
+        /// Per slot: until the next retransmission of join messages.
         round: Timers,
+        /// Per slot: evs.install_timeout.
         install: Timers,
-        /// Per component leader: until the members find each other, and until writes resume.
+        /// Per component leader: until the members make contact.
         contact: Timers,
+        /// Per component leader: until writes resume.
         hang: Timers,
+        /// Per started member: pc.wait_prim_timeout.
         wait_prim: Timers,
-        /// Per joiner: the end of the current stage.
+        /// Per joiner: until the current stage of its transfer ends.
         transfer: Timers,
-        /// Per absent member: until the write-set cache no longer allows an IST.
-        coverage: Timers,
+        /// Per absent server: until the write-set cache no longer allows an IST.
+        gcache_window: Timers = "coverage",
+        /// Per server: until an operator's bootstrap takes effect.
         bootstrap: Timers,
+        /// Until the present cut has lasted gmcast.peer_timeout.
         peer_timeout: Timer,
     }
 }
@@ -307,16 +332,16 @@ impl<const W: usize> Galera<W> {
         let mariadb = ctx.process("process")?;
         let garbd_process = ctx.parameters.text("arbitrators")?.to_owned();
         let garbd = ctx.process_if_any("arbitrators")?;
-        let domain = |registry: &Registry<W>, process: ProcessSignals| {
+        let hosts_of = |registry: &Registry<W>, process: ProcessSignals| {
             registry.set_info(process.works).domain
         };
-        let voters = garbd.map_or(NodeSet::EMPTY, |process| domain(registry, process));
-        let data = (ctx.members::<W>() & domain(registry, mariadb)) - voters;
-        if data.is_empty() {
+        let arbitrator_nodes = garbd.map_or(NodeSet::EMPTY, |process| hosts_of(registry, process));
+        let servers = (ctx.members::<W>() & hosts_of(registry, mariadb)) - arbitrator_nodes;
+        if servers.is_empty() {
             let message = format!("`{}` has no member with data", ctx.name);
             return Err(ctx.parameters.error("process", message));
         }
-        if let Some(node) = (ctx.members::<W>() - data - voters).first() {
+        if let Some(node) = (ctx.members::<W>() - servers - arbitrator_nodes).first() {
             return Err(ctx.parameters.error(
                 "process",
                 format!(
@@ -326,16 +351,17 @@ impl<const W: usize> Galera<W> {
                 ),
             ));
         }
-        let mut order: Vec<Node> = ctx
+        // A list in pc.weight or gmcast.segment has the servers first, then the arbitrators.
+        let mut list_order: Vec<Node> = ctx
             .nodes
             .iter()
             .copied()
-            .filter(|node| data.contains(*node))
+            .filter(|node| servers.contains(*node))
             .collect();
-        order.extend(voters);
-        let settings = Settings::new(ctx, registry, &order)?;
+        list_order.extend(arbitrator_nodes);
+        let settings = Settings::new(ctx, registry, &list_order)?;
         ctx.may_need_operator(registry);
-        let channel = gray::channel(ctx, data | voters, registry)?;
+        let channel = gray::channel(ctx, servers | arbitrator_nodes, registry)?;
         Ok(Galera {
             name: ctx.name.to_owned(),
             process: ctx.parameters.text("process")?.to_owned(),
@@ -346,46 +372,51 @@ impl<const W: usize> Galera<W> {
             node_running: ctx.signals.running,
             reach: channel.reach,
             severed: channel.severed,
-            members: data | voters,
-            data,
-            recording: data | voters.when(arbitrator::saves_view(ctx)?),
+            members: servers | arbitrator_nodes,
+            servers,
+            saves_gvwstate: servers | arbitrator_nodes.when(arbitrator::saves_view(ctx)?),
             abandoned: abandoned_copy::AbandonedCopies::new(ctx.name, registry),
             slow: OptionalSet::read(ctx, "slow", NodeSet::EMPTY)?,
             gray: registry.gray.if_any(),
             pauses: gray::Pauses::new(ctx, registry)?,
             settings,
             vars: Variables::register(ctx.name, registry),
-            slots: Slots::register(ctx.name, registry),
+            formations: Formations::register(ctx.name, registry),
             transfers: Transfers::register(ctx.name, registry),
             timers: AllTimers::register(ctx.name, registry),
-            signals: Signals::register(ctx.name, data, registry),
+            signals: Signals::register(ctx.name, servers, registry),
         })
     }
 
-    /// Updates formations, donors and signals after a change.
+    /// Advances failure detection, formations and state transfers after a change, and then
+    /// publishes the signals.
     fn follow_up(&self, step: &mut Step<'_, W>) {
         let is_stable = self.is_stable(step);
+        // In a stable cluster all living members share one view, and no change of it is pending.
         if !is_stable {
             self.update_gathers(step);
             self.watch_missing_peers(step);
             self.seek_contact(step);
         }
+        // A donor whose process has ended no longer waits for its silent joiner.
         self.abandoned.retain(step.get(self.vars.present), step);
         self.match_donors(step);
         self.publish(is_stable, step);
     }
 
-    /// Writes the signals. `is_stable` skips the search for [stalled](Self::stalled) members.
+    /// Derives the signals from the state. If the cluster `is_stable`, no member is missing or
+    /// joining, which saves the search for writes that wait for one.
     fn publish(&self, is_stable: bool, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        let running = step.get(vars.alive) & self.data;
-        let serving = running & step.get(vars.prim) & step.get(vars.synced);
-        let outside = (running & step.get(vars.opened)) - step.get(vars.prim);
-        let mut writable = serving - self.held_up(serving, step);
+        let running = step.get(vars.alive) & self.servers;
+        let serving = running & step.get(vars.in_primary) & step.get(vars.synced);
+        let non_primary = (running & step.get(vars.port_open)) - step.get(vars.in_primary);
+        let mut writable = serving - self.blocked_by_gray_failure(serving, step);
         if !is_stable {
-            writable -= self.stalled(serving, step);
+            writable -= self.blocked_by_membership(serving, step);
         }
         if self.slow.is_given() {
+            // Flow control: a slow member blocks the writes of its whole view.
             for slow in self.slow.value(step) & serving {
                 writable -= vars.view.with(slow, writable, step.state());
             }
@@ -397,14 +428,15 @@ impl<const W: usize> Galera<W> {
         let signals = &self.signals;
         step.put(signals.primary, serving);
         step.put(signals.writable, writable);
-        step.put(signals.nonprimary, outside);
-        step.put(signals.joining, running - serving - outside);
+        step.put(signals.nonprimary, non_primary);
+        step.put(signals.joining, running - serving - non_primary);
         step.put(signals.donor, donors & running);
         step.put(
             signals.ready,
-            step.get(vars.opened) & step.get(vars.present),
+            step.get(vars.port_open) & step.get(vars.present),
         );
-        self.pause_coverage(serving.is_empty(), step);
+        // Without a serving member nothing is written, so the write-set cache does not fill.
+        self.pause_gcache_windows(serving.is_empty(), step);
     }
 }
 
@@ -435,34 +467,37 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         reads
     }
 
+    /// The recipients of its commands: "proc" is the automaton that starts and kills processes.
     fn commands(&self) -> Vec<&str> {
         vec!["proc"]
     }
 
+    /// Starts as a healthy cluster: all living members are Synced in one primary view.
     fn begin(&self, step: &mut Step<'_, W>) {
         let (alive, present) = self.processes(step);
         let vars = &self.vars;
         step.put(vars.alive, alive);
         step.put(vars.present, present);
         self.find_components(alive, step);
-        for id in [vars.prim, vars.memory, vars.complete] {
+        for id in [vars.in_primary, vars.remembers_primary, vars.has_full_data] {
             step.put(id, alive);
         }
-        step.put(vars.record, alive & self.recording);
-        for id in [vars.synced, vars.opened] {
-            step.put(id, alive & self.data);
+        step.put(vars.has_gvwstate, alive & self.saves_gvwstate);
+        for id in [vars.synced, vars.port_open] {
+            step.put(id, alive & self.servers);
         }
         for node in self.members {
             step.put(
-                vars.paths.at(node),
+                vars.known_reach.at(node),
                 step.get(self.reach.at(node)) & self.members,
             );
         }
-        step.put(vars.severed, step.get(self.severed) & self.members);
+        step.put(vars.known_severed, step.get(self.severed) & self.members);
         vars.view.form(alive, step);
         self.remember_primary(alive, step);
+        // Galera sets safe_to_bootstrap on the only member of a primary view.
         if alive.len() == 1 {
-            step.put(vars.safe, alive);
+            step.put(vars.safe_to_bootstrap, alive);
         }
         self.publish(false, step);
     }
@@ -475,19 +510,24 @@ impl<const W: usize> Automaton<W> for Galera<W> {
         if self.observe(step) {
             self.follow_up(step);
         } else if self.slow.is_given() || self.gray.is_some() {
+            // A slow member or a gray failure can block writes without any change of membership.
             self.publish(false, step);
         }
     }
 
+    /// Dispatches a timer. A timer that can change neither a view nor a signal returns early, which
+    /// saves the work of `follow_up`.
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         let timers = &self.timers;
         if let Some(peer) = timers.silence.node(timer) {
-            step.insert(self.vars.silent, peer);
-            return self.watch_missing_peers(step);
+            step.insert(self.vars.suspected, peer);
+            self.watch_missing_peers(step);
+            return;
         } else if let Some(observer) = timers.check.node(timer) {
             self.inactivity_check(observer, step);
         } else if let Some(slot) = timers.round.node(timer) {
-            if !self.tick(slot, step) {
+            let is_view_installed = self.tick(slot, step);
+            if !is_view_installed {
                 return;
             }
         } else if let Some(slot) = timers.install.node(timer) {
@@ -502,11 +542,13 @@ impl<const W: usize> Automaton<W> for Galera<W> {
             self.give_up_waiting(node, step);
         } else if let Some(leader) = timers.hang.node(timer) {
             step.remove(self.vars.hanging, leader);
-        } else if let Some(node) = timers.coverage.node(timer) {
+        } else if let Some(node) = timers.gcache_window.node(timer) {
             step.remove(self.transfers.absent, node);
-            return step.insert(self.transfers.stale, node);
+            step.insert(self.transfers.needs_sst, node);
+            return;
         } else if timer == timers.peer_timeout {
-            return step.put(self.vars.long_cut, self.members);
+            step.put(self.vars.long_cut, self.members);
+            return;
         } else {
             let reached = |donor, step: &Step<'_, W>| self.hosts_reached(donor, step);
             self.abandoned.fire(timer, reached, step);

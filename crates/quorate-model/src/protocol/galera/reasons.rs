@@ -1,4 +1,12 @@
-//! Explains why members have no primary component.
+//! Explains why Galera members cannot serve or write.
+//!
+//! A *component* is a set of members that reach each other, and a *primary view* is an agreed
+//! membership with quorum. Once lost, it is restored automatically only if all members of the last
+//! one are back and remember it: in memory (`remembers_primary`), or after a crash from
+//! gvwstate.dat. If all of them were restarted, no other member may be present. In every other case
+//! an operator must bootstrap the cluster.
+//!
+//! Members are servers, which hold data, or arbitrators (garbd), which only vote.
 
 use super::Galera;
 use crate::automaton::{Node, NodeSet, Reason, Step};
@@ -6,7 +14,7 @@ use crate::world::sets::first_largest;
 
 /// How members without a primary component get one back.
 enum Recovery<const W: usize> {
-    /// Automatically, by rule 2 or 3.
+    /// Without help: the conditions in the header hold.
     Automatic,
     /// When the given members are back.
     Awaits(NodeSet<W>),
@@ -15,94 +23,104 @@ enum Recovery<const W: usize> {
 }
 
 impl<const W: usize> Galera<W> {
+    /// The rules that block service now. Empty if the cluster is recovering by itself.
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
-        let alive = step.get(self.vars.alive);
-        let primary = alive & step.get(self.vars.prim);
-        if primary.intersects(self.data) {
-            let cut = |node: Node| !self.component(node, step).intersects(primary);
-            let outside = ((alive & self.data) - primary).filter(cut);
-            let mut reasons = Vec::from_iter(self.no_majority(outside, step));
-            let slow = self.throttling(step.get(self.signals.primary), step);
-            let writable = std::slice::from_ref(&self.signals.writable);
-            let donors = self
-                .blocked_donors(step)
-                .when(self.settings.sst_blocks_donor);
-            if !donors.is_empty() && step.get(self.signals.primary).is_subset(donors) {
-                reasons.push(Reason::keyed("galera.only_donor", donors).only_for(writable));
-            }
-            if !slow.is_empty() {
-                reasons.push(Reason::keyed("galera.flow_control", slow).only_for(writable));
-            }
-            return reasons;
-        }
-        let lone = self.lone_arbitrators(step);
-        if !lone.is_empty() {
-            return vec![Reason::keyed("galera.arbitrator_alone", lone).needs_operator()];
-        }
-        // If no member runs, consider those that could.
-        let here = if alive.is_empty() {
-            self.data & step.get(self.node_up)
+        let in_primary = step.get(self.vars.alive) & step.get(self.vars.in_primary);
+        if in_primary.intersects(self.servers) {
+            self.explain_despite_primary(in_primary, step)
         } else {
-            self.largest(alive, step)
-        };
-        let servers = here & self.data;
-        if servers.is_empty() {
-            return Vec::new();
-        }
-        let forgotten = self.forgotten(self.last_of(here, step), step);
-        if !forgotten.is_empty() {
-            return vec![Reason::keyed("galera.arbitrator_forgot", forgotten).needs_operator()];
-        }
-        match self.recovery(here, step) {
-            Recovery::Automatic => Vec::new(),
-            // A reunited majority is not enough: it cannot know what the others did.
-            Recovery::Awaits(missing) if self.needs_all_members(here, step) => {
-                let all = self.last_of(here, step).len();
-                vec![
-                    Reason::keyed("galera.members_missing", missing)
-                        .with([all - missing.len(), all]),
-                ]
-            }
-            Recovery::Awaits(_) => self.no_majority(servers, step).into_iter().collect(),
-            Recovery::Manual => vec![self.needs_bootstrap(servers, step)],
+            Vec::from_iter(self.explain_lost_primary(step))
         }
     }
 
-    /// Whether all of `here` were restarted, or they would have enough votes.
+    /// A primary view with a server exists. Reports servers that are cut off from it, and what
+    /// blocks its writes.
+    fn explain_despite_primary(
+        &self,
+        in_primary: NodeSet<W>,
+        step: &Step<'_, W>,
+    ) -> Vec<Reason<'_, W>> {
+        let is_cut_off = |node: Node| !self.component(node, step).intersects(in_primary);
+        let cut_off = ((step.get(self.vars.alive) & self.servers) - in_primary).filter(is_cut_off);
+        let mut reasons = Vec::from_iter(self.no_majority(cut_off, step));
+        // The signal `primary` holds only the servers of that view that are Synced or donors.
+        let serving = step.get(self.signals.primary);
+        let slow = self.throttling(serving, step);
+        let writable = std::slice::from_ref(&self.signals.writable);
+        let donors = self
+            .blocked_donors(step)
+            .when(self.settings.sst_blocks_donor);
+        if !donors.is_empty() && serving.is_subset(donors) {
+            reasons.push(Reason::keyed("galera.only_donor", donors).only_for(writable));
+        }
+        if !slow.is_empty() {
+            reasons.push(Reason::keyed("galera.flow_control", slow).only_for(writable));
+        }
+        reasons
+    }
+
+    /// No server is in a primary view. Reports what the largest component lacks to restore one.
+    fn explain_lost_primary(&self, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
+        // An arbitrator that is alone in a primary view makes every joining server abort.
+        let lone = self.lone_arbitrators(step);
+        if !lone.is_empty() {
+            return Some(Reason::keyed("galera.arbitrator_alone", lone).needs_operator());
+        }
+        // If no member runs, consider the servers that could.
+        let alive = step.get(self.vars.alive);
+        let here = if alive.is_empty() {
+            self.servers & step.get(self.node_up)
+        } else {
+            self.largest_component(alive, step)
+        };
+        let servers = here & self.servers;
+        if servers.is_empty() {
+            return None;
+        }
+        // An arbitrator that could not save gvwstate.dat restarts as a new member. The old one never
+        // returns, so waiting for it is in vain, whoever else is back.
+        let last = self.newest_remembered_primary(here, step);
+        let forgotten = self.without_identity(last, step);
+        if !forgotten.is_empty() {
+            return Some(Reason::keyed("galera.arbitrator_forgot", forgotten).needs_operator());
+        }
+        match self.recovery(here, step) {
+            Recovery::Automatic => None,
+            Recovery::Awaits(missing) if self.needs_all_members(here, step) => {
+                let returned = last.len() - missing.len();
+                Some(Reason::keyed("galera.members_missing", missing).with([returned, last.len()]))
+            }
+            Recovery::Awaits(_) => self.no_majority(servers, step),
+            Recovery::Manual => Some(self.needs_bootstrap(servers, step)),
+        }
+    }
+
+    /// Whether "all members are required" explains the wait better than "no majority". That is so
+    /// if all of `here` were restarted, because recovery from gvwstate.dat counts no votes, or if
+    /// they are a majority that has reunited, which cannot know what the absent members did
+    /// meanwhile.
     fn needs_all_members(&self, here: NodeSet<W>, step: &Step<'_, W>) -> bool {
-        let last = self.last_of(here, step);
+        let last = self.newest_remembered_primary(here, step);
         let votes = |nodes| self.settings.votes(nodes);
-        let restarted = (here & step.get(self.vars.memory)).is_empty();
+        let restarted = (here & step.get(self.vars.remembers_primary)).is_empty();
         restarted || 2 * votes(here & last) > votes(last)
     }
 
     /// The component with most members.
-    fn largest(&self, alive: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
+    fn largest_component(&self, alive: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
         let member = first_largest(alive, |node| self.component(node, step).len());
         member.map_or(NodeSet::EMPTY, |node| self.component(node, step))
     }
 
-    /// The members of `nodes` that remember their last primary component.
-    pub(super) fn identified(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let running = nodes & step.get(self.vars.memory);
-        if self.settings.recovery {
-            running | nodes & step.get(self.vars.record)
-        } else {
-            running
-        }
-    }
-
-    /// The newest primary component that any of these was in.
-    pub(super) fn last_of(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> NodeSet<W> {
-        let newest = self.newest(self.identified(nodes, step), step);
-        newest.map_or(NodeSet::EMPTY, |node| self.last_primary(node, step))
-    }
-
+    /// How the members `here` can get a primary view back.
     fn recovery(&self, here: NodeSet<W>, step: &Step<'_, W>) -> Recovery<W> {
-        let (identified, last) = (self.identified(here, step), self.last_of(here, step));
-        let restarted = (here & step.get(self.vars.memory)).is_empty();
-        let missing = last - identified;
-        if last.is_empty() || missing.intersects(here) || restarted && !here.is_subset(last) {
+        let last = self.newest_remembered_primary(here, step);
+        let missing = last - self.remembering_primary(here, step);
+        let all_restarted = (here & step.get(self.vars.remembers_primary)).is_empty();
+        let nobody_remembers = last.is_empty();
+        let member_has_forgotten = missing.intersects(here);
+        let outsider_blocks_recovery = all_restarted && !here.is_subset(last);
+        if nobody_remembers || member_has_forgotten || outsider_blocks_recovery {
             Recovery::Manual
         } else if missing.is_empty() {
             Recovery::Automatic
@@ -111,6 +129,8 @@ impl<const W: usize> Galera<W> {
         }
     }
 
+    /// The reason "x of y votes is not a majority", with the votes in the component of the first of
+    /// `nodes`. `None` if there are no nodes.
     fn no_majority(&self, nodes: NodeSet<W>, step: &Step<'_, W>) -> Option<Reason<'_, W>> {
         let first = nodes.first()?;
         let last = self.last_primary(first, step);
@@ -119,8 +139,10 @@ impl<const W: usize> Galera<W> {
         Some(Reason::keyed("galera.no_majority", nodes).with([here, votes(last)]))
     }
 
+    /// The reason that asks for a bootstrap. Unless a server has `safe_to_bootstrap: 1`, the
+    /// operator must set that flag first.
     fn needs_bootstrap(&self, servers: NodeSet<W>, step: &Step<'_, W>) -> Reason<'_, W> {
-        let safe = servers & step.get(self.vars.safe);
+        let safe = servers & step.get(self.vars.safe_to_bootstrap);
         let reason = if safe.is_empty() {
             Reason::keyed("galera.unsafe_to_bootstrap", servers).with([servers.len()])
         } else {

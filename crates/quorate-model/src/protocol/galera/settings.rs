@@ -6,27 +6,35 @@ use crate::scenario::error::Result;
 
 /// The largest pc.weight that the provider takes.
 const MAX_WEIGHT: i64 = 255;
+/// The largest gmcast.segment that the provider takes.
+const MAX_SEGMENT: i64 = 255;
 
-/// How often a view needs one, two, ... retransmission rounds more, by the
-/// number of nodes that form it: `by_size[0]` for two, then three, then more.
-/// A single node needs no extra round.
+/// The measured frequencies of 0, 1, 2, ... extra retransmission rounds that members need to agree
+/// on a view (a new membership), by their number.
 pub struct Rounds {
-    by_size: [Vec<f64>; 3],
+    of_two: Vec<f64>,
+    of_three: Vec<f64>,
+    of_more: Vec<f64>,
 }
 
 impl Rounds {
     fn new(ctx: &ProtocolContext<'_>, path: &str) -> Result<Self> {
         let weights = |size: &str| ctx.parameters.weights(&format!("rounds.{path}.{size}"));
         Ok(Rounds {
-            by_size: [weights("two")?, weights("three")?, weights("more")?],
+            of_two: weights("two")?,
+            of_three: weights("three")?,
+            of_more: weights("more")?,
         })
     }
 
     /// The weights of 0, 1, 2, ... extra rounds for a view of size `nodes`.
     pub fn of(&self, nodes: usize) -> &[f64] {
         match nodes {
+            // A single node has nobody to agree with.
             0 | 1 => &[1.0],
-            _ => &self.by_size[nodes.min(4) - 2],
+            2 => &self.of_two,
+            3 => &self.of_three,
+            _ => &self.of_more,
         }
     }
 }
@@ -41,16 +49,24 @@ pub struct Settings {
     pub silence: Delay,
     /// `silence` without writes: shorter by the age of the last keepalive.
     pub silence_idle: Delay,
+    /// evs.inactive_check_period.
     check_period: Nanos,
     /// evs.join_retrans_period.
     pub round: Nanos,
+    /// evs.install_timeout.
     pub install: Delay,
+    /// gmcast.peer_timeout.
     pub peer_timeout: Delay,
+    /// The duration of a view change after a graceful leave, if it needs no retransmission.
     pub leave: Delay,
-    pub overhead: Nanos,
+    /// The most that processing adds to the timers of a view change.
+    pub processing_time: Nanos,
+    /// The extra rounds after a crash, and after a graceful leave.
     pub after_crash: Rounds,
     pub after_leave: Rounds,
+    /// The extra rounds when members merge of which none is primary.
     pub merge: Rounds,
+    /// The extra rounds when members that kept running return to a primary view.
     pub rejoin: Rounds,
     /// The weights of 0, 1, 2, ... more rounds after evs.install_timeout.
     pub expired: Vec<f64>,
@@ -69,7 +85,8 @@ pub struct Settings {
     pub hang_thaw: Delay,
     /// Until a cut path counts as failed and a third member relays.
     pub hang_detour: Delay,
-    pub recovery: bool,
+    /// pc.recovery, pc.ignore_quorum, pc.ignore_sb (split brain) and pc.wait_prim_timeout.
+    pub pc_recovery: bool,
     pub ignore_quorum: bool,
     pub ignore_sb: bool,
     pub wait_prim: Delay,
@@ -78,7 +95,10 @@ pub struct Settings {
     /// The members whose pc.weight is not 1, with theirs.
     weights: Vec<(Node, u64)>,
     /// How long an absence the write-set cache bridges; `None`: any.
-    pub coverage: Option<Delay>,
+    pub gcache_window: Option<Delay>,
+    /// The stages of a state transfer: the handshake, then the copy and the catching up of an
+    /// incremental (IST) or a full one (SST). `ist_finish_running` is for a server that has not
+    /// restarted.
     pub prepare: Delay,
     pub ist_copy: Delay,
     pub ist_finish: Delay,
@@ -86,8 +106,11 @@ pub struct Settings {
     pub sst_copy: Delay,
     pub sst_finish: Delay,
     pub sst_blocks_donor: bool,
+    /// Whether the cluster has just been set up, so that no member has restarted yet.
     pub(super) is_new_cluster: bool,
+    /// The time that pc.bootstrap=YES takes.
     pub bootstrap: Delay,
+    /// The time from a start with --wsrep-new-cluster to the primary view.
     pub new_cluster: Delay,
 }
 
@@ -110,7 +133,7 @@ impl Settings {
             peer_timeout: Delay::Fixed(peer_timeout),
             hang_detour: Delay::after(peer_timeout, LIVENESS_CHECK),
             leave: ctx.delay("leave.time", registry)?,
-            overhead: params.duration("rounds.overhead")?,
+            processing_time: params.duration("rounds.overhead")?,
             after_crash: Rounds::new(ctx, "crash")?,
             after_leave: Rounds::new(ctx, "leave")?,
             merge: Rounds::new(ctx, "merge")?,
@@ -125,13 +148,13 @@ impl Settings {
             hang_short: ctx.delay("hang.short_cut", registry)?,
             hang_long: ctx.delay("hang.long_cut", registry)?,
             hang_thaw: ctx.delay("hang.thaw", registry)?,
-            recovery: params.flag("pc.recovery")?,
+            pc_recovery: params.flag("pc.recovery")?,
             ignore_quorum: params.flag("pc.ignore_quorum")?,
             ignore_sb: params.flag("pc.ignore_sb")?,
             wait_prim: Delay::Fixed(params.positive_duration("pc.wait_prim_timeout")?),
-            segments: by_node::numbers(ctx, registry, "gmcast.segment", members, 255)?,
+            segments: by_node::numbers(ctx, registry, "gmcast.segment", members, MAX_SEGMENT)?,
             weights: weights(ctx, registry, members)?,
-            coverage: ctx.derived_delay("gcache.window", registry),
+            gcache_window: ctx.derived_delay("gcache.window", registry),
             prepare: ctx.delay("transfer.prepare", registry)?,
             ist_copy: ctx.delay("ist.copy", registry)?,
             ist_finish: ctx.delay("ist.finish", registry)?,
@@ -181,9 +204,9 @@ impl Settings {
     }
 }
 
-/// How long a dead peer goes unnoticed, with steady writes and without, counted
-/// from its last message. With writes that is the fault itself; else the last
-/// keepalive is up to a period older.
+/// The time from the failure of a peer until it is suspected, in a primary view and outside one.
+/// The timeout counts from its last message. With steady writes that is at the failure; otherwise
+/// it is a keepalive, up to one period earlier.
 fn silence(ctx: &ProtocolContext<'_>) -> Result<(Delay, Delay)> {
     let params = ctx.parameters;
     let inactive = params.positive_duration("evs.inactive_timeout")?;

@@ -1,47 +1,63 @@
-//! State transfer: a joiner gets the missing write sets (IST) or a full copy (SST) from a donor.
+//! Galera's state transfer: a *joiner* gets the missing write sets (IST) or a full copy (SST) from
+//! a *donor*. An IST is possible while the donor's write-set cache (gcache) reaches back far
+//! enough.
+//!
+//! A *primary view* is an agreed membership with quorum. Three flags describe a server:
+//!
+//! - `synced`: it is in the state Synced or Donor now. This ends when it leaves the primary view.
+//! - `has_full_data`: its disk has all data of its last primary view. This survives a restart.
+//! - `port_open`: it has opened its client port, which it does when first Synced. The port stays
+//!   open until the process ends, also during a later transfer.
 
 use super::Galera;
 use crate::automaton::{KillTarget, Node, NodeSet, ProcessCommand, Step};
 
 impl<const W: usize> Galera<W> {
-    /// After a new primary view: `current` nodes have everything, the rest queue.
+    /// Handles a new primary view of `nodes`. The servers that are `up_to_date` become Synced, and
+    /// the others queue for a donor unless their transfer is under way.
     pub(super) fn synchronise(
         &self,
         nodes: NodeSet<W>,
-        current: NodeSet<W>,
+        up_to_date: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) {
         let vars = &self.vars;
         let transfers = &self.transfers;
-        let settled = (step.get(vars.synced) & step.get(vars.opened) & step.get(vars.complete))
-            - step.get(transfers.stale)
-            - step.get(transfers.absent);
-        for node in current - settled {
-            self.synced(node, step);
+        let already_synced =
+            (step.get(vars.synced) & step.get(vars.port_open) & step.get(vars.has_full_data))
+                - step.get(transfers.needs_sst)
+                - step.get(transfers.absent);
+        // Skipping those for which nothing would change saves work in large clusters.
+        for node in up_to_date - already_synced {
+            self.become_synced(node, step);
         }
         let under_way = self.in_transfer(step);
-        for node in (nodes & self.data) - current {
+        for node in (nodes & self.servers) - up_to_date {
             let donor = self.donor_of(node, step);
             if under_way.contains(node) && !nodes.contains(donor) {
                 // gcs_group.cpp: the donor is no longer in the group, gu_abort().
                 self.order_process(node, ProcessCommand::Kill(KillTarget::All), step);
             } else if !under_way.contains(node) {
                 step.remove(vars.synced, node);
-                step.remove(vars.complete, node);
+                step.remove(vars.has_full_data, node);
                 step.insert(transfers.queued, node);
             }
         }
         // Arbitrators have no data to be behind with.
-        let voters = nodes - self.data;
-        step.put(vars.complete, step.get(vars.complete) | voters);
+        let arbitrators = nodes - self.servers;
+        step.put(
+            vars.has_full_data,
+            step.get(vars.has_full_data) | arbitrators,
+        );
     }
 
-    fn synced(&self, node: Node, step: &mut Step<'_, W>) {
+    /// Makes a server Synced, because it has caught up.
+    fn become_synced(&self, node: Node, step: &mut Step<'_, W>) {
         let vars = &self.vars;
-        for id in [vars.synced, vars.opened, vars.complete] {
+        for id in [vars.synced, vars.port_open, vars.has_full_data] {
             step.insert(id, node);
         }
-        self.ends_absence(node, step);
+        self.end_absence(node, step);
     }
 
     /// Joiners that have a donor.
@@ -54,7 +70,8 @@ impl<const W: usize> Galera<W> {
         Node(step.count(self.transfers.donor_of.at(joiner)) as u16)
     }
 
-    /// Nodes in state Donor/Desynced.
+    /// The servers in the state Donor/Desynced. The `abandoned` ones still wait for a joiner that
+    /// fell silent during an SST.
     pub(super) fn donors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         self.donors_of(step.get(self.transfers.copying), step) | self.abandoned.donors(step)
     }
@@ -68,14 +85,16 @@ impl<const W: usize> Galera<W> {
         donors.collect()
     }
 
-    /// Donors whose tables are locked for a full copy.
+    /// The donors of an SST. They cannot write if `sst_blocks_donor` is set (rsync), which the
+    /// caller checks.
     pub(super) fn blocked_donors(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let transfers = &self.transfers;
-        let joiners = step.get(transfers.copying) & step.get(transfers.full);
+        let joiners = step.get(transfers.copying) & step.get(transfers.by_sst);
         self.donors_of(joiners, step) | self.abandoned.donors(step)
     }
 
-    /// Gives every waiting joiner a free donor of its view, if there is one.
+    /// Gives each queued joiner a Synced donor of its view that serves no other, if there is one.
+    /// Galera prefers a donor in the same gmcast.segment.
     pub(super) fn match_donors(&self, step: &mut Step<'_, W>) {
         let transfers = &self.transfers;
         for joiner in step.get(transfers.queued) {
@@ -91,7 +110,11 @@ impl<const W: usize> Galera<W> {
             };
             step.remove(transfers.queued, joiner);
             step.insert(transfers.preparing, joiner);
-            step.assign(transfers.full, joiner, step.has(transfers.stale, joiner));
+            step.assign(
+                transfers.by_sst,
+                joiner,
+                step.has(transfers.needs_sst, joiner),
+            );
             step.set_count(transfers.donor_of.at(joiner), u64::from(donor.0));
             step.arm(self.timers.transfer.at(joiner), self.settings.prepare);
         }
@@ -106,7 +129,7 @@ impl<const W: usize> Galera<W> {
         candidates: NodeSet<W>,
         step: &mut Step<'_, W>,
     ) -> Option<Node> {
-        let blocks = self.settings.sst_blocks_donor && step.has(self.transfers.stale, joiner);
+        let blocks = self.settings.sst_blocks_donor && step.has(self.transfers.needs_sst, joiner);
         if self.settings.is_new_cluster || !blocks || candidates.len() < 2 {
             return candidates.first();
         }
@@ -114,22 +137,22 @@ impl<const W: usize> Galera<W> {
         candidates.iter().nth(index)
     }
 
-    /// The next stage of a transfer: hand-shake, copy, catching up, Synced.
+    /// Moves a joiner to the next stage of its transfer: handshake, copy, catching up, Synced.
     pub(super) fn advance_transfer(&self, joiner: Node, step: &mut Step<'_, W>) {
         let transfers = &self.transfers;
         let settings = &self.settings;
-        let full = step.has(transfers.full, joiner);
+        let is_sst = step.has(transfers.by_sst, joiner);
         let timer = self.timers.transfer.at(joiner);
         if step.has(transfers.preparing, joiner) {
             step.remove(transfers.preparing, joiner);
             step.insert(transfers.copying, joiner);
-            if full {
+            if is_sst {
                 // From here on the old data is gone.
-                step.insert(transfers.stale, joiner);
+                step.insert(transfers.needs_sst, joiner);
             }
             step.arm(
                 timer,
-                if full {
+                if is_sst {
                     settings.sst_copy
                 } else {
                     settings.ist_copy
@@ -138,15 +161,18 @@ impl<const W: usize> Galera<W> {
         } else if step.has(transfers.copying, joiner) {
             step.remove(transfers.copying, joiner);
             step.insert(transfers.finishing, joiner);
-            let finish = match (full, step.has(self.vars.opened, joiner)) {
-                (true, _) => settings.sst_finish,
-                (false, true) => settings.ist_finish_running,
-                (false, false) => settings.ist_finish,
+            let finish = if is_sst {
+                settings.sst_finish
+            } else if step.has(self.vars.port_open, joiner) {
+                // The server has kept running, so it need not finish its start-up.
+                settings.ist_finish_running
+            } else {
+                settings.ist_finish
             };
             step.arm(timer, finish);
         } else {
             self.clear_transfer(joiner, step);
-            self.synced(joiner, step);
+            self.become_synced(joiner, step);
         }
     }
 
@@ -157,7 +183,7 @@ impl<const W: usize> Galera<W> {
             transfers.preparing,
             transfers.copying,
             transfers.finishing,
-            transfers.full,
+            transfers.by_sst,
         ] {
             step.remove(id, joiner);
         }
@@ -170,7 +196,8 @@ impl<const W: usize> Galera<W> {
         step.get(self.reach.at(node)) & step.get(self.node_running)
     }
 
-    /// The joiner is gone or no longer in a primary view.
+    /// Ends the transfer of a joiner that has died or left the primary view. Its donor may stay
+    /// blocked.
     pub(super) fn drop_transfer(&self, joiner: Node, step: &mut Step<'_, W>) {
         if self.leaves_donor_waiting(joiner, step) {
             self.abandoned
@@ -183,7 +210,7 @@ impl<const W: usize> Galera<W> {
 
     /// Whether a joiner has fallen silent during a copy that blocks its donor.
     fn leaves_donor_waiting(&self, joiner: Node, step: &Step<'_, W>) -> bool {
-        let copying_all = step.get(self.transfers.copying) & step.get(self.transfers.full);
+        let copying_all = step.get(self.transfers.copying) & step.get(self.transfers.by_sst);
         // A graceful shutdown closes the connection before the node goes down.
         self.settings.sst_blocks_donor
             && copying_all.contains(joiner)
@@ -193,38 +220,40 @@ impl<const W: usize> Galera<W> {
                 .contains(joiner)
     }
 
-    /// A member is missing from the new primary view: the write sets that it does
-    /// not see pile up in the cache of the others.
-    pub(super) fn begins_absence(&self, node: Node, step: &mut Step<'_, W>) {
+    /// Starts the `gcache_window` timer of a server that is missing from the new primary view. When
+    /// it expires, the cache has dropped write sets that the server lacks, and it needs an SST.
+    /// Without a window the cache covers any absence.
+    pub(super) fn begin_absence(&self, node: Node, step: &mut Step<'_, W>) {
         let transfers = &self.transfers;
-        let Some(coverage) = self.settings.coverage else {
+        let Some(window) = self.settings.gcache_window else {
             return;
         };
-        if !step.has(transfers.absent, node) && !step.has(transfers.stale, node) {
+        if !step.has(transfers.absent, node) && !step.has(transfers.needs_sst, node) {
             step.insert(transfers.absent, node);
-            step.arm(self.timers.coverage.at(node), coverage);
+            step.arm(self.timers.gcache_window.at(node), window);
         }
     }
 
-    fn ends_absence(&self, node: Node, step: &mut Step<'_, W>) {
+    fn end_absence(&self, node: Node, step: &mut Step<'_, W>) {
         let transfers = &self.transfers;
-        step.remove(transfers.stale, node);
+        step.remove(transfers.needs_sst, node);
         step.remove(transfers.absent, node);
-        step.cancel(self.timers.coverage.at(node));
+        step.cancel(self.timers.gcache_window.at(node));
     }
 
-    /// Pauses or resumes the coverage timers: only a primary component fills the cache.
-    pub(super) fn pause_coverage(&self, pause: bool, step: &mut Step<'_, W>) {
-        let id = self.vars.coverage_paused;
+    /// Pauses (pace 0) or resumes (pace 1) the timers of the absent servers, because the cache
+    /// fills only while a primary view takes writes.
+    pub(super) fn pause_gcache_windows(&self, pause: bool, step: &mut Step<'_, W>) {
+        let id = self.vars.gcache_window_paused;
         let (absent, paused) = (step.get(self.transfers.absent), step.get(id));
         if pause && paused.is_empty() {
             for node in absent {
-                step.pace(self.timers.coverage.at(node), 0.0);
+                step.pace(self.timers.gcache_window.at(node), 0.0);
             }
             step.put(id, absent);
         } else if !pause && !paused.is_empty() {
             for node in paused & absent {
-                step.pace(self.timers.coverage.at(node), 1.0);
+                step.pace(self.timers.gcache_window.at(node), 1.0);
             }
             step.put(id, NodeSet::EMPTY);
         }
