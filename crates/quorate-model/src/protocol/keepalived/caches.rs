@@ -1,14 +1,15 @@
-//! Where the packets of the clients go: the ARP caches of clients and routers name the machine
-//! that announced the address last.
+//! Where the clients' packets for Keepalived's virtual IP go: the ARP caches of clients and routers
+//! name the machine that sent the last gratuitous ARP (GARP). A *holder* is a node that has the
+//! address configured, and `world.clients` holds the nodes that clients can reach.
 //!
-//! A daemon announces it (gratuitous ARP) when it becomes holder, and when it hears a lower
-//! holder (KS vrrp_state_master_rx, `garp_lower_prio_repeat`). Where the lower one hears the
-//! better one first, it steps down without a word, and the caches still name it: nobody reaches
-//! the address until they expire, or until `garp_master_refresh`. So it is after a machine stood
-//! still, or was cut off with its link up, and goes on as holder.
+//! A daemon sends a GARP when it becomes master, and when it hears a lower master (keepalived's
+//! `vrrp_state_master_rx`, `garp_lower_prio_repeat`). If the lower one hears the higher first, it
+//! steps down silently, and the caches still name it. Then nobody reaches the address until they
+//! expire or, if `garp_master_refresh` is set, until the next periodic GARP. This happens when a
+//! master was frozen, or cut off with its link up, and goes on as master.
 //!
-//! While two holders reach the clients but not each other, the clients stay with the one that
-//! announced last, even if it has nothing to serve (M `tests/measure/stack`). With
+//! While two holders reach the clients but not each other, the clients stay with the one that sent
+//! the last GARP, even if it has nothing to serve (measured in `tests/measure/stack`). With
 //! `garp_master_refresh` they alternate.
 
 use super::Keepalived;
@@ -20,17 +21,19 @@ use quorate_core::variables;
 
 /// The caches, and the holders that clients reach.
 pub struct Caches {
-    /// Holders of the address that get its packets: what services mean by the address.
+    /// The holders that a stale cache does not bypass. Services that name the address read this
+    /// set.
     pub reached: SetId,
     state: Cached,
     /// The time until the caches expire or are refreshed.
     stale: Delay,
+    /// Whether `garp_master_refresh` is set.
     is_refreshed: bool,
 }
 
 variables! {
     struct Cached {
-        /// The cached node, if any.
+        /// The node that the caches name. Without one, clients ask by ARP and find any holder.
         named: Counter,
         expiry: Timer = "arp_cache",
     }
@@ -50,6 +53,8 @@ impl Caches {
             reached: registry.for_clients(address),
             state: Cached::register(ctx.name, registry),
             is_refreshed: refresh > Nanos::ZERO,
+            // The next refresh comes at a uniformly random time within its period. The model takes
+            // it to come before the caches expire.
             stale: if refresh > Nanos::ZERO {
                 Delay::phase(refresh)
             } else {
@@ -60,8 +65,8 @@ impl Caches {
 }
 
 impl<const W: usize> Keepalived<W> {
-    /// All caches that hear it name this machine from now on.
-    pub(super) fn announce(&self, node: Node, step: &mut Step<'_, W>) {
+    /// Sends a gratuitous ARP. If it reaches the clients, their caches name `node` from now on.
+    pub(super) fn send_garp(&self, node: Node, step: &mut Step<'_, W>) {
         let clients = step.get(self.world.clients);
         if clients.contains(node)
             || self
@@ -71,6 +76,8 @@ impl<const W: usize> Keepalived<W> {
         {
             step.set_node(self.caches.state.named, Some(node));
         } else if clients.is_empty() {
+            // The clients are cut off from every node. The model assumes that they ask anew when
+            // they are back, instead of keeping a stale entry.
             step.set_node(self.caches.state.named, None);
         }
     }
@@ -98,7 +105,8 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// Holders whose packets go to a machine that no longer has the address, or cannot answer.
+    /// The holders that get no packets, because the caches name a node that no longer has the
+    /// address, or that packet loss or a one-way cut makes `unusable`.
     pub(super) fn bypassed_holders(&self, step: &Step<'_, W>) -> NodeSet<W> {
         let holders = step.get(self.address);
         match self.cached_holder(step) {
@@ -107,21 +115,28 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    pub(super) fn follow_caches(&self, step: &mut Step<'_, W>) {
-        let missed = self.bypassed_holders(step);
+    /// Runs the expiry timer while its end would change the caches, and publishes two sets.
+    ///
+    /// `reached` says whether the address works at all, so it can have both holders of a split
+    /// brain. `receiver` is the one holder that gets the packets, for services that follow a
+    /// request from there to a backend.
+    pub(super) fn update_arp_caches(&self, step: &mut Step<'_, W>) {
+        let bypassed = self.bypassed_holders(step);
         let expiry = self.caches.state.expiry;
-        let is_stale = !missed.is_empty() || !self.successors(step).is_empty();
+        let is_stale = !bypassed.is_empty() || !self.successors(step).is_empty();
         step.arm_while(expiry, is_stale, self.caches.stale);
-        step.put(self.caches.reached, step.get(self.address) - missed);
+        step.put(self.caches.reached, step.get(self.address) - bypassed);
         let receiver = match self.cached_holder(step) {
             Some(named) => step.get(self.address) & NodeSet::single(named),
+            // Any holder may answer the ARP request first; take the first in node order.
             None => self.answering(step).at_most(1),
         };
         step.put(self.signals.receiver, receiver);
     }
 
-    /// True if this was the timer of the caches.
-    pub(super) fn caches_expire(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
+    /// If `timer` is that of the caches, turns them to a successor, or empties them if there is
+    /// none. Returns whether it was.
+    pub(super) fn on_arp_cache_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
         let due = timer == self.caches.state.expiry;
         if due {
             let next = self.successors(step).first();

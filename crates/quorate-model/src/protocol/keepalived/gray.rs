@@ -1,15 +1,19 @@
-//! VRRP on paths that lose packets or work in one direction only.
+//! Keepalived's VRRP on paths that lose packets or work in one direction only (gray failures).
 //!
-//! An advertisement is a datagram that nobody acknowledges, and a backup sends nothing. So a holder
+//! An advertisement is a datagram that nobody acknowledges, and a backup sends nothing. So a master
 //! that receives nothing keeps the address, and one that cannot send gets a rival. Under loss a
 //! backup takes over after `down_timer_adverts` losses in a row, and steps down at the next
-//! advertisement that arrives (M `quorate-analysis/tests/measure/gray/keepalived.csv`).
+//! advertisement that arrives (measured in `quorate-analysis/tests/measure/gray/keepalived.csv`).
 //!
-//! Such a false failover turns the ARP caches to the backup. The better holder turns them back only
-//! if one of the backup's advertisements reaches it (KS vrrp_state_master_rx). An address that
-//! `notify_master` has moved does not return that way, because the better holder never changed state.
+//! Such a false failover turns the clients' ARP caches to the backup. The higher master turns them
+//! back with a gratuitous ARP (GARP) only if one of the rival's advertisements reaches it
+//! (keepalived's `vrrp_state_master_rx`). An address that a `notify_master` script has moved does
+//! not return that way, because the higher master never changed state.
 //!
-//! NOT modelled: the extra advertisement with which the better holder answers, so two holders last
+//! `receives_from` lacks a lossy path during a *silence*, a run of losses that outlasts the
+//! master-down timer. `wired` is the network with its ordinary cuts only, without gray failures.
+//!
+//! Not modelled: the extra advertisement with which the higher master answers, so two masters last
 //! 0.15 to 0.35 s longer than measured; the loss of a whole burst of gratuitous ARP.
 
 use super::Keepalived;
@@ -25,11 +29,11 @@ pub(super) struct Impaired<const W: usize> {
 }
 
 variables! {
-    /// Holders that do not hear a better holder.
+    /// Masters that do not hear a higher master, and so stay.
     struct Rivals {
-        /// Holders that the better one has heard.
+        /// Rivals that the higher master has heard.
         noticed: SetId,
-        /// The others, until their next advertisement.
+        /// The other rivals, each until its next advertisement.
         advertisement: Waits,
     }
 }
@@ -50,7 +54,8 @@ impl<const W: usize> Impaired<W> {
         reads
     }
 
-    /// The next advertisement is sent when the election settles.
+    /// Ends a rival's wait. `repeat_garp_on_lower_advert`, which runs after every timer, then sends
+    /// its advertisement.
     pub fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.rivals.advertisement.over(timer, step);
     }
@@ -61,6 +66,7 @@ impl<const W: usize> Impaired<W> {
             && self.gray.path(Some(node), None, step).forward.loss < 1.0
     }
 
+    /// The probability that a packet is lost in this direction.
     fn loss(&self, from: Node, to: Node, step: &Step<'_, W>) -> f64 {
         if step.has(self.wired.reach.at(from), to) {
             self.gray.path(Some(from), Some(to), step).forward.loss
@@ -82,7 +88,7 @@ impl<const W: usize> Keepalived<W> {
     pub(super) fn arrives(&self, from: Node, to: Node, step: &mut Step<'_, W>) -> bool {
         match &self.impaired {
             Some(net) if self.is_lossy(from, to, step) => !step.chance(net.loss(from, to, step)),
-            _ => step.has(self.hears.at(to), from),
+            _ => step.has(self.receives_from.at(to), from),
         }
     }
 
@@ -93,55 +99,66 @@ impl<const W: usize> Keepalived<W> {
         })
     }
 
-    fn better_holders(&self, holder: Node, step: &Step<'_, W>) -> NodeSet<W> {
+    fn higher_masters(&self, master: Node, step: &Step<'_, W>) -> NodeSet<W> {
         self.advertising(step)
-            .filter(|other| self.rank(other, step) > self.rank(holder, step))
+            .filter(|other| self.rank(other, step) > self.rank(master, step))
     }
 
-    /// Holders step down that hear a better one which does not hear them, or whose silence has just
-    /// ended. The others meet as usual.
-    pub(super) fn yield_to_better(&self, step: &mut Step<'_, W>) {
+    /// Makes a master step down at once if it hears a higher one, in two cases:
+    ///
+    /// - The higher one does not hear it.
+    /// - A silence of the higher one has just ended, which means that an advertisement has arrived.
+    ///
+    /// The election covers neither: it handles masters that hear each other, and waits for their
+    /// next advertisement.
+    pub(super) fn yield_to_higher_master(&self, step: &mut Step<'_, W>) {
         if self.impaired.is_none() {
             return;
         }
-        for holder in self.advertising(step) {
-            let heard = self.better_holders(holder, step) & step.get(self.hears.at(holder));
-            let yields = heard.iter().any(|better| {
-                let is_back = !step.has(self.seen.reach.at(holder), better);
-                !step.has(self.hears.at(better), holder)
-                    || is_back && self.is_lossy(better, holder, step)
+        for master in self.advertising(step) {
+            let heard = self.higher_masters(master, step) & step.get(self.receives_from.at(master));
+            let yields = heard.iter().any(|higher| {
+                // `seen` holds the inputs at the last reaction.
+                let was_silent = !step.has(self.seen.receives_from.at(master), higher);
+                !step.has(self.receives_from.at(higher), master)
+                    || was_silent && self.is_lossy(higher, master, step)
             });
             if !yields {
                 continue;
             }
-            if step.has(self.vars.notified, holder) && !step.has(self.address, holder) {
-                // Its script runs to the end all the same.
-                self.announce(holder, step);
+            if step.has(self.vars.notify_started, master) && !step.has(self.address, master) {
+                // Its `notify_master` script has started but not finished. It runs to the end all
+                // the same, and turns the clients to this node.
+                self.send_garp(master, step);
             }
-            self.step_down(holder, step);
+            self.step_down(master, step);
         }
     }
 
-    /// A holder that hears a lower one keeps announcing the address.
-    pub(super) fn answer_rivals(&self, step: &mut Step<'_, W>) {
+    /// With two masters of which the lower does not hear the higher, the higher repeats its
+    /// gratuitous ARP whenever it receives an advertisement from the lower. One advertisement is
+    /// drawn per interval until one arrives; from then on the higher is taken to keep the clients.
+    pub(super) fn repeat_garp_on_lower_advert(&self, step: &mut Step<'_, W>) {
         let (Some(net), None) = (&self.impaired, self.settings.notify) else {
             return;
         };
         let (mut noticed, mut unnoticed) = (NodeSet::EMPTY, NodeSet::EMPTY);
-        for holder in self.advertising(step) {
-            let listening = self
-                .better_holders(holder, step)
-                .filter(|better| net.loss(holder, better, step) < 1.0);
-            let Some(best) = listening.iter().max_by_key(|node| self.rank(*node, step)) else {
+        for master in self.advertising(step) {
+            let reachable = self
+                .higher_masters(master, step)
+                .filter(|higher| net.loss(master, higher, step) < 1.0);
+            let Some(highest) = reachable.iter().max_by_key(|node| self.rank(*node, step)) else {
                 continue;
             };
-            let is_deaf = !step.has(self.hears.at(holder), best);
-            let sends = is_deaf && !net.rivals.advertisement.nodes(step).contains(holder);
-            if step.has(net.rivals.noticed, holder) || sends && self.arrives(holder, best, step) {
-                noticed.insert(holder);
-                self.announce(best, step);
-            } else if is_deaf {
-                unnoticed.insert(holder);
+            let misses_its_adverts = !step.has(self.receives_from.at(master), highest);
+            let sends =
+                misses_its_adverts && !net.rivals.advertisement.nodes(step).contains(master);
+            if step.has(net.rivals.noticed, master) || sends && self.arrives(master, highest, step)
+            {
+                noticed.insert(master);
+                self.send_garp(highest, step);
+            } else if misses_its_adverts {
+                unnoticed.insert(master);
             }
         }
         step.put(net.rivals.noticed, noticed);

@@ -8,7 +8,7 @@ use crate::automaton::{Node, Step};
 
 impl<const W: usize> Keepalived<W> {
     /// Whether a dead tracked process or another instance of the group forces FAULT at once.
-    pub(super) fn is_barred(&self, node: Node, step: &Step<'_, W>) -> bool {
+    pub(super) fn process_or_group_forces_fault(&self, node: Node, step: &Step<'_, W>) -> bool {
         let processes = self.tracked.needed(step);
         processes.is_some_and(|needed| !needed.contains(node))
             || self.group.is_given() && !self.group.value(step).contains(node)

@@ -2,20 +2,21 @@
 //!
 //! Sources: (KS) keepalived source, tag v2.2.7; (KM) keepalived.conf(5) of 2.2.7;
 //! (M) measured by this project's lab on keepalived 2.2.7, Debian 12
-//! (`crates/quorate-model/tests/protocols/keepalived/keepalived.csv`). RFC 3768 (version 2) and RFC 5798
-//! (version 3) describe the protocol; where the daemon differs, the daemon counts.
+//! (`crates/quorate-model/tests/protocols/keepalived/keepalived.csv`, whose experiments the
+//! numbers after M name). RFC 3768 (version 2) and RFC 5798 (version 3) describe the protocol;
+//! where the daemon differs, the daemon counts.
 //!
-//! **Election.** A holder (MASTER) sends an advertisement every `advert_int` = a
-//! from the moment it becomes holder. A backup restarts its timer, 3a + skew, on
+//! **Election.** A master sends an advertisement every `advert_int` = a
+//! from the moment it becomes master. A backup restarts its timer, 3a + skew, on
 //! every advertisement that it accepts: of its own priority or more, or any with
 //! `nopreempt` or within `preempt_delay`. The skew is (256 - priority)/256 s in
 //! version 2, times a in version 3 (KS VRRP_TIMER_SKEW_CALC). A lower
 //! advertisement is discarded and the timer goes on: pre-emption waits for the
 //! backup's own full timer (KS vrrp_state_backup; M 3, 5a). An advertisement of
 //! priority 0 (a graceful leave) leaves the backups their skew only (M 2). A
-//! holder that hears a higher one (or an equal one of a higher address: later in
+//! master that hears a higher one (or an equal one of a higher address: later in
 //! the list of members) steps down at once; one that hears a lower one answers at
-//! once, so two holders that meet are one again at the next advertisement of
+//! once, so two masters that meet are one again at the next advertisement of
 //! either (KS vrrp_state_master_rx; M 7).
 //!
 //! **States.** A daemon starts as BACKUP with a full timer, `state MASTER` or
@@ -37,15 +38,14 @@
 //! who gets the packets of the clients: `caches.rs`; one-way cuts and packet loss: `gray.rs`.
 //! VRRP uses neither the disk nor TCP, so only a check script can notice their faults.
 //!
-//! How time is kept without a clock: a backup that hears an accepted holder runs
-//! no timer. When it stops to hear or to accept the holder, the holder's rhythm is
-//! simulated: its next advertisement is due after U(0,a), and the backup's timer ends
-//! 2a and its skew later. All backups of one holder share that rhythm as long as
-//! any of them depends on it, whether they lose it together or one by one. Own full
-//! timers are a wait of 3a, then the skew, so that a change of priority in between
-//! shifts them.
+//! **Timers.** Advertisements that arrive are not simulated: a backup that *follows* a master
+//! (hears and accepts it) runs no timer. When it stops following, the master's next advertisement
+//! is due after U(0,a), and the backup's timer ends 2a and its skew later. All backups of one
+//! master share that schedule as long as any of them depends on it, whether they lose the master
+//! together or one by one. A full timer is simulated as a wait of 3a and then the skew, so that a
+//! change of priority in between shifts it.
 //!
-//! NOT modelled: the transient second holder of a loaded machine (the skews of neighbouring
+//! NOT modelled: the transient second master of a loaded machine (the skews of neighbouring
 //! priorities are 3.9 ms apart; seen in 11 of 118 trials with ordinary scheduling); priority 255
 //! (address owner); address owners by IPv6; gratuitous ARP that a switch ignores; a backup whose
 //! path heals during the very skew in which it would take over; a rise of priority within that skew
@@ -79,7 +79,7 @@ use quorate_core::{signals, variables};
 use script::Script;
 use settings::Settings;
 
-/// One virtual router on several nodes.
+/// One virtual router on several nodes. `W` is the width of a node set in 64-bit words.
 pub struct Keepalived<const W: usize> {
     name: String,
     process_name: String,
@@ -87,16 +87,18 @@ pub struct Keepalived<const W: usize> {
     settings: Settings,
     script: Option<Script<W>>,
     tracked: TrackedProcess<W>,
-    /// Where the other instances of its sync group are sound.
+    /// The nodes on which the other instances of its sync group have no fault.
     group: OptionalSet<W>,
     world: WorldSignals,
     /// For each node, those whose advertisements reach it.
-    hears: Sets,
+    receives_from: Sets,
+    /// Packet loss and one-way cuts. `None` if the scenario has none.
     impaired: Option<Impaired<W>>,
     process: ProcessSignals,
-    /// Nodes that have the address configured.
+    /// The *holders*: nodes that have the address configured. A master becomes one after a delay.
     address: SetId,
     address_name: String,
+    /// The clients' ARP caches, which decide which holder gets their packets.
     caches: Caches,
     signals: Signals,
     vars: Variables,
@@ -147,6 +149,7 @@ const ADDRESS: &str = "The virtual IP, named by the parameter `address`: nodes t
 const DEMOTED: &str = "Nodes whose check script has failed, which lowers their priority or, if \
                        the script has no weight, puts them in FAULT.";
 
+// A string after a field is the name under which data files and traces know it.
 variables! {
     /// What the daemons know.
     struct Variables {
@@ -154,40 +157,41 @@ variables! {
         starting: SetId,
         /// Starting daemons that have removed left-over addresses.
         flushed: SetId,
-        /// Backups that hear a holder whose advertisements they accept.
-        held: SetId,
-        /// Backups whose holder's next advertisement is not due yet.
+        /// Backups that hear a master whose advertisements they accept.
+        following: SetId = "held",
+        /// Backups that have stopped following, until the master's next advertisement is due.
         awaiting_missed_advertisement: SetId,
         /// Nodes whose timer ran out while they were frozen.
         overdue: SetId,
         /// Backups whose `preempt_delay` is over.
         may_preempt: SetId = "impatient",
-        /// Holders that a better one does not hear before they hear it.
+        /// Masters that will step down before the higher master has heard them.
         unheard: SetId,
-        /// Holders whose script moves the address.
-        notified: SetId,
-        /// The holder that a backup heard last. A holder keeps
-        /// the one after whose silence it took over: that fixes their phases.
-        heard: Counters,
-        /// The priority with which the running skew was reckoned.
-        skewed_by: Counters,
+        /// Masters that have started their `notify_master` script, which moves the address.
+        notify_started: SetId = "notified",
+        /// The master that a backup followed last. A new master keeps it, because it fixes the
+        /// offset between their advertisements.
+        last_master: Counters = "heard",
+        /// The priority from which the skew timer was computed.
+        skew_priority: Counters = "skewed_by",
     }
 }
 
 variables! {
     struct RouterTimers {
-        /// By holder: its next advertisement is due.
-        beat: Timers = "silence",
-        /// By holder: until two that can hear each other have done so.
-        meet: Timers,
-        /// By backup: own full timer, without the skew.
-        wait: Timers,
+        /// Per master: until its next advertisement is due.
+        advert_due: Timers = "silence",
+        /// Per master: until it and a lower master in reach exchange an advertisement.
+        masters_meet: Timers = "meet",
+        /// Per backup: the master-down timer without the skew, and then the skew.
+        master_down: Timers = "wait",
         skew: Timers,
-        /// From becoming holder to having the address.
-        take: Timers,
+        /// From becoming master to having the address.
+        add_address: Timers = "take",
+        /// Per starting daemon: until the current stage of its start ends.
         boot: Timers = "start",
         /// From the loss of carrier to FAULT.
-        link: Timers,
+        carrier_loss: Timers = "link",
         preempt_delay: Timers = "preempt_delay",
     }
 }
@@ -199,14 +203,22 @@ variables! {
         up: SetId,
         present: SetId,
         carrier: SetId,
+        /// Nodes on which the check script passed, and those on which it hung.
         pass: SetId,
         hang: SetId,
         tracked: SetId,
         group: SetId,
-        /// Nodes that were frozen.
-        frozen: SetId = "stood",
-        reach: Sets,
+        /// Nodes that were frozen as a whole, with their kernel.
+        frozen_nodes: SetId = "stood",
+        receives_from: Sets = "reach",
     }
+}
+
+/// What becomes of the address on a node whose daemon ends.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum AddressAtExit {
+    Removed,
+    LeftBehind,
 }
 
 impl<const W: usize> Keepalived<W> {
@@ -224,7 +236,7 @@ impl<const W: usize> Keepalived<W> {
         let detector = Detector {
             transport: Transport::Datagram,
             interval: settings.advert_int,
-            timeout: settings.down,
+            timeout: settings.master_down,
         };
         let channel = ctx.channel("advertisements", detector, members, registry);
         Ok(Keepalived {
@@ -236,7 +248,7 @@ impl<const W: usize> Keepalived<W> {
             tracked,
             group,
             world: ctx.through(channel).signals,
-            hears: channel.hears,
+            receives_from: channel.hears,
             impaired: Impaired::new(name, registry),
             process,
             address,
@@ -281,16 +293,23 @@ impl<const W: usize> Keepalived<W> {
         let same_nodes = same_checks
             && same_processes
             && same_group
-            && step.get(self.world.up) - step.get(self.world.running) == step.get(self.seen.frozen)
+            && step.get(self.world.up) - step.get(self.world.running)
+                == step.get(self.seen.frozen_nodes)
             && same(step.get(self.process.works), self.seen.works)
             && same(step.get(self.process.present), self.seen.present)
             && same(step.get(self.world.up), self.seen.up)
             && same(step.get(self.world.carrier), self.seen.carrier);
-        let same_paths = |node: Node| same(step.get(self.hears.at(node)), self.seen.reach.at(node));
+        let same_paths = |node: Node| {
+            same(
+                step.get(self.receives_from.at(node)),
+                self.seen.receives_from.at(node),
+            )
+        };
         !(same_nodes && self.members.iter().all(same_paths))
     }
 
-    fn remember(&self, step: &mut Step<'_, W>) {
+    /// Stores the inputs, so that the next reaction can tell what has changed.
+    fn remember_inputs(&self, step: &mut Step<'_, W>) {
         let world = [
             (self.process.works, self.seen.works),
             (self.process.present, self.seen.present),
@@ -306,11 +325,11 @@ impl<const W: usize> Keepalived<W> {
         );
         step.put(self.seen.group, self.group.value(step) & self.members);
         let frozen = step.get(self.world.up) - step.get(self.world.running);
-        step.put(self.seen.frozen, frozen);
+        step.put(self.seen.frozen_nodes, frozen);
         for node in self.members {
             step.put(
-                self.seen.reach.at(node),
-                step.get(self.hears.at(node)) & self.members,
+                self.seen.receives_from.at(node),
+                step.get(self.receives_from.at(node)) & self.members,
             );
         }
         if let Some(script) = &self.script {
@@ -328,11 +347,16 @@ impl<const W: usize> Keepalived<W> {
             // systemd sends SIGCONT after SIGTERM, so a frozen daemon leaves as well.
             let gets_sigterm = seen.contains(node) || step.has(self.world.running, node);
             if gets_sigterm && step.has(self.process.stopped, node) {
-                self.leave(node, step);
-                self.forget(node, false, step);
+                self.send_priority_zero(node, step);
+                self.forget(node, AddressAtExit::Removed, step);
             } else if !step.has(self.process.present, node) {
-                // Killed: nobody is told, and nobody takes the address away.
-                self.forget(node, up.contains(node), step);
+                // It was killed and tells nobody. Only a node that goes down loses the address.
+                let address = if up.contains(node) {
+                    AddressAtExit::LeftBehind
+                } else {
+                    AddressAtExit::Removed
+                };
+                self.forget(node, address, step);
             }
         }
         step.retain(self.address, up);
@@ -346,7 +370,8 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// A frozen daemon goes on: what was due meanwhile is done now.
+    /// Resumes a frozen daemon. A timer that ran out meanwhile fires now, and a master soon meets
+    /// the one that replaced it.
     fn thaw(&self, node: Node, step: &mut Step<'_, W>) {
         if step.has(self.vars.overdue, node) {
             step.remove(self.vars.overdue, node);
@@ -358,15 +383,18 @@ impl<const W: usize> Keepalived<W> {
             step.arm(late.at(node), Delay::Fixed(Nanos::ZERO));
         }
         if step.has(self.signals.master, node) {
-            self.meet_after(node, self.settings.thaw, step);
+            self.schedule_meeting_after_thaw(node, self.settings.thaw, step);
         }
     }
 
-    /// FAULT follows the loss of carrier, BACKUP its return.
-    fn follow_links(&self, step: &mut Step<'_, W>) {
+    /// Moves daemons into and out of FAULT. The loss of carrier causes FAULT after a short delay,
+    /// and a dead tracked process or a fault in the sync group at once. A failed check script
+    /// causes it when its result is counted, in `script.rs`. FAULT ends only when none of these
+    /// causes holds.
+    fn update_fault_states(&self, step: &mut Step<'_, W>) {
         let carrier = step.get(self.world.carrier);
         for node in self.live(step) & (self.daemons(step) - step.get(self.vars.starting)) {
-            let link = self.timers.link.at(node);
+            let link = self.timers.carrier_loss.at(node);
             if carrier.contains(node) {
                 step.cancel(link);
                 if step.has(self.signals.fault, node) && !self.checks_force_fault(node, step) {
@@ -376,21 +404,24 @@ impl<const W: usize> Keepalived<W> {
             } else if !step.has(self.signals.fault, node) && !step.is_armed(link) {
                 step.arm(link, self.settings.carrier_loss);
             }
-            if self.is_barred(node, step) && !step.has(self.signals.fault, node) {
+            if self.process_or_group_forces_fault(node, step) && !step.has(self.signals.fault, node)
+            {
                 self.enter_fault(node, step);
             }
         }
     }
 
+    /// Enters FAULT. A master first advertises priority 0, so that a backup takes over soon.
     fn enter_fault(&self, node: Node, step: &mut Step<'_, W>) {
-        self.leave(node, step);
+        self.send_priority_zero(node, step);
         self.drop_roles(node, step);
         step.remove(self.address, node);
         step.insert(self.signals.fault, node);
     }
 
-    /// A new daemon (or child) gets ready: first it removes a left-over address.
-    fn booted(&self, node: Node, step: &mut Step<'_, W>) {
+    /// Advances the start of a daemon, which has two stages. After the first it removes a left-over
+    /// address. After the second it runs its check script, and enters BACKUP or FAULT.
+    fn on_boot_timer(&self, node: Node, step: &mut Step<'_, W>) {
         if !step.has(self.process.works, node) {
             step.insert(self.vars.overdue, node);
             return;
@@ -398,7 +429,7 @@ impl<const W: usize> Keepalived<W> {
         step.remove(self.address, node);
         if !step.has(self.vars.flushed, node) {
             step.insert(self.vars.flushed, node);
-            step.arm(self.timers.boot.at(node), self.settings.start_settle);
+            step.arm(self.timers.boot.at(node), self.settings.start_after_flush);
             return;
         }
         step.remove(self.vars.starting, node);
@@ -416,14 +447,14 @@ impl<const W: usize> Keepalived<W> {
     }
 
     /// Forgets a daemon that has ended. Its address may stay behind.
-    fn forget(&self, node: Node, keep_address: bool, step: &mut Step<'_, W>) {
+    fn forget(&self, node: Node, address: AddressAtExit, step: &mut Step<'_, W>) {
         self.drop_roles(node, step);
         for id in [self.signals.fault, self.vars.starting, self.vars.flushed] {
             step.remove(id, node);
         }
         step.cancel(self.timers.boot.at(node));
-        step.cancel(self.timers.link.at(node));
-        if !keep_address {
+        step.cancel(self.timers.carrier_loss.at(node));
+        if address == AddressAtExit::Removed {
             step.remove(self.address, node);
         }
         if let Some(script) = &self.script {
@@ -431,20 +462,28 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// SIGKILL of one of the two processes, which the process table does not know.
-    fn killed(&self, target: KillTarget, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
+    /// Handles SIGKILL of only the parent or only the child.
+    ///
+    /// The automaton that manages processes knows one process per daemon. It gets the command
+    /// first, treats a kill of the parent as a crash, and ignores a kill of the child. This runs
+    /// before `react`, which would take that crash for a silent one.
+    fn on_partial_kill(&self, target: KillTarget, nodes: NodeSet<W>, step: &mut Step<'_, W>) {
         for node in nodes & self.daemons(step) & step.get(self.seen.works) {
             let present = step.has(self.process.present, node);
             match target {
                 KillTarget::Parent if !present => {
-                    self.leave(node, step);
-                    self.forget(node, false, step);
+                    // The child gets its death signal, and leaves gracefully.
+                    self.send_priority_zero(node, step);
+                    self.forget(node, AddressAtExit::Removed, step);
                 }
                 KillTarget::Child if step.has(self.process.works, node) => {
-                    self.forget(node, true, step);
+                    // The parent respawns the child, whose start has only the second stage.
+                    self.forget(node, AddressAtExit::LeftBehind, step);
                     step.insert(self.vars.starting, node);
                     step.insert(self.vars.flushed, node);
                     step.arm(self.timers.boot.at(node), self.settings.respawn);
+                    // Start the clock of the failover statistics, as the process automaton does for
+                    // other kills. This is unrelated to the FAULT state.
                     step.mark(Mark::Fault);
                 }
                 _ => {}
@@ -452,31 +491,37 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    fn on_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
-        if let Some(holder) = self.timers.beat.node(timer) {
-            self.on_advert_due(holder, step);
-        } else if let Some(node) = self.timers.skew.node(timer) {
-            self.skew_is_over(node, step);
-        } else if let Some(node) = self.timers.take.node(timer) {
-            match self.settings.notify {
-                Some(notify) if !step.has(self.vars.notified, node) => {
-                    step.insert(self.vars.notified, node);
-                    step.arm(timer, notify);
-                }
-                _ => {
-                    step.insert(self.address, node);
-                    self.announce(node, step);
-                }
+    /// Gives a new master the address. If a `notify_master` script has to move it, as in a cloud,
+    /// the timer first runs once more for that script.
+    fn on_add_address_timer(&self, master: Node, step: &mut Step<'_, W>) {
+        match self.settings.notify {
+            Some(notify) if !step.has(self.vars.notify_started, master) => {
+                step.insert(self.vars.notify_started, master);
+                step.arm(self.timers.add_address.at(master), notify);
             }
-        } else if self.caches_expire(timer, step) {
+            _ => {
+                step.insert(self.address, master);
+                self.send_garp(master, step);
+            }
+        }
+    }
+
+    fn on_timer(&self, timer: Timer, step: &mut Step<'_, W>) {
+        if let Some(master) = self.timers.advert_due.node(timer) {
+            self.on_advert_due(master, step);
+        } else if let Some(node) = self.timers.skew.node(timer) {
+            self.on_skew_expired(node, step);
+        } else if let Some(node) = self.timers.add_address.node(timer) {
+            self.on_add_address_timer(node, step);
+        } else if self.on_arp_cache_timer(timer, step) {
             // The caches have handled their timer.
-        } else if let Some(node) = self.timers.wait.node(timer) {
+        } else if let Some(node) = self.timers.master_down.node(timer) {
             self.arm_skew(node, step);
-        } else if let Some(node) = self.timers.meet.node(timer) {
+        } else if let Some(node) = self.timers.masters_meet.node(timer) {
             self.resolve_masters(node, step);
         } else if let Some(node) = self.timers.boot.node(timer) {
-            self.booted(node, step);
-        } else if let Some(node) = self.timers.link.node(timer) {
+            self.on_boot_timer(node, step);
+        } else if let Some(node) = self.timers.carrier_loss.node(timer) {
             if step.has(self.process.works, node) {
                 self.enter_fault(node, step);
             }
@@ -536,7 +581,7 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
             script.signals(&mut reads);
         }
         if let Some(impaired) = &self.impaired {
-            reads.extend(self.hears.of(self.members));
+            reads.extend(self.receives_from.of(self.members));
             reads.extend(impaired.reads(self.members));
         }
         reads
@@ -556,14 +601,14 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
         step.put(self.address, holder);
         step.put(self.signals.master, holder);
         step.put(self.signals.backup, eligible - holder);
-        step.put(self.vars.held, eligible - holder);
+        step.put(self.vars.following, eligible - holder);
         step.put(self.signals.fault, live - eligible);
         for backup in eligible - holder {
-            step.set_node(self.vars.heard.at(backup), best);
+            step.set_node(self.vars.last_master.at(backup), best);
         }
-        best.into_iter().for_each(|node| self.announce(node, step));
-        self.follow_caches(step);
-        self.remember(step);
+        best.into_iter().for_each(|node| self.send_garp(node, step));
+        self.update_arp_caches(step);
+        self.remember_inputs(step);
     }
 
     // The inputs of the script may still be initialising.
@@ -578,35 +623,41 @@ impl<const W: usize> Automaton<W> for Keepalived<W> {
     fn react(&self, step: &mut Step<'_, W>) {
         if self.inputs_changed(step) {
             self.follow_daemons(step);
-            self.follow_links(step);
+            self.update_fault_states(step);
             self.watch_checks(step);
-            self.yield_to_better(step);
-            self.remember(step);
-            self.settle(step);
+            // This compares the paths with those last seen, so it precedes `remember_inputs`.
+            self.yield_to_higher_master(step);
+            self.remember_inputs(step);
+            // Last, start and stop the timers of backups and masters to fit the new states.
+            self.update_election(step);
         } else {
-            // The paths to the clients are not remembered.
-            self.answer_rivals(step);
-            self.follow_caches(step);
+            // Loss rates and the paths to the clients are not remembered, so they may have changed.
+            // They decide whether a master hears a lower one and repeats its gratuitous ARP, and
+            // which holder the clients reach.
+            self.repeat_garp_on_lower_advert(step);
+            self.update_arp_caches(step);
         }
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {
         self.on_timer(timer, step);
-        self.yield_to_better(step);
-        self.settle(step);
+        // The timer may have made a new master, or changed a priority.
+        self.yield_to_higher_master(step);
+        self.update_election(step);
     }
 
     fn hears(&self, command: &Command<W>) -> bool {
         matches!(command, Command::Process(_, name, _) if *name == self.process_name)
     }
 
+    /// Handles a kill of one of the two processes. A kill of both shows in the process signals.
     fn obey(&self, command: &Command<W>, step: &mut Step<'_, W>) {
         if let Command::Process(ProcessCommand::Kill(target), name, nodes) = command
             && *name == self.process_name
             && *target != KillTarget::All
         {
-            self.killed(*target, *nodes, step);
-            self.settle(step);
+            self.on_partial_kill(*target, *nodes, step);
+            self.update_election(step);
         }
     }
 }

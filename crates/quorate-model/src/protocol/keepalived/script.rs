@@ -19,6 +19,8 @@
 //! interval). A run that hangs when its cause goes away is read at its time-out.
 //! A daemon that was frozen starts a new phase. The time that a run takes when
 //! it does not hang is not modelled (some tens of ms).
+//!
+//! KS cites keepalived's source, and M an experiment of this project's lab.
 
 use super::Keepalived;
 use crate::automaton::{Counters, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timers};
@@ -186,9 +188,10 @@ impl<const W: usize> Script<W> {
 }
 
 impl<const W: usize> Keepalived<W> {
-    /// Whether a check without weight, or the sync group, keeps the node in FAULT.
+    /// Whether a script without weight, a tracked process or the sync group keeps the node in
+    /// FAULT.
     pub(super) fn checks_force_fault(&self, node: Node, step: &Step<'_, W>) -> bool {
-        self.is_barred(node, step)
+        self.process_or_group_forces_fault(node, step)
             || self.script.as_ref().is_some_and(|script| {
                 script.weightless
                     && (step.has(script.failing, node) || step.has(script.runs.untried, node))
@@ -260,7 +263,7 @@ impl<const W: usize> Keepalived<W> {
             self.enter_fault(node, step);
         } else if step.has(self.signals.fault, node)
             && step.has(self.world.carrier, node)
-            && !self.is_barred(node, step)
+            && !self.process_or_group_forces_fault(node, step)
         {
             step.remove(self.signals.fault, node);
             step.insert(self.signals.backup, node);

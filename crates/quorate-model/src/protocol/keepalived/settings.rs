@@ -1,4 +1,4 @@
-//! The parameters of an instance, read and checked.
+//! The validated parameters of a Keepalived VRRP instance: its configuration, and measured delays.
 
 use crate::automaton::{Delay, Nanos, Node, Registry};
 use crate::protocol::ProtocolContext;
@@ -9,33 +9,42 @@ use crate::scenario::nearest::suggestion;
 use crate::scenario::parameters::Parameters;
 use crate::scenario::reader;
 
-/// 0 says "I leave" on the wire, and 255 is the owner of the address.
+/// The priorities of ordinary routers. In VRRP, 0 means that a master resigns, and 255 marks the
+/// owner of the address.
 const PRIORITIES: std::ops::RangeInclusive<i64> = 1..=254;
 
 /// What the configuration file of the daemons says, by node index where they differ.
 pub struct Settings {
     pub advert_int: Nanos,
-    /// `down_timer_adverts` intervals, without the skew.
-    pub down: Nanos,
+    /// The master-down interval without the skew: `down_timer_adverts` times `advert_int`.
+    pub master_down: Nanos,
     pub version: Version,
-    /// By node, and what the check script adds where it passes and where it fails.
-    base: Vec<i64>,
-    passing: i64,
-    failing: i64,
-    /// The index among the members, which decides between equal priorities.
+    /// The configured priority of each node.
+    base_priority: Vec<i64>,
+    /// What the check script adds to the priority while it passes: its weight, if positive.
+    weight_if_passing: i64,
+    /// What it adds while it fails: its weight, if negative.
+    weight_if_failing: i64,
+    /// The index among the members. It stands for the IP address, which breaks ties of priority.
     pub position: Vec<u16>,
     pub nopreempt: Vec<bool>,
     /// Zero where there is none.
     pub preempt_delay: Vec<Nanos>,
-    pub take: Delay,
-    /// How long a script then needs to move the address, e.g. that of a cloud.
+    /// The time from becoming master until the virtual IP is on the interface.
+    pub add_address: Delay,
+    /// The further time that a `notify_master` script needs to move it, e.g. by a cloud's API.
     pub notify: Option<Delay>,
+    /// The time from the loss of carrier to the FAULT state.
     pub carrier_loss: Delay,
+    /// The time from the end of a freeze until a master has met the one that replaced it.
     pub thaw: Delay,
+    /// The time until the parent process has replaced a killed child.
     pub respawn: Delay,
+    /// The time from the start of a daemon until it has removed left-over addresses.
     pub start_flush: Delay,
-    pub start_settle: Delay,
-    /// Time to the first of two advertisements of unrelated phase.
+    /// The time from then until it enters its first state.
+    pub start_after_flush: Delay,
+    /// The time until the first advertisement of two masters whose schedules are independent.
     pub first_advert: Delay,
 }
 
@@ -60,7 +69,8 @@ impl Settings {
                 .help("use version = 3 for shorter intervals"));
         }
         let adverts = params.integer("down_timer_adverts", 1, 100)? as u64;
-        let base = priorities(ctx, registry)?;
+        let base_priority = priorities(ctx, registry)?;
+        // The limits are keepalived's own.
         let weight = params.integer("track_script.weight", -253, 253)?;
         let mut position = vec![0; registry.nodes()];
         for (index, node) in ctx.nodes.iter().enumerate() {
@@ -70,19 +80,19 @@ impl Settings {
         let (nopreempt, preempt_delay) = preemption(ctx, position.len())?;
         Ok(Settings {
             advert_int,
-            down: advert_int.times(adverts),
+            master_down: advert_int.times(adverts),
             version: if version == 2 {
                 Version::V2
             } else {
                 Version::V3
             },
-            base,
-            passing: weight.max(0),
-            failing: weight.min(0),
+            base_priority,
+            weight_if_passing: weight.max(0),
+            weight_if_failing: weight.min(0),
             position,
             nopreempt,
             preempt_delay,
-            take: delay("overhead.take")?,
+            add_address: delay("overhead.take")?,
             notify: match params.text("notify") {
                 Ok("") => None,
                 _ => Some(delay("notify")?),
@@ -91,7 +101,7 @@ impl Settings {
             thaw: delay("overhead.thaw")?,
             respawn: delay("respawn")?,
             start_flush: delay("start.flush")?,
-            start_settle: delay("start.settle")?,
+            start_after_flush: delay("start.settle")?,
             first_advert: registry.delay(&smaller_of_two(advert_int.seconds())),
         })
     }
@@ -100,15 +110,16 @@ impl Settings {
     #[inline]
     pub fn priority(&self, node: Node, script_fails: bool, change: i64) -> u16 {
         let script = if script_fails {
-            self.failing
+            self.weight_if_failing
         } else {
-            self.passing
+            self.weight_if_passing
         };
-        let sum = self.base[node.index()] + script + change;
+        let sum = self.base_priority[node.index()] + script + change;
         sum.clamp(*PRIORITIES.start(), *PRIORITIES.end()) as u16
     }
 
-    /// The skew of a backup with this priority.
+    /// VRRP's skew time, which a backup waits on top of `master_down`. It is shorter for a higher
+    /// priority, so that the highest backup takes over first.
     pub fn skew(&self, priority: u16) -> Nanos {
         let scale = match self.version {
             Version::V2 => Nanos::SECOND,
