@@ -1,6 +1,11 @@
-//! Computes the points of a sweep or study. Each equals a single run with the same overrides,
-//! regardless of order and parallelism, so points can be reused from an earlier run and split among
-//! machines.
+//! Computes the points of a sweep or study. A *point* is one design: a scenario with one value for
+//! each varied *path* (setting). Each equals a single run with the same overrides, regardless of
+//! order and parallelism, so points can be reused from an earlier run and split among machines.
+//!
+//! A point gives one row per service. Besides the usual columns, rows can have optional figures
+//! (`Extras`), among them the *verdict* (the cost, and whether the targets are met) and the
+//! *choice* (whether this size of the cluster is recommended). *Twins* are points that differ only
+//! in prices and targets, and so share one simulation.
 
 use super::fingerprints::Fingerprints;
 use super::points::Points;
@@ -16,13 +21,13 @@ use quorate_core::scenario::error::Result as ScenarioResult;
 use quorate_core::scenario::faults::FaultScript;
 use quorate_core::scenario::nearest::no_such_service;
 use quorate_core::scenario::study::{LOSS_MEASURES, RECOMMENDED, axis};
-use quorate_core::scenario::{Files, Scenario, meaning, read};
+use quorate_core::scenario::{Files, Scenario, read};
 use quorate_engine::engine::streams;
 use quorate_model::protocol::CATALOGUE;
 use quorate_runner::design::Design;
 use quorate_runner::design::description::is_static_model;
 use quorate_runner::evaluation::{self, Evaluator, Experiments};
-use quorate_runner::execution::{Failure, ProgressObserver, RunError, parallel};
+use quorate_runner::execution::{Failure, ProgressObserver, RunConfig, RunError, parallel};
 use quorate_runner::experiments::{false_failovers, inspect, scripted};
 use quorate_runner::plan::Purpose;
 use quorate_runner::plan::request::{EngineName, RareMethod, Request};
@@ -32,10 +37,14 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// Points are checked in chunks of this size, after each of which equal lists are interned.
+/// Points are checked in chunks of this size, after each of which equal lists are interned. A
+/// larger chunk holds more duplicates in memory; a smaller one leaves threads idle more often.
 const CHECK_CHUNK: usize = 1024;
 
-const OF_VERDICT: [&str; 3] = ["data_destroyed_per_year", "carries_peak", PRICE_OF_DOWNTIME];
+/// Figures that belong to the verdict but not to its column group. They were added later, and new
+/// columns must come last so that stored files still resume.
+const LATE_VERDICT_FIGURES: [&str; 3] =
+    ["data_destroyed_per_year", "carries_peak", PRICE_OF_DOWNTIME];
 
 /// Points that are ready to be computed.
 pub struct Batch<'a> {
@@ -114,6 +123,7 @@ impl Batch<'_> {
                 }
             };
             for mut plan in parallel::try_count(CHECK_CHUNK.min(count - first), &plan)? {
+                // Most points have equal lists, so they share one copy to save memory.
                 plan.services = lists.get(&plan.services).unwrap_or(&plan.services).clone();
                 lists.insert(plan.services.clone());
                 plan.remarks = remarks.get(&plan.remarks).unwrap_or(&plan.remarks).clone();
@@ -137,7 +147,8 @@ impl Batch<'_> {
         }
     }
 
-    /// Whether one of several sizes is to be recommended.
+    /// Whether one of several sizes is to be recommended. That takes a full grid with a varied
+    /// size, random failures, and a measure of downtime.
     fn has_sizes(&self) -> Result<bool, Failure> {
         let points = self.points;
         if !(points.is_grid()
@@ -155,11 +166,12 @@ impl Batch<'_> {
             .any(|(path, values)| values.len() > 1 && is_size(path, &scenario)))
     }
 
-    /// Validates and plans a point. Among twins, only the first has its model built.
-    fn plan(&self, index: usize, is_first: bool) -> Result<Plan, Failure> {
+    /// Validates a point, and records what identifies its rows and what they are judged by. Twins
+    /// have the same model, so it is built only for the first, which saves time.
+    fn plan(&self, index: usize, is_first_twin: bool) -> Result<Plan, Failure> {
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let built = match self.script(index) {
-            _ if !is_first => Ok(()),
+            _ if !is_first_twin => Ok(()),
             Some(script) => inspect::check_script(&scenario, self.files(index), &script.faults),
             None => inspect::check(&scenario, self.files(index)),
         };
@@ -174,58 +186,76 @@ impl Batch<'_> {
             return Err(format!("{}: {why}", self.points.name(index)).into());
         }
         let values = self.points.point(index);
-        let making = self.making(index, &scenario, fingerprints);
+        let making = self.provenance(index, &scenario, fingerprints);
         let mut plan =
             Plan::new(making, &values, services).with_fingerprints(fingerprints, &values);
         plan.remarks = scenario.diagnostics.as_slice().into();
+        // Releases number their changes to the built-in models and failure profiles. Stored rows
+        // are out of date if either has changed since, so the later revision counts.
         plan.revision = scenario
             .revision()
             .max(scenario.environment.profile_revision);
         plan.extras = self.extras(&scenario);
+        // The terms are the design's cost, and the prices and targets by which it is judged.
         plan.terms = record::terms(&scenario, &plan.services)?;
         Ok(plan)
     }
 
-    /// The optional columns of a point: those that are asked for, if they apply to its design.
+    /// The optional columns of a point: those that are wanted, if its design can give them.
+    /// Fault scripts have none.
     fn extras(&self, scenario: &Scenario) -> Extras {
         if !self.scripts.is_empty() {
             return Extras::default();
         }
-        let named = Extras::those(|figure| figure.group().any(|one| self.points.wants(&one.key)));
-        let is_named = |figure: &Figure| named.figures().any(|other| other.key == figure.key);
-        let decides = self.columns.has(ColumnGroup::Choice);
-        let is_judged = self.columns.can_be_forecast()
-            && (decides
-                || named.has(ColumnGroup::Verdict)
-                || self
-                    .columns
-                    .paths()
-                    .iter()
-                    .any(|path| axis::only_judges(path)));
-        let asked =
-            Extras::those(|figure| figure.group().any(|one| self.points.asks_for(&one.key)));
+        // A sweep wants every figure but names none; a study wants those that it names. Figures
+        // come in groups, and one member selects the whole group.
+        let wanted =
+            Extras::those(|figure| figure.group().any(|member| self.points.wants(&member.key)));
+        let named = Extras::those(|figure| {
+            figure
+                .group()
+                .any(|member| self.points.asks_for(&member.key))
+        });
+        let is_wanted = |figure: &Figure| wanted.figures().any(|other| other.key == figure.key);
+        let has_choice = self.columns.has(ColumnGroup::Choice);
+        let has_verdict = self.columns.can_be_forecast()
+            && (has_choice || wanted.has(ColumnGroup::Verdict) || self.varies_price_or_target());
+        // Disaster recovery is shown only if the scenario describes it or the user names it.
         let has_recovery = scenario.describes_recovery()
-            || asked.has(ColumnGroup::Recovery)
-            || asked.has(ColumnGroup::RpoInterval);
-        let is_asked_for = |figure: &Figure| match figure.columns {
+            || named.has(ColumnGroup::Recovery)
+            || named.has(ColumnGroup::RpoInterval);
+        let is_included = |figure: &Figure| match figure.columns {
+            // A forecast is over the ranges of uncertain inputs, so it needs some.
             ColumnGroup::Forecast | ColumnGroup::Expected => {
                 !scenario.ranges().is_empty() && self.columns.can_be_forecast()
             }
             ColumnGroup::Latency => scenario
                 .behaviours()
                 .any(|(_, demand)| demand.clients.latency.is_some()),
-            // A template's permanent loss is among the last columns, which moves no other.
             ColumnGroup::Recovery | ColumnGroup::RpoInterval => has_recovery,
-            // The choice and the verdict read these two.
-            ColumnGroup::LostWrites => decides || is_named(figure),
-            ColumnGroup::Utilisation => is_judged || is_named(figure),
-            ColumnGroup::Verdict => is_judged,
-            ColumnGroup::Choice => decides,
-            // These three came later than the verdict that reads them, so their columns are the last.
-            _ if OF_VERDICT.contains(&figure.key.as_str()) => is_judged,
-            _ => is_named(figure),
+            // The choice reads the lost writes, and the verdict the utilisation.
+            ColumnGroup::LostWrites => has_choice || is_wanted(figure),
+            ColumnGroup::Utilisation => has_verdict || is_wanted(figure),
+            ColumnGroup::Verdict => has_verdict,
+            ColumnGroup::Choice => has_choice,
+            _ if LATE_VERDICT_FIGURES.contains(&figure.key.as_str()) => has_verdict,
+            _ => is_wanted(figure),
         };
-        Extras::those(|figure| is_asked_for(figure) && can_compute(figure.needs, scenario))
+        Extras::those(|figure| is_included(figure) && can_compute(figure.needs, scenario))
+    }
+
+    /// Whether a price or a target is varied, whose effect would show only in the verdict.
+    fn varies_price_or_target(&self) -> bool {
+        self.columns
+            .paths()
+            .iter()
+            .any(|path| axis::only_judges(path))
+    }
+
+    /// How much is simulated at a point. The scenario's number of replications is not capped.
+    pub(super) fn run_config(&self, scenario: &Scenario) -> RunConfig {
+        const NO_CAP: u64 = u64::MAX;
+        self.request.effort(scenario, NO_CAP)
     }
 
     fn keeps(&self, service: &str) -> bool {
@@ -249,14 +279,16 @@ impl Batch<'_> {
         self.read(index, read::scenario)
     }
 
-    /// The scenario of a point, with hashes of all inputs that no other column records.
+    /// The scenario of a point, and the hashes of its inputs by which stored rows are recognised.
+    /// They also cover the inputs that no column records: the fault script, and the limit on the
+    /// states of the exact solver.
     pub(super) fn fingerprinted(&self, index: usize) -> Result<(Scenario, Fingerprints), Failure> {
         let (scenario, inputs) = self.read(index, read::scenario_and_inputs)?;
         let plain = Fingerprints::new(&inputs, scenario.fingerprint);
         let fingerprints = match (self.script(index), self.request.states) {
-            (Some(Script { text, .. }), _) => plain.with(text, &meaning::of_text(text).to_string()),
+            (Some(Script { text, .. }), _) => plain.with_script(text),
             (None, Some(states)) if self.request.engine == EngineName::Solve => {
-                plain.with(&states.to_string(), &states.to_string())
+                plain.with_state_limit(states)
             }
             _ => plain,
         };
@@ -279,9 +311,16 @@ impl Batch<'_> {
             .map_err(|error| Failure::Scenario(error.at_point(&self.points.name(index))))
     }
 
-    fn making(&self, index: usize, scenario: &Scenario, fingerprints: Fingerprints) -> Provenance {
-        let effort = self.request.effort(scenario, u64::MAX);
-        let mut making = Provenance {
+    /// How the rows of a point are made: its fingerprint, engine, seed and sample size. A stored
+    /// row is reused only if it shows the same, so this must predict what the run will really do.
+    fn provenance(
+        &self,
+        index: usize,
+        scenario: &Scenario,
+        fingerprints: Fingerprints,
+    ) -> Provenance {
+        let effort = self.run_config(scenario);
+        let mut provenance = Provenance {
             fingerprint: format!("{:016x}", fingerprints.meaning),
             engine: self.request.engine.in_results(),
             generator: streams::GENERATOR,
@@ -293,23 +332,27 @@ impl Batch<'_> {
             confidence: effort.confidence,
         };
         match (self.request.engine, self.request.method) {
+            // The exact solver draws no random numbers.
             (EngineName::Solve, _) => {
-                (making.generator, making.replications) = ("none", 0);
+                (provenance.generator, provenance.replications) = ("none", 0);
             }
+            // A failure at fixed intervals cannot be made more likely, so the run falls back to
+            // plain simulation.
             (EngineName::Rare, _) if scenario.fails_by_calendar().next().is_some() => {
-                making.engine = "simulate"
+                provenance.engine = "simulate"
             }
-            (EngineName::Rare, Some(RareMethod::Biasing)) => making.replications = 0,
+            // Failure biasing samples regenerative cycles instead of replications.
+            (EngineName::Rare, Some(RareMethod::Biasing)) => provenance.replications = 0,
             _ => {}
         }
         let Some(script) = self.script(index) else {
-            return making;
+            return provenance;
         };
         Provenance {
             engine: "replay",
             horizon_years: script.faults.until.years(),
             warm_up_s: 0.0,
-            ..making
+            ..provenance
         }
     }
 
@@ -327,6 +370,9 @@ impl Batch<'_> {
             self.points.counts_data_loss() || measures.any(|name| LOSS_MEASURES.contains(name));
         let (scenario, fingerprints) = self.fingerprinted(index)?;
         let extras = self.extras(&scenario);
+        // Counting lost writes takes time, so it is done only if a column needs them, or if leaving
+        // them out would change the random numbers of the services (they are "sampled jointly").
+        // The point would then differ from a single run.
         let scenario = &Scenario {
             counts_data_loss: counts_data_loss
                 || extras.need(Needs::LostWrites)
@@ -336,8 +382,8 @@ impl Batch<'_> {
         };
         let files = self.files(index);
         let values = self.points.point(index);
-        let making = self.making(index, scenario, fingerprints);
-        let effort = &self.request.effort(scenario, u64::MAX);
+        let making = self.provenance(index, scenario, fingerprints);
+        let effort = &self.run_config(scenario);
         if let Some(script) = self.script(index) {
             let mut scripted =
                 scripted::run(scenario, files, &script.faults, effort, progress).map_err(failed)?;
@@ -360,6 +406,7 @@ impl Batch<'_> {
         let run = evaluator
             .evaluate(design, experiments, progress)
             .map_err(failed)?;
+        // Services are dropped only after the run, for the same reason.
         let run = run.with_services(|name| self.keeps(name));
         let mut rows = self.columns.rows(&values, &making, &run);
         record::add_experiments(
@@ -405,7 +452,8 @@ fn can_compute(needs: Needs, scenario: &Scenario) -> bool {
     }
 }
 
-/// Whether a path is a size to recommend. The number of VMs is a requirement, not a choice.
+/// Whether a path is a size to recommend, such as `nodes` or `node.GROUP.count`. The number of VMs
+/// is a requirement, not a choice.
 pub(super) fn is_size(path: &str, scenario: &Scenario) -> bool {
     axis::is_size(path)
         && !path

@@ -1,5 +1,8 @@
-//! Recommends a size at each combination of the other values, from the stored rows alone. So shards and
-//! resumed runs come to the same choice.
+//! Recommends a cluster size at each combination of the other swept values, from the stored rows
+//! alone. So shards and resumed runs come to the same choice.
+//!
+//! A *point* is one design of the sweep. The `Survey` compares the points that differ only in size;
+//! its *inputs* are the swept settings (paths) other than sizes.
 
 use super::batch::{Batch, is_size};
 use super::store::Store;
@@ -17,7 +20,8 @@ use quorate_model::protocol::CATALOGUE;
 use quorate_runner::execution::Failure;
 use std::collections::BTreeSet;
 
-/// Fills in `recommended` and `close_call`, and leaves the survey in the store.
+/// Fills in the columns `recommended` and `close_call`, and leaves the survey in the store for the
+/// summary and the figures.
 pub(crate) fn recommend_sizes(
     batch: &Batch<'_>,
     store: &mut Store<'_>,
@@ -35,6 +39,15 @@ pub(crate) fn recommend_sizes(
     if !batch.columns.has(ColumnGroup::Choice) {
         return Ok(());
     }
+    let mut survey = survey_of(batch, store, host)?;
+    write_choices(batch, &survey, store, host)?;
+    add_baseline(batch, &mut survey);
+    store.survey = Some(survey);
+    Ok(())
+}
+
+/// The survey of all points. One that is unfinished, or whose rows lack figures, is no candidate.
+fn survey_of(batch: &Batch<'_>, store: &Store<'_>, host: &dyn Host) -> Result<Survey, Failure> {
     let (points, scenario) = (batch.points, batch.scenario(0)?);
     let candidate = |index: usize| {
         Ok(record::candidate(
@@ -51,42 +64,55 @@ pub(crate) fn recommend_sizes(
     let all = (0..points.count())
         .map(|index| points.point(index))
         .zip(candidates);
-    let mut survey = Survey::new(
+    Ok(Survey::new(
         &points.paths(),
         &points.values(),
         &|path| is_size(path, &scenario),
         all,
         &record::price_list(&scenario).currency,
-    );
-    let mut with_earlier_choice = Vec::new();
+    ))
+}
+
+/// Writes the survey's choices into the stored rows.
+///
+/// Earlier releases chose by another rule. If all rows are theirs, their choices are kept, so that
+/// merging or resuming does not alter a finished result.
+fn write_choices(
+    batch: &Batch<'_>,
+    survey: &Survey,
+    store: &mut Store<'_>,
+    host: &dyn Host,
+) -> Result<(), Failure> {
+    let mut chosen_by_earlier_release = Vec::new();
     for index in store.finished() {
         if store.rows(index)?.iter().any(Row::has_earlier_choice) {
-            with_earlier_choice.push(index);
+            chosen_by_earlier_release.push(index);
         }
     }
-    if !with_earlier_choice.is_empty() && !has_present_rows(store)? {
+    if !chosen_by_earlier_release.is_empty() && !has_rows_of_this_release(store)? {
         host.tell(&Diagnostic::note("survey-earlier-rule"));
-    } else {
-        // With new points among them, the stored choices no longer answer the question.
-        let cleared = with_earlier_choice.into_iter().map(|index| (index, None));
-        let verdicts = survey
-            .verdicts()
-            .map(|(index, is_recommended, is_close)| (index, Some([is_recommended, is_close])));
-        for (index, flags) in cleared.chain(verdicts) {
-            let rows = store.rows(index)?.into_iter();
-            let rows = Vec::from_iter(rows.map(|row| row.with_choice(&batch.columns, flags)));
-            store
-                .put(index, &rows)
-                .map_err(|error| format!("cannot keep the rows: {error}"))?;
-        }
+        return Ok(());
     }
-    add_baseline(batch, &mut survey);
-    store.survey = Some(survey);
+    // The old choices were made without the new points, so they are cleared first.
+    let cleared = chosen_by_earlier_release
+        .into_iter()
+        .map(|index| (index, None));
+    let verdicts = survey
+        .verdicts()
+        .map(|(index, is_recommended, is_close)| (index, Some([is_recommended, is_close])));
+    for (index, flags) in cleared.chain(verdicts) {
+        let rows = store.rows(index)?.into_iter();
+        let rows = Vec::from_iter(rows.map(|row| row.with_choice(&batch.columns, flags)));
+        store
+            .put(index, &rows)
+            .map_err(|error| format!("cannot keep the rows: {error}"))?;
+    }
     Ok(())
 }
 
-/// Whether this release has computed any of the points.
-fn has_present_rows(store: &Store<'_>) -> Result<bool, Failure> {
+/// Whether this release has computed any of the points. It always records the price of downtime
+/// beside a choice, even an example price, and earlier releases lack that column.
+fn has_rows_of_this_release(store: &Store<'_>) -> Result<bool, Failure> {
     for index in store.finished() {
         if store
             .rows(index)?
@@ -99,9 +125,12 @@ fn has_present_rows(store: &Store<'_>) -> Result<bool, Failure> {
     Ok(false)
 }
 
-/// The values of the inputs in the scenarios as they are written, if these agree.
+/// Records the *baseline* of each input: the value that it has if it is not swept, so that the
+/// report can say where the user's own design lies. If the scenario files disagree, there is none.
 fn add_baseline(batch: &Batch<'_>, survey: &mut Survey) {
     for input in &mut survey.inputs {
+        // The baseline is that of the scenario in its own size. All other overrides are taken as at
+        // the first point, because those that are fixed belong to the user's design.
         let mut set = batch.points.overrides(0);
         set.retain(|(path, _)| *path != input.path && !axis::is_size(path));
         let mut values = BTreeSet::from_iter(batch.sources.iter().map(|source| {
@@ -121,11 +150,14 @@ fn add_baseline(batch: &Batch<'_>, survey: &mut Survey) {
     }
 }
 
+/// The value of `path` in a design, written like a swept value so that it can be placed on the
+/// axis. `scenario` is `design`, already read.
 fn baseline_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Option<String> {
     if path == axis::DOWNTIME_COST {
         return Some(format!("{}/h", scenario.downtime_cost_per_hour?));
     }
     if axis::is_target(path) {
+        // The path is `service.NAME.target`, or `target` for any service.
         let is_meant = |service: &str| path.split('.').nth(1).is_none_or(|named| named == service);
         return scenario
             .targets
@@ -133,12 +165,16 @@ fn baseline_value(path: &str, design: &Variant<'_>, scenario: &Scenario) -> Opti
             .find(|(service, _)| is_meant(service))
             .map(|(_, target)| target.to_string());
     }
+    // Look the path up as a variable, which also finds defaults that the file does not state. The
+    // variable of a random time is named without `.mean`.
     let mut services = scenario.services.iter();
     let name = path.trim_end_matches(".mean");
     let variable =
         services.find_map(|service| Variable::named(name, design, scenario, &service.name).ok());
     match variable {
         Some(Variable::Count { now, .. }) => Some(now.to_string()),
+        // A time, a quantity, or a number of the load. A short name can match several settings; an
+        // axis has one baseline, so the first is taken. A distribution is represented by its mean.
         Some(Variable::Values(settings) | Variable::OfLoad(settings)) => {
             let setting = settings.first()?;
             let mean_s = setting.mean_s(design.files);

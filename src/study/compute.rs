@@ -1,4 +1,7 @@
 //! Computes the missing points of a batch in parallel chunks, and delivers them in order.
+//!
+//! A *point* is one design of a sweep. *Twins* are points that differ only in prices and targets:
+//! one of them is simulated, and the others copy its rows.
 
 use super::batch::{Batch, Point, Show};
 use super::store::Store;
@@ -13,7 +16,9 @@ use std::collections::{HashMap, HashSet};
 use std::time::{Duration, Instant};
 
 /// A chunk that finishes within this time doubles the size of the next; a slower one halves it.
+/// Large chunks keep the threads busy, and small ones deliver and save points promptly.
 const CHUNK_TIME: Duration = Duration::from_millis(500);
+/// A heuristic limit on a chunk, whose results are all held in memory until it ends.
 const MAX_POINTS_PER_THREAD: usize = 8;
 /// The chunk size limit of the exact solver, whose Markov chains can take gigabytes each.
 const MAX_PARALLEL_CHAINS: usize = 2;
@@ -38,12 +43,14 @@ impl Batch<'_> {
     ) -> Result<(), Failure> {
         remarks::show(chosen.iter().map(|i| &*store.plans[*i].remarks), host);
         let twins = Twins::of_plans(self.points, store.plans);
-        // A finished point of each simulation, and its run while a later twin is to be shown.
+        // For each simulation, a finished point that its twins can copy. Rows that an earlier
+        // revision of the models computed are out of date, and must not spread to new points.
         let mut finished: HashMap<usize, usize> = store
             .finished()
-            .filter(|index| !store.is_earlier(*index))
+            .filter(|index| !store.is_of_earlier_model(*index))
             .map(|index| (twins.simulation[index], index))
             .collect();
+        // The full outcome of a simulation is kept only while a later twin is still to be shown.
         let mut runs: HashMap<usize, Box<RunOutcome>> = HashMap::new();
         let mut missing: Vec<usize> = chosen.iter().copied().filter(|i| !store.has(*i)).collect();
         // The last missing point of each simulation, after which its run is dropped.
@@ -65,11 +72,12 @@ impl Batch<'_> {
             EngineName::Solve => (1, MAX_PARALLEL_CHAINS.min(threads)),
             _ => (threads, MAX_POINTS_PER_THREAD * threads),
         };
-        let shares = SplitProgress::new(host, 0, missing.len());
+        let (runs_done, runs_in_all) = (0, missing.len());
+        let shares = SplitProgress::new(host, runs_done, runs_in_all);
         let (mut size, mut pending) = (min_size, &missing[..]);
         let mut chunk = Vec::new().into_iter();
         let mut result = Ok(());
-        let mut hashes = Vec::new();
+        let mut figure_hashes = Vec::new();
         for &index in chosen {
             if store.has(index) {
                 if let Some(show) = &mut show {
@@ -104,7 +112,7 @@ impl Batch<'_> {
             match point {
                 Some(Ok(point)) => {
                     store.add(index, &point.rows)?;
-                    hashes.extend(remarks::figures_hash(&point.rows, &self.columns));
+                    figure_hashes.extend(remarks::figures_hash(&point.rows, &self.columns));
                     show.as_mut().map_or(Ok(()), |show| show(index, &point))?;
                     finished.insert(simulation, index);
                     let is_needed_later = show.is_some() && last_twin[&simulation] != index;
@@ -117,8 +125,10 @@ impl Batch<'_> {
                 None => {}
             }
         }
-        if hashes.len() == self.points.count() && chosen.is_sorted() {
-            remarks::warn_of_flat_paths(self.points, &hashes, host);
+        // Warn of a swept setting (path) whose values all give the same figures. That test needs a
+        // hash for every point, in order, so it is skipped for a shard or a resumed run.
+        if figure_hashes.len() == self.points.count() && chosen.is_sorted() {
+            remarks::warn_of_flat_paths(self.points, &figure_hashes, host);
         }
         result
     }

@@ -1,21 +1,24 @@
-//! The two hashes of a point, and how rows that show the hash of a text are matched by meaning.
+//! The two hashes (*fingerprints*) of a point, which is one design of a sweep. Stored rows are
+//! matched with their points by them.
 //!
-//! Rows show the hash of meaning. Those of earlier releases may show the hash of the text. What such a
-//! hash meant is known if the user's files are unchanged, or from the manifest of a study, which has
-//! the texts themselves.
+//! The *hash of text* covers the bytes of the inputs. The *hash of meaning* covers their parsed
+//! content, so it survives edits of comments and layout. Rows show the hash of meaning, but those
+//! of earlier releases may show the hash of text. That can be translated if the user's files are
+//! unchanged, or from the manifest of a study, which has the texts themselves.
 
 use super::manifest::Manifest;
 use super::released;
 use quorate_core::automaton::fnv::fnv1a;
 use quorate_core::diagnostic::Diagnostic;
-use quorate_core::scenario::meaning::Meaning;
+use quorate_core::scenario::meaning::{self, Meaning};
 use std::collections::HashMap;
 use std::path::{Path, PathBuf};
 
 /// The hashes of one point.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fingerprints {
-    /// The hash of all input bytes, with shipped files in their released wording.
+    /// The hash of all input bytes. Files that ship with the program count as the release that
+    /// hashed texts worded them, so that its rows still match.
     pub text: u64,
     /// The hash of the parsed content, which ignores comments and layout.
     pub meaning: u64,
@@ -32,8 +35,19 @@ impl Fingerprints {
         Fingerprints { text, meaning }
     }
 
+    /// Mixes a fault script into both hashes.
+    pub fn with_script(self, text: &str) -> Fingerprints {
+        self.with(text, &meaning::of_text(text).to_string())
+    }
+
+    /// Mixes the exact solver's limit on states into both hashes. A number has only one spelling.
+    pub fn with_state_limit(self, states: usize) -> Fingerprints {
+        let states = states.to_string();
+        self.with(&states, &states)
+    }
+
     /// Mixes one more input into both hashes.
-    pub fn with(self, text: &str, meaning: &str) -> Fingerprints {
+    fn with(self, text: &str, meaning: &str) -> Fingerprints {
         let with = |hash: u64, more: &[u8]| fnv1a(hash.to_le_bytes().iter().chain(more).copied());
         Fingerprints {
             text: with(self.text, released::wording(text.as_bytes())),
@@ -47,20 +61,28 @@ pub(super) fn has_layout(value: &str) -> bool {
     value.starts_with(['[', '{'])
 }
 
-/// Identifies a point by its meaning and its swept values.
+/// Identifies a point by its hash of meaning and its swept values, however these are formatted.
 pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
-    let mut meaning = Meaning::default();
-    for value in values {
-        if has_layout(value) {
-            meaning.argument("", value);
-        } else {
-            meaning.word(value);
-        }
-    }
-    meaning.hash() ^ hash
+    hash_of_parsed_values(values) ^ hash
 }
 
-/// Finds the points of the studies in a folder.
+/// A hash of swept values that ignores the formatting of lists and tables.
+pub(super) fn hash_of_parsed_values<'a>(values: impl Iterator<Item = &'a str>) -> u64 {
+    // `Meaning::argument` parses and hashes the value of an override `PATH=VALUE`. The position of
+    // a value already tells its path.
+    const NO_PATH: &str = "";
+    let mut hasher = Meaning::default();
+    for value in values {
+        if has_layout(value) {
+            hasher.argument(NO_PATH, value);
+        } else {
+            hasher.word(value);
+        }
+    }
+    hasher.hash()
+}
+
+/// Computes the fingerprints of all points of the studies whose manifests lie in a folder.
 pub(super) type OfStudies = fn(&Path) -> Vec<Fingerprints>;
 
 /// A lazily filled map from hashes of text to hashes of meaning.
@@ -86,7 +108,7 @@ impl Meanings {
         self.unread.push(folder.to_owned());
     }
 
-    /// The hash of what a text meant.
+    /// Translates a hash of text into its hash of meaning, reading folders until it is found.
     pub fn of_text(&mut self, text: u64) -> Option<u64> {
         while !self.by_text.contains_key(&text) {
             let folder = self.unread.pop()?;
@@ -103,7 +125,8 @@ pub(super) fn is_of_earlier_build(folder: &Path) -> bool {
     Manifest::read(folder).is_ok_and(|manifest| !manifest.by_meaning)
 }
 
-/// The version in the rows does not tell such builds apart, and some of their results were corrected.
+/// The note that a folder has rows of such a build. Some of their results were corrected since, and
+/// the version in the rows does not reveal that.
 pub(super) fn earlier_build_note(folder: &Path) -> Diagnostic {
     Diagnostic::note("study-rows-of-earlier-build").value("folder", folder.to_string_lossy())
 }

@@ -1,5 +1,14 @@
 //! The studies that were computed in a folder before: whether one is the same as another, where its
 //! manifest is kept, and which of its rows still hold.
+//!
+//! A *manifest* (`study.json`) has copies of all inputs of a study. Each *point* (design) has a
+//! fingerprint of its inputs, which its rows show. It is a hash of their *meaning*: the parsed
+//! content, without comments and layout. Earlier builds hashed the texts instead; their manifests
+//! are not marked `by_meaning`.
+//!
+//! A release may correct the built-in models, or the scenarios and profiles that are *shipped* with
+//! the program. A manifest records the `revision` of the models that computed its rows, and lists
+//! the exceptions, rows of still earlier models, in `earlier_fingerprints`.
 
 use super::Host;
 use super::batch::Source;
@@ -38,26 +47,41 @@ pub(crate) fn open_store_for<'a>(
     plans: &'a [Plan],
     host: &dyn Host,
 ) -> Result<Store<'a>, Failure> {
-    Store::open_with(purpose, folder, columns, plans, host, |folder| {
-        let manifests = earlier_manifests(folder)
-            .into_iter()
-            .chain([folder.join(NAME)]);
-        manifests
-            .filter_map(|path| of_manifest(&path))
-            .flatten()
-            .collect()
-    })
+    Store::open_with(
+        purpose,
+        folder,
+        columns,
+        plans,
+        host,
+        fingerprints_in_folder,
+    )
 }
 
-/// The points of a study whose rows show hashes of texts.
-fn of_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
+/// The fingerprints of the points of all manifests in a folder. With them the store translates the
+/// hashes of texts in old rows into hashes of meaning.
+fn fingerprints_in_folder(folder: &Path) -> Vec<Fingerprints> {
+    let manifests = earlier_manifests(folder)
+        .into_iter()
+        .chain([folder.join(NAME)]);
+    manifests
+        .filter_map(|path| fingerprints_in_manifest(&path))
+        .flatten()
+        .collect()
+}
+
+/// Both hashes of each point of a manifest. `None` if it is unreadable, or if its rows show hashes
+/// of meaning and so need no translation.
+fn fingerprints_in_manifest(path: &Path) -> Option<Vec<Fingerprints>> {
     let manifest = Manifest::read_file(path)
         .ok()
         .filter(|stored| !stored.by_meaning)?;
     let opened = Opened::again(&manifest).ok()?;
     let batch = opened.batch();
     let points: Vec<usize> = (0..batch.points.count()).collect();
-    let hashes = parallel::map(&points, |index| Some(batch.fingerprinted(*index).ok()?.1));
+    let hashes = parallel::map(&points, |index| {
+        let (_scenario, fingerprints) = batch.fingerprinted(*index).ok()?;
+        Some(fingerprints)
+    });
     Some(hashes.into_iter().flatten().collect())
 }
 
@@ -67,21 +91,28 @@ impl Manifest {
     pub fn put(&self, folder: &Path) -> Result<(), Failure> {
         let path = folder.join(NAME);
         let failed = |error| format!("cannot write {}: {error}", path.display());
-        let is_same = |old: &Manifest| {
-            old.schema == self.schema
-                && old.difference(self).is_none()
-                && old
-                    .earlier_fingerprints
-                    .is_subset(&self.earlier_fingerprints)
-                && (old.revision == self.revision || !self.earlier_fingerprints.is_empty())
-        };
-        if path.exists() && !Manifest::read(folder).is_ok_and(|old| is_same(&old)) {
+        if path.exists() && !Manifest::read(folder).is_ok_and(|old| self.may_overwrite(&old)) {
             put_aside(&path, folder).map_err(failed)?;
         }
         Ok(replace(&path, json::indented(self).as_bytes()).map_err(failed)?)
     }
 
-    /// Whether a folder holds this study, whichever models computed it.
+    /// Whether `old` is of the same study, and says nothing about earlier models that this one omits.
+    fn may_overwrite(&self, old: &Manifest) -> bool {
+        let keeps_exceptions = old
+            .earlier_fingerprints
+            .is_subset(&self.earlier_fingerprints);
+        // A run that keeps rows of the old revision lists them, so that fact is not lost.
+        let accounts_for_revision =
+            old.revision == self.revision || !self.earlier_fingerprints.is_empty();
+        old.schema == self.schema
+            && old.difference(self).is_none()
+            && keeps_exceptions
+            && accounts_for_revision
+    }
+
+    /// Whether a folder holds this study, whichever models computed it. A corrected shipped file
+    /// counts as a change of the models, so those files are made equal before the comparison.
     pub(crate) fn is_stored_in(&self, folder: &Path) -> bool {
         Manifest::read(folder).is_ok_and(|stored| {
             stored
@@ -94,7 +125,10 @@ impl Manifest {
     /// The reason why `other` is not part of the same study, if any. File locations are ignored.
     pub fn difference(&self, other: &Manifest) -> Option<String> {
         let differ = |a: &String, b: &String| a != b && meaning::of_text(a) != meaning::of_text(b);
+        // The study lists its scenarios and scripts, so equal studies have equally many of each.
         let mut faults = self.faults.iter().zip(&other.faults);
+        // This program continues the results of its own version and of earlier patch releases of
+        // it.
         let are_continued =
             version::is_continued(&self.version) && version::is_continued(&other.version);
         Some(if self.version != other.version && !are_continued {
@@ -109,12 +143,15 @@ impl Manifest {
         } else if faults.any(|(a, b)| differ(a, b)) {
             "a fault script differs".to_owned()
         } else if self.schema == other.schema && self.seed != other.seed {
+            // Schema 1 has its seed only in the command line, so it cannot be compared with schema
+            // 2.
             format!("the seeds differ ({} and {})", self.seed, other.seed)
         } else {
             let seedless = |request: Request| Request {
                 seed: None,
                 ..request
             };
+            // Schema 1 has no request either, so `?` then reports no difference.
             if seedless(self.request?) == seedless(other.request?) {
                 return None;
             }
@@ -122,7 +159,8 @@ impl Manifest {
         })
     }
 
-    /// The first scenario that means something else in another manifest of the same study.
+    /// The first scenario that means something else in another manifest of the same study. Edits of
+    /// comments and layout do not count, so scenarios whose texts differ are parsed and compared.
     fn scenario_that_differs(&self, other: &Manifest) -> Option<&str> {
         let mut pairs = self.scenarios.iter().zip(&other.scenarios);
         let (edited, _) = pairs.find(|(a, b)| a.text != b.text || a.files != b.files)?;
@@ -137,6 +175,8 @@ impl Manifest {
         {
             return Some(&input.name);
         }
+        // `hash` covers the fingerprints of all points, so equal ones save comparing point by
+        // point.
         if self.by_meaning && other.by_meaning && self.hash == other.hash {
             return None;
         }

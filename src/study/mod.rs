@@ -33,7 +33,7 @@ pub trait Host: quorate_runner::execution::ProgressObserver {
     /// Receives an informational message.
     fn note(&self, text: &str);
 
-    /// A warning, which is shown even where notes are not.
+    /// Receives a warning. A host that hides notes must override this, so that warnings still show.
     fn warn(&self, text: &str) {
         self.note(&format!("warning: {text}"));
     }

@@ -1,4 +1,7 @@
 //! A study with its scenarios and fault scripts, from the disk or from a manifest.
+//!
+//! A *study* is a file that lists designs (*points*) to compute. Its *manifest*, `study.json`, has
+//! copies of all inputs, so that the study can be repeated without the original files.
 
 use super::batch::{Batch, Script, Source};
 use super::manifest::{Content, Input, Manifest, SCHEMA};
@@ -13,6 +16,10 @@ use quorate_runner::plan::request::{EngineName, Request};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+/// For [`Files::bytes`]: the path is written in a scenario, and not "typed" as an override or a
+/// profile option. On the disk, a typed path would be relative to the working directory.
+const NOT_TYPED: bool = false;
 
 /// A study that is ready to be checked.
 pub struct Opened {
@@ -48,6 +55,7 @@ impl Opened {
     ) -> Result<Opened, Failure> {
         let mut opened = Opened::new(name, text, given)?;
         let locate = |file: &str| {
+            // `@` marks a file that is built into the program, which `read_text` finds by name.
             if file.starts_with('@') {
                 PathBuf::from(file)
             } else {
@@ -62,7 +70,11 @@ impl Opened {
                 text: read(&path)?,
                 files: BTreeMap::new(),
             };
-            opened.add(input, Some((DiskFiles::around(&path), folder.to_owned())));
+            let disk = Disk {
+                around_scenario: DiskFiles::around(&path),
+                study_folder: folder.to_owned(),
+            };
+            opened.add(input, Some(disk));
         }
         for file in &opened.study.faults {
             opened.scripts.push(script(file, read(&locate(file))?)?);
@@ -95,9 +107,11 @@ impl Opened {
     fn new(name: &str, text: &str, given: Request) -> Result<Opened, Failure> {
         let mut study = Study::read(name, text)?;
         let stated = &study.effort;
+        // The option `years` is another way to give the sample size, so it replaces the study's.
         let stated_runs = stated.replications.filter(|_| given.years.is_none());
         let request = Request {
             seed: given.seed.or(stated.seed),
+            // `level` (quick, normal or thorough) scales the number that the study states.
             replications: given
                 .replications
                 .or(stated_runs.map(|count| given.level.of(count))),
@@ -111,9 +125,10 @@ impl Opened {
             },
             ..given
         };
-        let has_sampling_options = request.engine.in_results() != "simulate"
-            || request.rel_err.is_some()
-            || request.horizon_ns.is_some();
+        let has_sampling_options =
+            !matches!(request.engine, EngineName::Auto | EngineName::Simulate)
+                || request.rel_err.is_some()
+                || request.horizon_ns.is_some();
         if has_sampling_options && !study.faults.is_empty() {
             return Err(format!(
                 "{name}: fault scripts are replayed to their end, as often as `replications` \
@@ -136,10 +151,14 @@ impl Opened {
         })
     }
 
-    fn add(&mut self, Input { name, text, files }: Input, disk: Option<(DiskFiles, PathBuf)>) {
+    /// Adds a scenario. Its files are read through a cache, which starts with those in the input
+    /// and is shared with `self.seen` for the manifest.
+    fn add(&mut self, Input { name, text, files }: Input, disk: Option<Disk>) {
         let seen = FileCache(Arc::new(Mutex::new(files)));
         self.seen.push(seen.clone());
         let files = ReadOnce { disk, seen };
+        // A scenario can fit its demand to a file of measured traffic. `Fitting` does that once per
+        // file, and reads it through the cache, so that the manifest has it too.
         #[cfg(feature = "history")]
         let files = quorate_analysis::analysis::fit_demand::Fitting::new(files);
         let files = Box::new(files);
@@ -176,8 +195,13 @@ impl Opened {
             command,
             hash: hash_of(plans),
             seed: plans[0].making.seed,
+            // This build hashes the parsed inputs; earlier ones hashed their texts.
             by_meaning: true,
+            // The latest revision of the built-in models that any point uses. A later release can
+            // tell from it whether it has corrected one of them.
             revision: plans.iter().map(|plan| plan.revision).max().unwrap_or(0),
+            // If rows of earlier models are kept, the caller lists them once the folder has been
+            // read.
             earlier_fingerprints: BTreeSet::new(),
             request: Some(self.request),
             name: self.name.clone(),
@@ -202,29 +226,46 @@ impl FileCache {
     }
 }
 
+/// Where the files of a scenario lie.
+struct Disk {
+    around_scenario: DiskFiles,
+    study_folder: PathBuf,
+}
+
+impl Disk {
+    /// Reads a file. A path that the study gives is relative to the study, if the file exists
+    /// there; any other is relative to the scenario.
+    fn bytes(&self, path: &str, is_named_by_study: bool) -> Result<Vec<u8>, String> {
+        if is_named_by_study && self.study_folder.join(path).exists() {
+            // `around` uses only the folder of its argument, so any file name will do.
+            DiskFiles::around(&self.study_folder.join("study")).bytes(path, NOT_TYPED)
+        } else {
+            self.around_scenario.bytes(path, NOT_TYPED)
+        }
+    }
+}
+
 /// Caches each file when it is first read, so that edits during a long study have no effect.
 struct ReadOnce {
-    /// The files around the scenario and the folder of the study, unless all come from a manifest.
-    disk: Option<(DiskFiles, PathBuf)>,
+    /// `None` if all files come from a manifest.
+    disk: Option<Disk>,
     seen: FileCache,
 }
 
 impl Files for ReadOnce {
     fn read(&self, path: &str) -> Result<String, String> {
-        encoding::text_of(path, self.bytes(path, false)?)
+        encoding::text_of(path, self.bytes(path, NOT_TYPED)?)
     }
 
+    /// `typed` marks a path that comes from an override or a profile option, which here means from
+    /// the study.
     fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
         let mut files = self.seen.files();
         let bytes = match (files.get(path), &self.disk) {
             (Some(Content::Text(text)), _) => return Ok(text.clone().into_bytes()),
             (Some(Content::Bytes(bytes)), _) => return Ok(bytes.clone()),
             (None, None) => return Err(format!("{path} was not read when the study was computed")),
-            // A file that the study names, as a profile or in a value, is relative to the study.
-            (None, Some((_, study))) if typed && study.join(path).exists() => {
-                DiskFiles::around(&study.join("study")).bytes(path, false)?
-            }
-            (None, Some((scenario, _))) => scenario.bytes(path, false)?,
+            (None, Some(disk)) => disk.bytes(path, typed)?,
         };
         let content = String::from_utf8(bytes.clone())
             .map_or_else(|other| Content::Bytes(other.into_bytes()), Content::Text);

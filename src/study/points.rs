@@ -1,5 +1,9 @@
-//! What a sweep and a study have in common: points in a fixed order, each a scenario with some values
-//! set in it.
+//! What a sweep and a study have in common: *points* in a fixed order, each a scenario with one
+//! value for each varied *path* (setting).
+//!
+//! A sweep varies values on the command line. A study is a file, which can also vary the scenario,
+//! the failure profile and the fault script, and names the measures to keep and the figures to
+//! draw.
 
 use quorate_core::figures::optional_measures;
 use quorate_core::scenario::advice::assignments;
@@ -33,7 +37,9 @@ pub trait Points: Sync {
         None
     }
 
-    /// Unused, and kept for programs that implement it: all rows show the hash of meaning.
+    /// Unused, and kept so that programs that implement it still compile. It once chose whether
+    /// rows are identified by a hash of the parsed inputs or of their text; now it is always the
+    /// former.
     fn is_fingerprinted_by_meaning(&self) -> bool {
         true
     }
@@ -140,10 +146,12 @@ impl Points for Study {
         self.names(figure)
     }
 
-    /// Those of the figures, or without figures those that `measures` lists.
+    /// The measures that the figures draw, or without figures those that the study lists.
     fn asked_measures(&self) -> Vec<&'static str> {
         let mut asked = Vec::from_iter(self.figures.iter().map(|figure| figure.measure));
         if asked.is_empty() {
+            // A study that lists no measures gets one of these two default lists, for random
+            // failures or for fault scripts.
             let is_stated = self.measures != MEASURES && self.measures != SCRIPT_MEASURES;
             let fixed = self.measures.iter().filter(|_| is_stated);
             asked.extend(
@@ -152,8 +160,9 @@ impl Points for Study {
                     .filter(|name| self.names(name)),
             );
         }
-        let mut seen = HashSet::from([RECOMMENDED]);
-        asked.retain(|name| seen.insert(*name));
+        // The recommendation is a choice among the points, not a measure of each.
+        let mut seen = HashSet::new();
+        asked.retain(|name| *name != RECOMMENDED && seen.insert(*name));
         asked
     }
 

@@ -1,5 +1,8 @@
 //! Derives figures, a page and Parquet from the rows in a folder. Stale files of an earlier result
 //! are removed, so that they are not mistaken for the current one's.
+//!
+//! A *point* is one design of a sweep or study, with a row per service. The store's *survey*, if
+//! any, recommends a cluster size at each combination of its *inputs*, the other varied settings.
 
 use super::Host;
 use super::points::Points;
@@ -88,6 +91,7 @@ pub fn renew(points: &dyn Points, store: &Store<'_>, with_parquet: bool) -> Resu
 
 /// Whether this module could have written the figure. The folder may also hold the user's pictures.
 fn is_figure(stem: &str, store: &Store<'_>) -> bool {
+    // A study's figures are named `study-NUMBER-SERVICE[-...]`, and a sweep's `sweep[-SERVICE]`.
     let of_study = stem
         .strip_prefix("study-")
         .and_then(|rest| rest.split_once('-'));
@@ -200,6 +204,7 @@ fn default_study_figures(
         default_figures(study, store, host.language())?
     };
     if figures.is_empty() {
+        // `x: 0` puts the only varied setting on the x axis. A tornado chart can show any number.
         let kind = match study.paths().count() {
             1 => FigureKind::Lines { x: 0, panels: None },
             _ => FigureKind::Tornado,
@@ -216,7 +221,7 @@ fn default_study_figures(
     Ok(figures)
 }
 
-/// A figure of the recommended sizes, if there are any.
+/// Lets `draw` make a figure of the recommended sizes. `None` without a survey or a finished point.
 fn decision(
     points: &dyn Points,
     store: &Store<'_>,
@@ -226,7 +231,10 @@ fn decision(
     let Some((survey, first)) = store.survey.as_ref().zip(store.finished().next()) else {
         return Ok(None);
     };
+    // The caption states the engine, seed and number of runs, for which any row will do.
     let row = &store.rows(first)?[0];
+    // The figure is named after its scenario, or after the study if it has several. A survey needs
+    // a full grid, whose first and last points then have different ones.
     let is_one_scenario = points.scenario(0) == points.scenario(points.count() - 1);
     let name = points
         .title()
@@ -240,6 +248,9 @@ fn decision(
     }))
 }
 
+/// The default figure of the recommended sizes: the total cost of each size over one input, or a
+/// map of the best size over two. The total cost includes downtime, so without a price of downtime
+/// a note replaces that figure.
 fn default_decision(
     points: &dyn Points,
     store: &Store<'_>,
@@ -253,6 +264,7 @@ fn default_decision(
     decision(points, store, host, |figures| figures.usual())
 }
 
+/// Lines over one varied setting, or heat maps over two. More settings or points cannot be drawn.
 fn default_figures(
     points: &dyn Points,
     store: &Store<'_>,

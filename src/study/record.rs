@@ -1,4 +1,9 @@
-//! The cells of a row that take more than its run: experiments with the design, its cost and its verdict.
+//! The cells of a sweep's rows that take more than a simulation run: experiments with the design,
+//! its cost, and its verdict (whether it meets its targets).
+//!
+//! A *point* is one design, with a row per service. Flags are stored as 1 and 0. If inputs are
+//! uncertain, a figure named `expected_...` is taken over their ranges, and the plain one at their
+//! central values. `..._high` is the upper end of a confidence interval.
 
 use quorate_analysis::analysis::decision::candidate::{Candidate, Terms};
 use quorate_analysis::analysis::decision::{DataLoss, TargetStatus, limits_status};
@@ -32,7 +37,13 @@ pub(super) fn price_list(scenario: &Scenario) -> Cow<'static, Costs> {
         costs = Cow::Owned(costs.into_owned().converted(code, rate));
     }
     if let Some(per_year) = scenario.criteria.server_cost_per_year {
-        costs = Cow::Owned(costs.into_owned().with_server_cost(per_year, true));
+        // Example prices of a witness and of downtime keep their ratio to that of a server.
+        let is_example_list = true;
+        costs = Cow::Owned(
+            costs
+                .into_owned()
+                .with_server_cost(per_year, is_example_list),
+        );
     }
     costs
 }
@@ -110,7 +121,7 @@ pub(super) fn add_experiments(
             service,
             findings,
         };
-        // The row has those of the record already.
+        // The run has filled in the other figures already.
         let found = extras.figures().filter(|figure| {
             matches!(
                 figure.needs,
@@ -120,6 +131,7 @@ pub(super) fn add_experiments(
         let mut figures = Vec::from_iter(
             found.map(|figure| (figure.key.as_str(), Cells::of(figure, sources.read(figure)))),
         );
+        // Statuses are ordered from met to missed, so this is the worse of the two.
         let limits = limits_status(scenario, run, year).max(goals);
         figures.push(("limits_met", status_cell(limits)));
         *row = row.with(columns, &figures);
@@ -127,7 +139,8 @@ pub(super) fn add_experiments(
     Ok(())
 }
 
-/// The shortest RPO that a point is shown to meet. The files of earlier releases have only the central one.
+/// The shortest RPO that a point is shown to meet: the upper confidence bound of its expected RPO.
+/// Files of earlier releases lack that column, and give the bound at the inputs' central values.
 fn proven_rpo_s(row: &Row) -> Option<f64> {
     if row.has_extra("expected_rpo_s_high") {
         row.extra("expected_rpo_s_high")
@@ -147,6 +160,7 @@ pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
     let Some(candidate) = candidate(rows, terms) else {
         return;
     };
+    // A cost of zero that comes only from missing prices is left empty.
     let is_priced = terms.cost.per_year > 0.0 || terms.cost.unpriced.is_empty();
     let figures = [
         (
@@ -167,7 +181,9 @@ pub(super) fn add_verdict(rows: &mut [Row], columns: &Columns, terms: &Terms) {
         .for_each(|row| *row = row.with(columns, &figures));
 }
 
-/// Rows of earlier releases have only the daily peak with one node lost.
+/// Whether the design carries its peak load after losing a server; `None` if its load was not
+/// examined. Rows of earlier releases lack the flag, and are judged by their utilisation at the
+/// daily peak with one node lost.
 fn carries_peak(row: &Row, terms: &Terms) -> Option<bool> {
     let of_daily_peak = || {
         row.extra("utilisation")?;
@@ -184,6 +200,7 @@ fn carries_peak(row: &Row, terms: &Terms) -> Option<bool> {
 /// A point as a candidate for the recommendation; `None` if its rows lack the figures, as those of
 /// earlier releases do.
 pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
+    // `targets` has one entry per service. Figures of the whole design are the same in each row.
     let first = rows.first().filter(|_| rows.len() == terms.targets.len())?;
     let judged = terms.main_service.map_or(rows, |main| &rows[main..=main]);
     let losses = rows.iter().filter_map(|row| {
@@ -194,12 +211,15 @@ pub(super) fn candidate(rows: &[Row], terms: &Terms) -> Option<Candidate> {
     });
     Some(Candidate {
         terms: terms.clone(),
+        // Each service's unavailability, or with a modelled load its share of failed requests.
         shares: rows
             .iter()
             .map(|row| row.extra_estimate("judged_share"))
             .collect::<Option<_>>()?,
         data: DataLoss {
             writes: LostWrites::most_frequent(losses),
+            // The probability of a permanent loss, weighted by the share of the data that it takes.
+            // Rows without that figure give the unweighted probability.
             destroyed: (first.extra_estimate("data_destroyed_per_year"))
                 .or_else(|| first.extra_estimate("expected_permanent_loss_per_year")),
         },

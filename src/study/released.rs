@@ -1,8 +1,9 @@
-//! The shipped files as commit 4abdff47 worded them.
+//! The *shipped* files (those built into the program) as commit 4abdff47 worded them.
 //!
-//! Sweeps up to that commit show a hash of the bytes of their inputs, which can be recomputed only
-//! from those bytes. The archive is frozen. It is `git archive` of that commit's parameter files,
-//! profiles, scenarios and fault scripts.
+//! Sweeps up to that commit identify their rows by a hash of the bytes of their inputs. To resume
+//! them after a shipped file was reworded, the hash must be computed from the old bytes. The
+//! archive is frozen. It is `git archive` of that commit's parameter files, profiles, scenarios and
+//! fault scripts.
 
 use quorate_core::data;
 use quorate_core::scenario::{library, meaning};
@@ -32,7 +33,7 @@ struct Shipped {
     /// The path in the archive.
     path: String,
     current: &'static str,
-    /// The kind of protocol, if it holds the parameters of one.
+    /// The protocol, if this is its parameter file.
     kind: Option<String>,
     released: OnceLock<Option<String>>,
 }
@@ -53,11 +54,14 @@ impl Shipped {
         })
     }
 
+    /// The archived text, if the current file gives the same results. It is read and compared once.
     fn released(&self) -> Option<&str> {
         let read = || {
             let text = read_to_string(ARCHIVE.clone().by_name(&self.path).ok()?).ok()?;
             let is_same = if let Some(kind) = &self.kind {
                 let mut current = toml::from_str(self.current).ok()?;
+                // `added` lists parameters that were introduced since, and whose defaults do not
+                // change the downtime. Stored rows stay valid, so these count as rewording.
                 for path in &data::parameters::of(kind).added {
                     remove(&mut current, path);
                 }

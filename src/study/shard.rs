@@ -1,4 +1,8 @@
-//! Splits a study into shards of about equal run time, and checks that shards can be merged.
+//! Splits a study into shards (parts) of about equal run time, and checks that shards can be
+//! merged.
+//!
+//! A *point* is one design of the study. *Twins* are points that differ only in prices and targets,
+//! and so share one simulation. Each shard's folder has a *manifest* with copies of all inputs.
 
 use super::batch::Batch;
 use super::manifest::{self, Manifest};
@@ -13,7 +17,8 @@ use std::collections::BinaryHeap;
 use std::path::PathBuf;
 use std::sync::atomic::Ordering;
 
-/// The points of part K of N, counted from 1, or all.
+/// The points of shard K of N, where `shard` is `(K, N)` and K counts from 1; all points without
+/// one. Whole simulations are assigned, so that twins stay together and none runs twice.
 pub fn points(
     batch: &Batch<'_>,
     shard: Option<(usize, usize)>,
@@ -30,7 +35,7 @@ pub fn points(
             return Err(Failure::Interrupted);
         }
         let scenario = batch.scenario(index)?;
-        let config = batch.request.effort(&scenario, u64::MAX);
+        let config = batch.run_config(&scenario);
         let is_scripted = batch.script(index).is_some();
         Ok(inspect::run_cost(
             &scenario,
@@ -43,7 +48,8 @@ pub fn points(
     Ok(twins.points_of(|simulation| assigned.binary_search(&simulation).is_ok()))
 }
 
-/// The points of one part, by longest-processing-time-first scheduling.
+/// The ascending indices of the jobs that `part` gets by longest-processing-time-first scheduling.
+/// Ties go by index, so that all machines compute the same split.
 fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
     let mut order: Vec<usize> = (0..costs.len()).collect();
     order.order_by_key(|index| (Reverse(costs[*index]), *index));
@@ -66,11 +72,14 @@ fn part_of(costs: &[u64], part: usize, parts: usize) -> Vec<usize> {
 /// Checks that the folders are shards of one study. Returns its manifest and the folders with rows.
 pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathBuf>), Failure> {
     let mut first: Option<(Manifest, &PathBuf)> = None;
-    let mut last: Option<Manifest> = None;
+    let mut previous: Option<Manifest> = None;
     let mut has_earlier_build = false;
     let mut with_rows = Vec::new();
     let manifests = Vec::from_iter(parts.iter().map(|folder| Manifest::read(folder)));
     let valid = || manifests.iter().flatten();
+    // Scenarios and profiles that are built into the program (shipped) may have been corrected
+    // between the runs of two shards, which does not make them different studies. So all manifests
+    // get the same copies: those that equal this program's, or else those of the first.
     let shipped = valid().find(|manifest| manifest.has_present_shipped_files());
     let shipped = shipped.or_else(|| valid().next()).cloned();
     for (folder, manifest) in parts.iter().zip(manifests) {
@@ -87,19 +96,24 @@ pub fn gather(parts: &[PathBuf], host: &dyn Host) -> Result<(Manifest, Vec<PathB
         if let Some(shipped) = &shipped {
             other = other.with_shipped_files_of(shipped);
         }
-        if !other.by_meaning && !std::mem::replace(&mut has_earlier_build, true) {
+        // Only early builds, some of whose results were corrected since, lack `by_meaning`. Say so once.
+        if !other.by_meaning && !has_earlier_build {
+            has_earlier_build = true;
             host.tell(&fingerprints::earlier_build_note(folder));
         }
-        let (reference, at) = first.get_or_insert_with(|| (other.clone(), folder));
-        // Parts that were read from the same texts are compared cheaply, and mostly follow each other.
-        if let Some(what) = last.as_ref().unwrap_or(reference).difference(&other) {
+        let (reference, first_folder) = first.get_or_insert_with(|| (other.clone(), folder));
+        // Compare with the previous shard, which agrees with the first. Neighbours usually have
+        // identical texts, which makes the comparison cheap.
+        if let Some(what) = previous.as_ref().unwrap_or(reference).difference(&other) {
             return Err(format!(
                 "{} and {name} are not parts of the same study: {what}",
-                at.display()
+                first_folder.display()
             )
             .into());
         }
-        last = Some(other).filter(|other| other.request.is_some());
+        // An old manifest without a `request` does not say how much was simulated, so it would hide
+        // a difference in that between its neighbours.
+        previous = Some(other).filter(|other| other.request.is_some());
     }
     let (manifest, _) = first.ok_or("none of these folders holds results of a study".to_owned())?;
     manifest.is_of_this_version()?;

@@ -1,10 +1,14 @@
-//! Rows that an earlier model computed.
+//! Rows that an *earlier model* computed: a release has since corrected a built-in model or
+//! profile.
 //!
-//! A manifest has all inputs of its study. If they now give other fingerprints than they did, a
-//! built-in model or profile has changed, whether or not its revision was raised. The rows then find
-//! their points by the varied values. They keep their fingerprints, so resuming computes them again.
+//! A *point* is one design of a study, with a row per service; its `Plan` has its *fingerprint*, a
+//! hash of its inputs. A study's *manifest* has copies of all inputs. If they now give other
+//! fingerprints than they did, a model has changed, whether or not its revision number was raised.
+//! A merge then finds the points of the rows by their varied values. The rows keep their old
+//! fingerprints, so resuming computes them again.
 
-use super::{NAME, Plan, Store, free_name, hash_of, key, save_error};
+use super::load::free_name;
+use super::{NAME, Plan, Store, hash_of, key, save_error, values_key};
 use crate::study::fingerprints;
 use crate::study::manifest::Manifest;
 use quorate_analysis::report::files::sweep::Row;
@@ -19,7 +23,7 @@ const MAX_RANGES: usize = 12;
 
 /// What a manifest says about the models behind the rows of its folder.
 #[derive(Default)]
-pub(super) struct Origin {
+pub(super) struct RowOrigin {
     revision: Option<u32>,
     /// The fingerprints of rows that were already out of date when the manifest was written.
     listed: BTreeSet<String>,
@@ -27,16 +31,17 @@ pub(super) struct Origin {
     is_outdated: bool,
     /// A manifest of version 1 has the seed only in its command.
     has_seed: bool,
-    /// The points by their values; empty unless rows with other fingerprints are wanted.
+    /// The points by a hash of their values as written, and by one of their parsed values if these
+    /// include a list or table. Empty unless rows with other fingerprints are wanted.
     points: HashMap<u64, usize>,
 }
 
-impl Origin {
-    pub fn of(folder: &Path, plans: &[Plan]) -> Origin {
+impl RowOrigin {
+    pub fn of(folder: &Path, plans: &[Plan]) -> RowOrigin {
         let Ok(stored) = Manifest::read(folder) else {
-            return Origin::default();
+            return RowOrigin::default();
         };
-        Origin {
+        RowOrigin {
             revision: Some(stored.revision),
             // Merges up to commit 13ca2ad4 wrote the new hash with the old revision.
             is_outdated: stored.hash != hash_of(plans)
@@ -48,23 +53,26 @@ impl Origin {
     }
 
     /// For a file without a manifest, in which these fingerprints are known to be out of date.
-    pub fn listing(listed: BTreeSet<String>) -> Origin {
-        Origin {
+    pub fn listing(listed: BTreeSet<String>) -> RowOrigin {
+        RowOrigin {
             listed,
-            ..Origin::default()
+            ..RowOrigin::default()
         }
     }
 
     /// Also accepts rows with other fingerprints. The folder must hold the study of these plans.
-    pub fn adopting(mut self, plans: &[Plan]) -> Origin {
+    pub fn adopting(mut self, plans: &[Plan]) -> RowOrigin {
         if !self.has_earlier_rows() {
             return self;
         }
         for (index, plan) in plans.iter().enumerate() {
             self.points.insert(plan.values_key, index);
+            // `spelling` has the values if one is a list or table, which a row may format
+            // differently.
             if !plan.spelling.is_empty() {
                 let values = plan.spelling.iter().map(String::as_str);
-                self.points.insert(fingerprints::key(0, values), index);
+                self.points
+                    .insert(fingerprints::hash_of_parsed_values(values), index);
             }
         }
         self
@@ -80,13 +88,14 @@ impl Origin {
             || self.listed.contains(&plan.making.fingerprint)
     }
 
-    /// The point of a row that the present models would not give. Its engine and effort are not
-    /// compared, because their defaults depend on the models.
+    /// The point of a row that the present models would not give, found by its values as written or
+    /// else as parsed. Its engine and effort are not compared, because their defaults depend on the
+    /// models.
     pub fn point_of(&self, row: &Row, plans: &[Plan]) -> Option<usize> {
-        let index = *self
-            .points
-            .get(&key("", row.values()))
-            .or_else(|| self.points.get(&fingerprints::key(0, row.values())))?;
+        let index = *self.points.get(&values_key(row.values())).or_else(|| {
+            self.points
+                .get(&fingerprints::hash_of_parsed_values(row.values()))
+        })?;
         let seed_fits = !self.has_seed || row.made("seed") == plans[index].making.seed.to_string();
         ((self.is_outdated && seed_fits) || self.listed.contains(row.fingerprint()))
             .then_some(index)
@@ -101,8 +110,10 @@ impl Store<'_> {
         let own_earlier_points = Vec::from_iter(self.earlier.keys().copied());
         for folder in folders {
             let path = folder.join(NAME);
+            // Earlier builds hashed the text of the inputs instead of their parsed content. Let
+            // `read` translate such fingerprints with the help of this folder's manifests.
             self.meanings.look_in(folder);
-            let origin = Origin::of(folder, self.plans).adopting(self.plans);
+            let origin = RowOrigin::of(folder, self.plans).adopting(self.plans);
             let stored = self
                 .read(&path, &origin)
                 .map_err(|error| format!("{} cannot be used: {error}", path.display()))?;
@@ -116,11 +127,12 @@ impl Store<'_> {
             }
         }
         self.drop_partial();
-        // The next save overwrites these rows, of which there may be no other copy.
+        // If new rows have replaced some of this folder's own, the next save overwrites what may be
+        // their only copy. Back the file up.
         if let Some(folder) = &self.folder
             && !own_earlier_points
                 .iter()
-                .all(|index| self.is_earlier(*index))
+                .all(|index| self.is_of_earlier_model(*index))
         {
             let path = folder.join(NAME);
             let copy = free_name(&path, folder);
@@ -152,8 +164,10 @@ impl Store<'_> {
         let is_sibling = |other: &Row| {
             other.fingerprint() == row.fingerprint() && other.service() != row.service()
         };
-        let fits = kept.contains(row) || (self.is_earlier(index) && kept.iter().all(is_sibling));
+        let fits =
+            kept.contains(row) || (self.is_of_earlier_model(index) && kept.iter().all(is_sibling));
         if fits {
+            // The row keeps its old fingerprint, under which its point must be found later.
             self.index_of
                 .insert(key(row.fingerprint(), row.values()), index);
         } else {
@@ -163,7 +177,7 @@ impl Store<'_> {
     }
 
     /// Whether an earlier model computed the rows of this point.
-    pub(crate) fn is_earlier(&self, index: usize) -> bool {
+    pub(crate) fn is_of_earlier_model(&self, index: usize) -> bool {
         self.earlier.contains_key(&index)
     }
 
