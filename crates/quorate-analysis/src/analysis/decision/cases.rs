@@ -1,11 +1,17 @@
-//! A list of conditions or goals is a list of questions. Designs compete only within one of them.
+//! Splits a comparison into *cases*, one for each combination of the listed conditions and goals.
+//!
+//! A user cannot choose a condition, such as the failure rate, and a laxer goal is no better design. So each
+//! combination is a question of its own, and designs compete only within it.
 
 use super::result::{Conditions, DecisionCase};
 use super::{Decision, DesignFigures};
 use quorate_core::grouping::group_entry;
 
-/// Decides among the designs that have the same `conditions`, for each such group. `decide` gets their
-/// indices. If there are several groups, the result holds their decisions as its cases.
+/// Decides each case by itself. `conditions` has the conditions and goals of each design, and `decide` gets those
+/// of one case with the indices of its designs.
+///
+/// A single case gives its decision directly. Several give a decision that holds theirs, and lists all designs in
+/// their original order. None if any case has no decision.
 pub fn by_case<E>(
     conditions: &[Conditions],
     mut decide: impl FnMut(&Conditions, &[usize]) -> Result<Option<Decision>, E>,
@@ -24,7 +30,8 @@ pub fn by_case<E>(
             return Ok(None);
         };
         for (index, design) in designs.into_iter().zip(&decision.designs) {
-            // Among all cases, its size no longer tells it apart.
+            // With a `size` or `group_size`, reports call a design by its number of nodes alone, such as "3 nodes".
+            // That is unique only within a case, so the list of all designs falls back on the full names.
             figures[index] = DesignFigures {
                 size: None,
                 group_size: None,
@@ -40,7 +47,8 @@ pub fn by_case<E>(
 }
 
 impl Decision {
-    /// It chooses nothing itself, and keeps what all cases have in common.
+    /// The decision that holds several cases. It chooses nothing itself, and has what they share: the rule, service
+    /// and currency of the first, and the prices if all agree on them. None without cases.
     fn of_cases(cases: Vec<DecisionCase>, designs: Vec<DesignFigures>) -> Option<Decision> {
         let first = &cases.first()?.decision;
         let all = || cases.iter().map(|case| &case.decision);
@@ -58,7 +66,7 @@ impl Decision {
             example_downtime_cost_per_hour: shared(first.example_downtime_cost_per_hour),
             prices: first.prices.filter(|_| has_one_price),
             designs,
-            ..Decision::open(Vec::new(), None, Default::default(), false)
+            ..Decision::blank()
         };
         Some(Decision { cases, ..common })
     }

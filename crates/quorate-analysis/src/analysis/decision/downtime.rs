@@ -1,4 +1,9 @@
-//! The expected downtime of one service in each design, and the differences between them.
+//! The expected downtime of one service in each design, and the differences between designs. A design is known by
+//! its index.
+//!
+//! Unavailability is measured *by time*, as the share of time that the service is down, or *by requests*, as the
+//! share of requests that fail. If inputs of a scenario are uncertain ranges, the expected value is the mean over
+//! those ranges, which a [`Forecast`] gives. Without ranges there is no forecast, and it is the simulated estimate.
 
 use super::{DesignFigures, FailoverTime};
 use quorate_core::automaton::Nanos;
@@ -7,47 +12,68 @@ use quorate_engine::estimate::{Estimate, independent_difference};
 use quorate_runner::forecast::Forecast;
 use quorate_runner::record::{RunOutcome, ServiceOutcome};
 
-/// Gives the paired difference between two designs in a service, by requests or by time.
+/// Estimates the unavailability of one design minus that of another from runs on common random numbers, so that
+/// shared noise cancels. It takes the two designs, the service, and whether to measure by requests.
 pub(crate) type Paired<'a> = dyn Fn(usize, usize, &str, bool) -> Option<Estimate> + 'a;
 
+/// The unavailability of one service in each design. It is None for a design that lacks the service or a usable
+/// result.
 #[derive(Clone)]
 pub(super) struct Downtimes<'a> {
-    /// Empty if only the shares are known.
+    /// The result of each design. Empty if only the unavailabilities are known.
     outcomes: &'a [RunOutcome],
     paired: &'a Paired<'a>,
     pub service: &'a str,
     /// Whether designs are judged by their failed requests.
     pub is_by_requests: bool,
-    /// Whether far more of those fail in some design than its downtime explains.
+    /// Whether, in some design, far more requests fail than its downtime explains, as in an overload.
     pub hides_failures: bool,
     by_time: Vec<Option<Estimate>>,
     by_requests: Option<Vec<Option<Estimate>>>,
 }
 
 /// The least available service of a design, with its unavailability.
-pub(super) fn worst<'d, 'a>(
+pub(super) fn least_available<'d, 'a>(
     services: &'d [Downtimes<'a>],
     design: usize,
 ) -> Option<(&'d Downtimes<'a>, Estimate)> {
     let shares = services
         .iter()
-        .filter_map(|service| Some((service, service.judged(design)?)));
+        .filter_map(|service| Some((service, service.judged_unavailability(design)?)));
     shares.max_by(|(_, a), (_, b)| a.estimate.total_cmp(&b.estimate))
 }
 
-/// [`Downtimes::excess`] of the least available service of each design.
-pub(super) fn excess_of_worst(services: &[Downtimes<'_>], a: usize, b: usize) -> Estimate {
-    match (worst(services, a), worst(services, b)) {
-        (Some((first, of_a)), Some((other, of_b))) if first.service != other.service => {
+/// The unavailability of the least available service of design `a` minus that of design `b`. `services` must not
+/// be empty.
+pub(super) fn difference_of_least_available(
+    services: &[Downtimes<'_>],
+    a: usize,
+    b: usize,
+) -> Estimate {
+    match (least_available(services, a), least_available(services, b)) {
+        // Runs can be paired only within one service.
+        (Some((in_a, of_a)), Some((in_b, of_b))) if in_a.service != in_b.service => {
             independent_difference(&of_a, &of_b)
         }
-        (first, _) => first
-            .map_or(&services[0], |(service, _)| service)
-            .excess(a, b),
+        (Some((service, _)), _) => service.difference(a, b),
+        // Design `a` has no figure in any service, so each gives the same neutral answer.
+        (None, _) => services[0].difference(a, b),
     }
 }
 
+/// The expected unavailability of a service in a result. None if the result has no usable figure.
+fn expected_unavailability(run: &RunOutcome, service: &str, by_requests: bool) -> Option<Estimate> {
+    let result = run.service(service)?;
+    // A run that was stopped before its forecast has only the figure at the centres of the ranges. That is lower
+    // than the mean over them, and would flatter the design.
+    let is_unfinished = run.interrupted && result.lacks_forecast();
+    Some(result.expected_share(by_requests))
+        .filter(|share| !is_unfinished && !share.estimate.is_nan())
+}
+
 impl<'a> Downtimes<'a> {
+    /// Reads a service from the results of all designs. If it has a demand (a load of requests) or hidden failures
+    /// in any of them, all are judged by requests, so that they share one measure.
     pub fn of(
         outcomes: &'a [RunOutcome],
         service: &'a str,
@@ -55,14 +81,8 @@ impl<'a> Downtimes<'a> {
     ) -> Downtimes<'a> {
         let results = || outcomes.iter().map(|run| run.service(service));
         let expected = |by_requests: bool| {
-            let is_known = |share: &Estimate| !share.estimate.is_nan();
-            let of = |run: &RunOutcome| {
-                let result = run.service(service)?;
-                let is_unfinished = run.interrupted && result.lacks_forecast();
-                Some(result.expected_share(by_requests))
-                    .filter(|share| !is_unfinished && is_known(share))
-            };
-            Vec::from_iter(outcomes.iter().map(of))
+            let runs = outcomes.iter();
+            Vec::from_iter(runs.map(|run| expected_unavailability(run, service, by_requests)))
         };
         let hides_failures = results().flatten().any(ServiceOutcome::hides_failures);
         let is_by_requests =
@@ -78,9 +98,10 @@ impl<'a> Downtimes<'a> {
         }
     }
 
-    /// Uses the shares alone. Differences are then unpaired, so their intervals are too wide.
+    /// For designs of which only the unavailability is stored. Differences are then unpaired, so their intervals
+    /// are too wide.
     #[cfg(feature = "studies")]
-    pub fn of_shares(service: &'a str, shares: Vec<Option<Estimate>>) -> Downtimes<'a> {
+    pub fn from_unavailabilities(service: &'a str, shares: Vec<Option<Estimate>>) -> Downtimes<'a> {
         Downtimes {
             outcomes: &[],
             paired: &|_, _, _, _| None,
@@ -93,7 +114,7 @@ impl<'a> Downtimes<'a> {
     }
 
     /// The expected unavailability by which a design is judged.
-    pub fn judged(&self, design: usize) -> Option<Estimate> {
+    pub fn judged_unavailability(&self, design: usize) -> Option<Estimate> {
         self.by_requests.as_ref().unwrap_or(&self.by_time)[design]
     }
 
@@ -102,47 +123,58 @@ impl<'a> Downtimes<'a> {
         self.by_time[design]
     }
 
-    /// The share to display: of failed requests if downtime hides them, otherwise of time.
+    /// The unavailability to display. Users expect downtime, so it is by time unless that would hide failed
+    /// requests.
     pub fn shown(&self, design: usize) -> Option<Estimate> {
         if self.hides_failures {
-            self.judged(design)
+            self.judged_unavailability(design)
         } else {
             self.by_time[design]
         }
     }
 
     /// The lowest unavailability of any ranked design.
-    pub fn min_share(&self) -> f64 {
+    pub fn min_unavailability(&self) -> f64 {
         let real = (0..self.by_time.len()).filter(|design| self.is_ranked(*design));
-        let shares = real.filter_map(|design| Some(self.judged(design)?.estimate));
+        let shares = real.filter_map(|design| Some(self.judged_unavailability(design)?.estimate));
         shares.reduce(f64::min).unwrap_or_default()
     }
 
-    /// [`Self::judged`] of `a` minus that of `b`.
-    pub fn excess(&self, a: usize, b: usize) -> Estimate {
+    /// The judged unavailability of design `a` minus that of design `b`, with its confidence interval.
+    pub fn difference(&self, a: usize, b: usize) -> Estimate {
         let confidence = self
             .outcomes
             .get(a)
             .map_or(f64::NAN, |outcome| outcome.confidence);
-        let Some((of_a, of_b)) = self.judged(a).zip(self.judged(b)) else {
+        let Some((of_a, of_b)) = self
+            .judged_unavailability(a)
+            .zip(self.judged_unavailability(b))
+        else {
+            // A design without a figure does not compete. Zero is a placeholder that favours neither.
             return Estimate::exact(0.0, confidence);
         };
+        // The error must be that of the figures that are compared: forecasts if there are any, else runs. A
+        // forecast and a run share no samples, so they cannot be paired.
         let paired = match (self.forecast(a), self.forecast(b)) {
             (Some(a), Some(b)) => Some(a.minus(b, confidence)),
             (None, None) => (self.paired)(a, b, self.service, self.is_by_requests),
             _ => None,
         };
-        let paired = paired.unwrap_or_else(|| independent_difference(&of_a, &of_b));
+        let sampled = paired.unwrap_or_else(|| independent_difference(&of_a, &of_b));
+        // A design's figure may come from another estimator than the paired samples. The interval is shifted so
+        // that the difference agrees with the two figures that users see.
         let estimate = of_a.estimate - of_b.estimate;
-        let excess = Estimate {
+        let difference = Estimate {
             estimate,
-            low: estimate - (paired.estimate - paired.low),
-            high: estimate + (paired.high - paired.estimate),
-            ..paired
+            low: estimate - (sampled.estimate - sampled.low),
+            high: estimate + (sampled.high - sampled.estimate),
+            ..sampled
         };
-        excess.clamped(-1.0, 1.0)
+        // Both are fractions, so no wider interval is possible.
+        difference.clamped(-1.0, 1.0)
     }
 
+    /// The failover time of the service in each design.
     pub fn failover_times(&self) -> Vec<Option<FailoverTime>> {
         self.outcomes
             .iter()
@@ -150,21 +182,19 @@ impl<'a> Downtimes<'a> {
             .collect()
     }
 
+    /// The forecast of a design, in the measure by which it is judged. None if it has no ranges.
     pub fn forecast(&self, design: usize) -> Option<&'a Forecast> {
-        self.outcomes
-            .get(design)?
-            .service(self.service)?
-            .measured(self.is_by_requests)
-            .1
+        let result = self.outcomes.get(design)?.service(self.service)?;
+        let (_at_centres_of_ranges, forecast) = result.measured(self.is_by_requests);
+        forecast
     }
 
-    /// Whether a design has the service, and is no ideal model beside real ones.
+    /// Whether a design competes. It needs a figure for the service, and must not be a static k-of-n model beside
+    /// real designs: such a model fails over instantly and perfectly, and would win unfairly.
     pub fn is_ranked(&self, design: usize) -> bool {
-        self.judged(design).is_some()
-            && !self
-                .outcomes
-                .get(design)
-                .is_some_and(|outcome| outcome.is_claim_among(self.outcomes))
+        let is_static_beside_real = |outcome: &RunOutcome| outcome.is_claim_among(self.outcomes);
+        self.judged_unavailability(design).is_some()
+            && !self.outcomes.get(design).is_some_and(is_static_beside_real)
     }
 
     /// The display name of the service, if any design gives one.
@@ -176,7 +206,8 @@ impl<'a> Downtimes<'a> {
         results.find_map(|result| result.label.clone())
     }
 
-    /// Sets the downtime and the failed requests of a design.
+    /// Writes the yearly downtime of a design, the range that its forecast gives for that, and its share of failed
+    /// requests into its `figures`.
     pub fn fill_in(&self, design: usize, figures: &mut DesignFigures) {
         let result = self
             .outcomes

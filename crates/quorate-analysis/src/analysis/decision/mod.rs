@@ -1,11 +1,14 @@
-//! Chooses among compared designs by safety, downtime, targets and cost. It is a pure function of finished
-//! figures: the records, and the [`Examination`] of each design. Only the searches for a [`remedy`] and for a
-//! [`reversal`], which the caller starts afterwards, simulate anything.
+//! Chooses among compared designs by safety, downtime, targets and cost. It is a pure function of finished figures:
+//! the record of each design's simulation, and its [`Examination`], which has the results of experiments on its
+//! load and on losing nodes. Only the searches for a [`remedy`] and for a [`reversal`], which the caller starts
+//! afterwards, simulate anything.
 //!
-//! 1. The services that count are found, and of those the ones by which designs are judged.
-//! 2. Each design that has them gets its figures and its verdict on the targets.
-//! 3. The rule chooses the lowest total cost among those that are safe and meet the goals. Tolerated failures break its ties, so they are needed only for the
-//!    [`deciding_service`], which is known after step 2.
+//! 1. The services that count are found: those that the user names, or else all. Designs are judged by the main one
+//!    among them, or else by their least available one.
+//! 2. Each design that has those services is *ranked*. It gets its figures and the status of its targets.
+//! 3. The rule chooses the lowest total cost among the designs that are safe and meet the goals. The number of
+//!    tolerated failures breaks ties. It is slow to find, so it is needed only for the [`deciding_service`], which
+//!    is known after step 2.
 //!
 //! See docs/explanation/methods.md#choosing-a-design.
 
@@ -50,7 +53,7 @@ pub(crate) use saved::{SavedDesign, decide_again};
 use standings::Standings;
 pub use targets::{availability_status, limits_status};
 
-/// A design as it was read.
+/// What is known of a design without simulating it.
 pub struct ComparedDesign<'a> {
     pub scenario: &'a Scenario,
     pub description: &'a Description,
@@ -60,9 +63,11 @@ pub struct ComparedDesign<'a> {
     pub group_size: Option<(String, u64)>,
     pub has_witness: bool,
     pub cost: Cost,
-    /// See the fields of these names in [`DesignFigures`].
+    /// Whether the compared settings have the values that the scenario has without them. Such a design wins a tie.
     pub is_default: bool,
+    /// Why the real software would refuse or replace a compared setting. Such a design is not recommended.
     pub overridden: Option<String>,
+    /// The change, such as synchronous commits, that the comparison made so that the design meets its RPO.
     pub needed_change: Option<Remedy>,
     /// The systems that no service which counts depends on. Their settings do not matter.
     pub unused_systems: Vec<String>,
@@ -74,9 +79,12 @@ pub struct Criteria<'a> {
     pub services: &'a [String],
     /// The service by which all designs are judged.
     pub deciding: Option<&'a str>,
+    /// The price of an hour of downtime, if the user states one.
     pub downtime_cost_per_hour: Option<f64>,
+    /// The prices of downtime and lost data in the price list.
     pub listed_prices: OutagePrices,
     pub currency: &'a str,
+    /// Whether the price list is the built-in one.
     pub has_example_prices: bool,
 }
 
@@ -89,60 +97,58 @@ pub struct Contenders<'a> {
 }
 
 impl<'a> Contenders<'a> {
-    fn standings(self, query: &Criteria<'a>, paired: &'a Paired<'a>) -> Option<Standings<'a>> {
+    /// Steps 1 and 2. None if the designs have no service.
+    fn standings(self, criteria: &Criteria<'a>, paired: &'a Paired<'a>) -> Option<Standings<'a>> {
         let descriptions = Vec::from_iter(self.designs.iter().map(|each| Some(each.description)));
         let complete = |index: usize, figures: &mut DesignFigures| {
             let (design, examination) = (&self.designs[index], &self.examinations[index]);
             figures.set_cost(&design.cost);
-            figures.add_settings(design, query.services);
+            figures.add_settings(design, criteria.services);
             figures.add_load(design, &self.outcomes[index], examination);
+            // A design has the worst status (the maximum) of its simulated targets, its load over the coming year
+            // with growth, and its goals for failover time and lost servers.
             let year = examination.planning_year.as_ref();
             figures.targets = targets::in_planning_year(figures.targets, design.scenario, year)
                 .max(examination.goals.worst());
             figures.goals = examination.goals;
         };
-        Standings::new(&descriptions, self.outcomes, query, paired, &complete)
+        Standings::new(&descriptions, self.outcomes, criteria, paired, &complete)
     }
 }
 
 /// The service whose tolerated failures [`decide`] reads to break ties. None if the designs have no service.
-pub fn deciding_service(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<String> {
+pub fn deciding_service(contenders: Contenders<'_>, criteria: &Criteria<'_>) -> Option<String> {
     let paired = paired_runs(contenders.outcomes);
-    let standings = contenders.standings(query, &paired)?;
+    let standings = contenders.standings(criteria, &paired)?;
     Some(standings.deciding_service().to_owned())
 }
 
 /// Compares the results of these designs. None if they have no service.
-pub fn decide(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<Decision> {
+pub fn decide(contenders: Contenders<'_>, criteria: &Criteria<'_>) -> Option<Decision> {
     let Contenders {
-        designs: candidates,
+        designs,
         outcomes,
         examinations,
     } = contenders;
     let paired = paired_runs(outcomes);
     let tolerated =
         |index: usize, service: &str| examinations[index].findings(service).failures_tolerated();
-    let mut decision = contenders.standings(query, &paired)?.choose(&tolerated);
+    let mut decision = contenders.standings(criteria, &paired)?.choose(&tolerated);
+    // The remaining figures only describe the designs, and most need the service that has decided.
     for (index, figures) in decision.designs.iter_mut().enumerate() {
-        let candidate = &candidates[index];
-        figures.set_size(candidate);
-        let groups = candidate.description.nodes.iter();
+        let design = &designs[index];
+        figures.set_size(design);
+        let groups = design.description.nodes.iter();
         let witness = groups.clone().find(|group| group.witness);
         figures.witness_site = witness.and_then(|group| group.site.clone());
         figures.systems = distinct(groups.flat_map(|group| group.systems.clone()));
         if figures.is_ranked {
-            let service = &decision.service;
-            let targets = &candidate.scenario.targets;
-            figures.availability_target = targets.get(outcomes[index].own_name(service)).copied();
-            figures.add_failover(candidate, &outcomes[index], service);
-            figures.add_tolerance(examinations[index].tolerance(service));
-            if figures.survives_site_loss == Some(true) {
-                figures.others_stopped_by_site_loss = examinations[index].stopped_by_site_loss();
-            }
-            let findings = examinations[index].findings(service);
-            figures.failures_tolerated = findings.failures_tolerated();
-            figures.failures_tolerated_in_sequence = findings.failures_tolerated_in_sequence();
-            figures.add_listed(&outcomes[index], service, findings);
+            figures.add_service_figures(
+                &decision.service,
+                design,
+                &outcomes[index],
+                &examinations[index],
+            );
         }
     }
     // Programs read this key beside a recommendation, even if no search fills it.
@@ -150,6 +156,8 @@ pub fn decide(contenders: Contenders<'_>, query: &Criteria<'_>) -> Option<Decisi
     Some(decision)
 }
 
+/// A function that estimates the unavailability of design `a` minus that of design `b` in a service, by failed
+/// requests or by time. It pairs their runs, which share random numbers, so that common noise cancels.
 fn paired_runs(outcomes: &[RunOutcome]) -> impl Fn(usize, usize, &str, bool) -> Option<Estimate> {
     |a: usize, b: usize, service: &str, by_requests: bool| {
         if by_requests {
@@ -166,55 +174,79 @@ impl DesignFigures {
         self.size.is_some() || self.group_size.is_some()
     }
 
-    /// What its name is made of.
-    pub(crate) fn set_size(&mut self, candidate: &ComparedDesign<'_>) {
-        self.size = candidate.size;
-        self.has_witness = candidate.has_witness;
-        self.group_size.clone_from(&candidate.group_size);
+    /// Copies the numbers of nodes by which reports name the design.
+    pub(crate) fn set_size(&mut self, design: &ComparedDesign<'_>) {
+        self.size = design.size;
+        self.has_witness = design.has_witness;
+        self.group_size.clone_from(&design.group_size);
     }
 
-    /// What speaks for or against its settings, and only the data of the `services` that count.
-    fn add_settings(&mut self, candidate: &ComparedDesign<'_>, services: &[String]) {
-        self.is_default = candidate.is_default;
-        self.overridden.clone_from(&candidate.overridden);
-        self.needed_change.clone_from(&candidate.needed_change);
+    /// Copies what is known of the design's settings. Risks and data that none of the `services` depends on are
+    /// left out, so that they do not sway the choice. An empty list stands for all services.
+    fn add_settings(&mut self, design: &ComparedDesign<'_>, services: &[String]) {
+        self.is_default = design.is_default;
+        self.overridden.clone_from(&design.overridden);
+        self.needed_change.clone_from(&design.needed_change);
         self.data_risks
-            .retain(|risk| !candidate.unused_systems.contains(&risk.system));
+            .retain(|risk| !design.unused_systems.contains(&risk.system));
         let is_unused = |name: &str| {
-            let mut sets = candidate.scenario.data_sets.iter();
+            let mut sets = design.scenario.data_sets.iter();
             !services.is_empty()
                 && sets.any(|data| {
                     data.name == name && !data.services.iter().any(|one| services.contains(one))
                 })
         };
-        self.count_data_sets(|name| !is_unused(name));
+        self.set_share_destroyed(|name| !is_unused(name));
     }
 
-    /// Sets the share that is destroyed, from the data sets whose names pass the test.
-    fn count_data_sets(&mut self, counts: impl Fn(&str) -> bool) {
+    /// Sets the expected fraction of data that is lost for good in a year: the sum over the data sets whose names
+    /// pass the test.
+    fn set_share_destroyed(&mut self, counts: impl Fn(&str) -> bool) {
         let counted = self
             .disaster_recovery
             .iter()
             .filter(|data| counts(&data.data));
         let shares = counted.filter_map(|data| data.share_destroyed());
-        self.share_destroyed = DataLoss::new(None, shares).destroyed;
+        self.share_destroyed = shares.reduce(prices::sum);
     }
 
-    fn add_failover(
+    /// Adds the target, the failover time and the tolerated failures of the deciding `service`.
+    fn add_service_figures(
         &mut self,
-        candidate: &ComparedDesign<'_>,
-        outcome: &RunOutcome,
         service: &str,
+        design: &ComparedDesign<'_>,
+        outcome: &RunOutcome,
+        examination: &Examination,
     ) {
+        // Designs without a common service are compared under the alias `main`, which scenarios do not know.
+        let name_in_scenario = outcome.own_name(service);
+        self.availability_target = design.scenario.targets.get(name_in_scenario).copied();
+        self.add_failover(design, outcome, service);
+        self.add_tolerance(examination.tolerance(service));
+        if self.survives_site_loss == Some(true) {
+            // That holds for this service only, so the report must name those that stop.
+            self.others_stopped_by_site_loss = examination.stopped_by_site_loss();
+        }
+        let findings = examination.findings(service);
+        self.failures_tolerated = findings.failures_tolerated();
+        self.failures_tolerated_in_sequence = findings.failures_tolerated_in_sequence();
+        // The catalogue of figures declares further columns for reports, which have no field of their own.
+        self.add_catalogue_figures(outcome, service, findings);
+    }
+
+    /// Copies how long the service is down after the crash of a node, and the tier of that node.
+    fn add_failover(&mut self, design: &ComparedDesign<'_>, outcome: &RunOutcome, service: &str) {
         let crashes = outcome
             .service(service)
             .and_then(|result| result.crashes.as_ref());
-        if let Some(crashes) = crashes.filter(|_| candidate.scenario.has_nodes) {
+        // A scenario without nodes consists of providers' services. Its one simulated node stands for the clients,
+        // so its crash is no failover.
+        if let Some(crashes) = crashes.filter(|_| design.scenario.has_nodes) {
             (self.failover_s, self.failover_tier) = (crashes.failover, crashes.tier.clone());
         }
     }
 
-    /// What qualifies the numbers of tolerated failures.
+    /// Copies what qualifies the numbers of tolerated failures, or the warnings if the experiment failed.
     fn add_tolerance(&mut self, examined: Option<&Examined<Tolerance>>) {
         let tolerance = match examined.cloned() {
             Some(Ok(Some(tolerance))) => tolerance,
@@ -228,10 +260,11 @@ impl DesignFigures {
         self.diagnostics.extend(tolerance.warning);
     }
 
-    /// The busiest node at the peak, as `load` finds it; without a demand, the growth of its load.
+    /// Copies the utilisation of the busiest node at the peak, before and after the loss of a node. A design
+    /// without a demand (a stated load of requests) gets only the factor by which that loss raises the load.
     fn add_load(
         &mut self,
-        candidate: &ComparedDesign<'_>,
+        design: &ComparedDesign<'_>,
         record: &RunOutcome,
         examination: &Examination,
     ) {
@@ -245,18 +278,22 @@ impl DesignFigures {
                 self.busiest_tier = load.tier;
                 self.busiest_resource = load.resource;
                 let one_lost = load.one_lost.unwrap_or_default();
-                if exceeds(one_lost, 1.0) && candidate.scenario.follows_queues() {
+                // If the scenario simulates request queues over time, an overload counts as downtime. The tolerated
+                // failures and the failover time ignore it, and would seem to contradict that downtime.
+                if exceeds(one_lost, 1.0) && design.scenario.follows_queues() {
                     self.diagnostics
                         .push(Diagnostic::warning("decision-tolerance-ignores-load"));
                 }
-                // The record has these only if an overload was sampled.
-                let assumptions = candidate.scenario.overload_warnings(one_lost).into_iter();
+                // These say how overloaded servers are assumed to behave. The record has them only if an overload
+                // was sampled.
+                let assumptions = design.scenario.overload_warnings(one_lost).into_iter();
                 self.diagnostics
                     .extend(assumptions.filter(|warning| !record.diagnostics.contains(warning)));
             }
             Ok(None) => {
-                // Containers on one host are lost together.
-                let has_survivor = Inventory::from(candidate.description).servers() > 1;
+                // Without a demand. Containers on one host are lost together, so one server leaves no node to take
+                // the load.
+                let has_survivor = Inventory::from(design.description).servers() > 1;
                 self.load_factor_one_lost =
                     examination.load_factor_one_lost.filter(|_| has_survivor);
             }

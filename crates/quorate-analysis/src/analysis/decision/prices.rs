@@ -1,4 +1,7 @@
 //! What downtime and lost data cost, so that they can be added to the cost of the machines.
+//!
+//! The price of an hour of downtime is *stated* by the user, or else is the *example* in the price list. The two
+//! prices of lost data are multiples of it, unless the price list fixes them.
 
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::advice::OutagePrices;
@@ -8,36 +11,40 @@ use quorate_runner::record::loss_sizes::RARE_PER_YEAR;
 use serde::{Deserialize, Serialize};
 
 const HOUR_S: f64 = 3600.0;
-/// Losing all data costs as much as this many hours of downtime, unless the price list says otherwise.
+/// Losing all data costs as much as this many hours of downtime, unless the price list says otherwise. The value is
+/// an assumption: a larger one favours designs with more copies and backups.
 const DATA_LOSS_HOURS: f64 = 200.0;
 
-/// A design loses clearly more writes if it loses this many times as much or as often.
+/// A design loses clearly more writes if it loses this many times as much or as often. The value is a heuristic: a
+/// smaller one would let minor differences decide between designs.
 const LOSS_FACTOR: f64 = 2.0;
-/// Smaller differences of the amount, in seconds of writes a year, are those of replication lag.
+/// Differences of up to this many seconds of writes a year are mere replication lag, and are ignored.
 const LOSS_S: f64 = 1.0;
 
 /// What an unavailability costs in a year, at a price for each hour.
-pub(crate) fn downtime_cost(price: f64, share: f64) -> f64 {
-    price * share * (Nanos::SECONDS_PER_YEAR / HOUR_S)
+pub(crate) fn downtime_cost(price: f64, unavailability: f64) -> f64 {
+    price * unavailability * (Nanos::SECONDS_PER_YEAR / HOUR_S)
 }
 
 /// The prices in a total cost. Its field names are JSON keys.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Prices {
-    /// Of an hour of downtime: the stated price or the example, or 0 if a target takes their place.
+    /// The price of an hour of downtime: the stated one or the example, or 0 if a target takes their place.
     pub downtime_per_hour: f64,
-    /// Of an hour of acknowledged writes that are lost.
+    /// The price of losing an hour of acknowledged writes.
     pub lost_writes_per_hour: f64,
-    /// Of losing all data for good.
+    /// The price of losing all data for good.
     pub data_loss: f64,
-    /// What the price list says, from which these follow.
+    /// The entries of the price list from which these prices were derived.
     pub(crate) listed: OutagePrices,
 }
 
 impl Prices {
-    /// An availability target says how much downtime is acceptable, so it replaces the example price of
-    /// downtime. It says nothing about data.
+    /// Derives the prices from the stated price of downtime and the price list.
+    ///
+    /// An availability target (`has_target`) says how much downtime is acceptable, so it replaces the example price
+    /// of downtime by 0. It says nothing about data, whose prices still follow the example.
     #[doc(hidden)]
     pub fn new(stated_per_hour: Option<f64>, listed: OutagePrices, has_target: bool) -> Prices {
         let per_hour = stated_per_hour.unwrap_or(listed.downtime_per_hour);
@@ -50,8 +57,16 @@ impl Prices {
         }
     }
 
-    /// The example price of downtime, if it is in force for downtime or for data.
-    pub(crate) fn example_beside(&self, stated_per_hour: Option<f64>) -> Option<f64> {
+    /// The prices if an hour of downtime is stated to cost `per_hour`.
+    pub(super) fn at_downtime_price(per_hour: f64, listed: OutagePrices) -> Prices {
+        // A target never replaces a stated price, so this has no effect.
+        let has_target = false;
+        Prices::new(Some(per_hour), listed, has_target)
+    }
+
+    /// The example price of downtime, so that a result can disclose it. None if the user stated a price. It is
+    /// given even with a target, because the prices of data may still follow it.
+    pub(crate) fn example_unless_stated(&self, stated_per_hour: Option<f64>) -> Option<f64> {
         stated_per_hour
             .is_none()
             .then_some(self.listed.downtime_per_hour)
@@ -71,24 +86,31 @@ impl Prices {
         (!is_listed && self.downtime_per_hour > 0.0).then_some(DATA_LOSS_HOURS)
     }
 
-    /// What is left of them if downtime is free: the prices that the list fixes.
-    pub(super) fn fixed_part(&self) -> Prices {
-        Prices::new(Some(0.0), self.listed, false)
+    /// The intercept of the prices as linear functions of the price of downtime: only those that the list fixes
+    /// remain.
+    pub(super) fn at_free_downtime(&self) -> Prices {
+        Prices::at_downtime_price(0.0, self.listed)
     }
 
-    /// What they rise by if an hour of downtime costs one unit more.
-    pub(super) fn slope(&self) -> Prices {
+    /// The slope of these functions: how much each price rises if an hour of downtime costs one unit more. A price
+    /// that the list fixes does not rise.
+    pub(super) fn rise_per_unit_of_downtime_price(&self) -> Prices {
         let listed = OutagePrices {
             lost_writes_per_hour: self.listed.lost_writes_per_hour.and(Some(0.0)),
             data_loss: self.listed.data_loss.and(Some(0.0)),
             ..self.listed
         };
-        Prices::new(Some(1.0), listed, false)
+        Prices::at_downtime_price(1.0, listed)
     }
 
     /// The yearly cost of an unavailability.
-    pub(crate) fn of_downtime(&self, share: f64) -> f64 {
-        downtime_cost(self.downtime_per_hour, share)
+    pub(crate) fn of_downtime(&self, unavailability: f64) -> f64 {
+        downtime_cost(self.downtime_per_hour, unavailability)
+    }
+
+    /// The cost of a whole year of downtime, which is the factor from an unavailability to its yearly cost.
+    pub(super) fn of_year_down(&self) -> f64 {
+        self.of_downtime(1.0)
     }
 
     /// The yearly cost of lost data.
@@ -96,7 +118,7 @@ impl Prices {
         self.of_more_data(loss, &DataLoss::default())
     }
 
-    /// By how much the data that one design loses is worth more than that of another.
+    /// The yearly cost of the data in `loss` minus that of the data in `other`.
     pub(crate) fn of_more_data(&self, loss: &DataLoss, other: &DataLoss) -> Estimate {
         let writes = difference(loss.lost_s(), other.lost_s());
         let destroyed = difference(loss.destroyed, other.destroyed);
@@ -107,16 +129,16 @@ impl Prices {
     }
 }
 
-/// The data that a design is expected to lose in a year. None where its models follow no data.
+/// The data that a design is expected to lose in a year. A field is None if its models do not track that loss.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct DataLoss {
     pub writes: Option<LostWrites>,
-    /// The share that is lost for good, summed over its data sets.
+    /// The expected fraction of a data set that is lost for good, summed over the data sets.
     pub destroyed: Option<Estimate>,
 }
 
 impl DataLoss {
-    /// `destroyed` has the share of each data set.
+    /// Adds up `destroyed`, which has the fraction that is lost for good of each data set.
     pub fn new(
         writes: Option<LostWrites>,
         destroyed: impl IntoIterator<Item = Estimate>,
@@ -132,14 +154,15 @@ impl DataLoss {
     }
 }
 
-/// Whether `lost` is clearly more than `other`. The amount must be larger in any case, so this never
-/// holds both ways.
+/// Whether `lost` is clearly worse than `other`: over twice as frequent or as large, with confidence
+/// intervals that lie apart by a margin. False if either is unknown.
 pub fn loses_clearly_more(lost: Option<LostWrites>, other: Option<LostWrites>) -> bool {
     let exceeds = |lost: Estimate, other: Estimate, margin| {
         lost.estimate > LOSS_FACTOR * other.estimate && lost.low - other.high > margin
     };
     lost.zip(other).is_some_and(|(lost, other)| {
-        // The amount of rarer losses rests on a handful of them.
+        // Losses rarer than `RARE_PER_YEAR` (once a century) rest on a handful of samples, and decide nothing. The
+        // amount must be larger in any case, so that the test never holds both ways.
         lost.data_loss_events.estimate > RARE_PER_YEAR
             && lost.lost_seconds.low > other.lost_seconds.low
             && (exceeds(lost.data_loss_events, other.data_loss_events, RARE_PER_YEAR)
@@ -147,8 +170,10 @@ pub fn loses_clearly_more(lost: Option<LostWrites>, other: Option<LostWrites>) -
     })
 }
 
+/// An estimate without sampling error. Its interval has no width, so the usual confidence level is only a label.
 pub(super) fn exact(value: f64) -> Estimate {
-    Estimate::exact(value, 0.95)
+    let confidence = 0.95;
+    Estimate::exact(value, confidence)
 }
 
 /// The sum of independent estimates.
@@ -156,17 +181,19 @@ pub(super) fn sum(first: Estimate, second: Estimate) -> Estimate {
     independent_difference(&first, &second.scaled(-1.0))
 }
 
-/// Equal figures come from the same random numbers, or from none, so no longer run would part them.
+/// `first` minus `second`, taken as independent estimates.
 fn difference(first: Option<Estimate>, second: Option<Estimate>) -> Estimate {
-    let [first, second] = [first, second].map(known);
+    let [first, second] = [first, second].map(finite_or_zero);
+    // Equal figures come from the same random numbers, or from none, so no longer run would tell them apart.
     if first.estimate == second.estimate {
         return exact(0.0);
     }
     independent_difference(&first, &second)
 }
 
-/// A figure that no sample gives counts as nothing, and such an end adds no width.
-fn known(figure: Option<Estimate>) -> Estimate {
+/// Makes a figure safe to calculate with: a missing or non-finite one becomes 0, and a non-finite end of its
+/// interval becomes the estimate itself.
+fn finite_or_zero(figure: Option<Estimate>) -> Estimate {
     let Some(figure) = figure.filter(|figure| figure.estimate.is_finite()) else {
         return exact(0.0);
     };
@@ -220,7 +247,10 @@ mod tests {
         };
         let prices = Prices::new(Some(10.0), listed, false);
         assert_eq!(figures(prices), [10.0, 10.0, 7.0]);
-        assert_eq!(figures(prices.fixed_part()), [0.0, 0.0, 7.0]);
-        assert_eq!(figures(prices.slope()), [1.0, 1.0, 0.0]);
+        assert_eq!(figures(prices.at_free_downtime()), [0.0, 0.0, 7.0]);
+        assert_eq!(
+            figures(prices.rise_per_unit_of_downtime_price()),
+            [1.0, 1.0, 0.0]
+        );
     }
 }

@@ -1,4 +1,7 @@
 //! The choice among compared designs. Its field names are the JSON keys under `decision`.
+//!
+//! A [`TargetStatus`] is ordered from best to worst: met, undecided, missed. As an `Option`, None means that
+//! nothing is asked for, and comes before them all.
 
 use super::prices::{DataLoss, Prices};
 use super::reversal::{DecisiveDefault, Reversal, SearchedInput, UnsearchedInput};
@@ -32,13 +35,14 @@ pub struct Decision {
     /// If no design will do: the one to start from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub closest: Option<String>,
-    /// A change of either that addresses its main cause, if it misses a target or that beats another node.
+    /// A change of the recommended or closest design against its main cause of downtime. It is given if the design
+    /// misses a target, or if the change is a better buy than another node.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub remedy: Option<Remedy>,
-    /// A change that limits its lost writes. It is not simulated.
+    /// A change that limits the lost writes of that design. It is not simulated.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lost_writes_remedy: Option<Remedy>,
-    /// If no design carries the peak: what would.
+    /// The servers that would carry the peak, if no design does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub servers_needed: Option<ServersNeeded>,
     /// Whether it keeps more writes than another design by waiting for replicas. That latency is not modelled.
@@ -84,7 +88,7 @@ pub struct Decision {
     pub has_example_prices: bool,
     /// The price of an hour of downtime, if one was given.
     pub downtime_cost_per_hour: Option<f64>,
-    /// Otherwise: the example that the price list supplies.
+    /// The example price from the price list, if none was given.
     #[serde(default)]
     pub example_downtime_cost_per_hour: Option<f64>,
     /// The prices in the total costs. None in the results of earlier releases, and if cases differ in them.
@@ -120,9 +124,9 @@ pub struct DecisionCase {
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PriceBand {
-    /// Where a cheaper design takes over. None if none does.
+    /// The price below which a cheaper design takes over. None if none does.
     pub from: Option<PriceBoundary>,
-    /// Where a dearer one does, or may do.
+    /// The price above which a dearer design takes over, or may do so.
     pub to: Option<PriceBoundary>,
 }
 
@@ -141,7 +145,8 @@ pub struct PriceBoundary {
 }
 
 impl PriceBoundary {
-    /// Where the dearer design saves nothing measurable, only the low end of the price is known.
+    /// The break-even price. If the saving is not significant, only the low end of its interval is known, and is
+    /// given instead.
     pub(crate) fn known_per_hour(&self) -> f64 {
         self.high.and(self.per_hour).unwrap_or(self.low)
     }
@@ -185,13 +190,13 @@ pub struct DesignFigures {
     /// Whether that size was asked for with a witness, which it does not count.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub has_witness: bool,
-    /// With several sites: that of its witness.
+    /// The site of its witness, if it has several sites.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) witness_site: Option<String>,
     /// The names of the systems that it runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) systems: Vec<String>,
-    /// False for an ideal k-of-n model beside real designs, and without the deciding service.
+    /// Whether it competes. False for a static k-of-n model beside real designs, and without the deciding service.
     pub is_ranked: bool,
     /// The cost of its machines, further sites and priced parts. None if it has an unpriced part that
     /// another design lacks, or only unpriced ones.
@@ -225,7 +230,7 @@ pub struct DesignFigures {
     /// With several sites: whether it recovers by itself from the loss of any one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub survives_site_loss: Option<bool>,
-    /// If it does: the other services that count, and do not.
+    /// If it survives the loss of a site: the other services that count, and do not survive it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) others_stopped_by_site_loss: Vec<String>,
     /// The time of its automatic failovers at the central values. [`Self::figure`] has the figures of all crashes.
@@ -252,7 +257,7 @@ pub struct DesignFigures {
     /// `utilisation` in the busiest hour of the planning year, with growth and dated peaks.
     #[serde(default)]
     pub utilisation_in_planning_year: Option<f64>,
-    /// With a demand: its busiest hour after the loss that it must carry.
+    /// With a demand: its busiest hour after the loss of servers that it must survive, by default of one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub peak_after_loss: Option<PeakAfterLoss>,
     /// Without a demand: the factor by which the loss of one node raises the load of the busiest one.
@@ -274,7 +279,7 @@ pub struct DesignFigures {
     /// The change that it was given to meet a goal. Its figures are those with the change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub needed_change: Option<Remedy>,
-    /// Whether the compared settings are at the values that they have anyway.
+    /// Whether the compared settings have the values that the scenario has without them.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(crate) is_default: bool,
     /// The expected share of its data that is lost for good within a year.
@@ -296,8 +301,8 @@ pub struct DesignFigures {
     pub(crate) goals: GoalStatuses,
     /// What it gains over the best cheaper design.
     pub step: Option<Step>,
-    /// The figures of the list that have no field, by key. JSON values, so that a result with the
-    /// figures of a later release still opens.
+    /// The figures that the catalogue of figures (`figures::all`) declares, and that have no field here, by key.
+    /// They are JSON values, so that a result with the figures of a later release still opens.
     #[serde(flatten)]
     pub(crate) listed: Map<String, Value>,
 }
@@ -305,7 +310,8 @@ pub struct DesignFigures {
 impl DesignFigures {
     /// A figure that has no field here, by its JSON key. One without an interval is exact.
     pub fn figure(&self, key: &str) -> Option<Estimate> {
-        let exact = |value: f64| Estimate::exact(value, 1.0);
+        let full_confidence = 1.0;
+        let exact = |value: f64| Estimate::exact(value, full_confidence);
         match self.listed.get(key)? {
             Value::Number(number) => number.as_f64().map(exact),
             Value::Bool(flag) => Some(exact(f64::from(*flag))),
@@ -313,8 +319,14 @@ impl DesignFigures {
         }
     }
 
-    /// Reads the figures that have no field, for the deciding service.
-    pub(super) fn add_listed(&mut self, run: &RunOutcome, service: &str, findings: Findings<'_>) {
+    /// Stores each figure of the catalogue that has a JSON key of its own and no field, for the deciding `service`.
+    /// The JSON type follows from its declaration, and a missing figure becomes null.
+    pub(super) fn add_catalogue_figures(
+        &mut self,
+        run: &RunOutcome,
+        service: &str,
+        findings: Findings<'_>,
+    ) {
         let sources = run.service(service).map(|service| Sources {
             run,
             service,
@@ -339,21 +351,24 @@ impl DesignFigures {
         })
     }
 
+    /// The two kinds of lost data that have a price: lost writes, and data that is destroyed.
     pub(crate) fn data_loss(&self) -> DataLoss {
         DataLoss::new(self.lost_writes(), self.share_destroyed)
     }
 
-    /// The downtime a year by which it is judged: with a demand, that of its failed requests.
+    /// The yearly downtime in seconds by which it is judged. With a demand, a share of failed requests counts as
+    /// that share of the year. It is infinite if unknown, so that such a design sorts last.
     pub(crate) fn judged_s(&self) -> f64 {
         let of_requests = self
             .failed_share
             .map(|share| share.scaled(Nanos::SECONDS_PER_YEAR));
+        // `abs` turns -0.0 into 0.0, because callers sort by `total_cmp` or by bits, where the two differ.
         of_requests
             .or(self.downtime_s_per_year)
             .map_or(f64::INFINITY, |time| time.estimate.abs())
     }
 
-    /// None if no RPO is stated.
+    /// The worst status of the RPOs of its data sets. None if no RPO is stated.
     pub(crate) fn rpo_status(&self) -> Option<TargetStatus> {
         let statuses = self
             .disaster_recovery
@@ -367,16 +382,18 @@ impl DesignFigures {
         self.data_risks.is_empty() && self.overridden.is_none() && !self.lacks_capacity()
     }
 
-    /// Whether it is not shown to carry its peak after the loss in question.
+    /// Whether it is overloaded, or is not shown to carry its peak after the loss of servers that it must survive.
     pub(crate) fn lacks_capacity(&self) -> bool {
         let status = self.peak_after_loss.map(|peak| peak.status);
         self.is_overloaded() || status > Some(TargetStatus::Met)
     }
 
+    /// Whether it meets all its targets, or has none.
     pub(crate) fn meets_targets(&self) -> bool {
         self.targets <= Some(TargetStatus::Met)
     }
 
+    /// The cost of its priced parts, with the list of the others.
     pub(crate) fn cost(&self) -> Option<Cost> {
         Some(Cost {
             per_year: self.cost_per_year.or(self.cost_at_least_per_year)?,
@@ -446,7 +463,8 @@ impl Decision {
         self.designs.iter().position(|design| design.name == *name)
     }
 
-    /// The same decision with the figures of only some designs, by their indices.
+    /// The same decision with the figures of only some designs, by their indices. The lists of the other services
+    /// run parallel to `designs`, so they are cut alike.
     pub(crate) fn restricted_to(&self, indices: &[usize]) -> Decision {
         fn picked<T: Clone>(all: &[T], indices: &[usize]) -> Vec<T> {
             let items = indices.iter().filter_map(|index| all.get(*index));

@@ -1,7 +1,9 @@
-//! The one rule by which every command chooses: the lowest total cost of machines, downtime and lost data.
+//! The one rule by which every command chooses a design: the lowest yearly total cost of machines, downtime and
+//! lost data.
 //!
-//! The caller offers only the designs that are safe and meet the goals. The total of a design depends on
-//! nothing but that design, so a third one never changes the order of two.
+//! The caller offers only the designs that are safe and meet the goals. The total of a design depends on nothing
+//! but that design. Its downtime and lost data are estimates, so a difference between two designs has a confidence
+//! interval, and is *significant* if that excludes zero.
 
 use super::prices::{DataLoss, Prices, exact, loses_clearly_more, sum};
 use quorate_engine::estimate::Estimate;
@@ -9,23 +11,27 @@ use quorate_engine::estimate::Estimate;
 /// A design that may be chosen.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Offer {
+    /// The index by which the caller knows the design.
     pub design: usize,
-    /// Of its machines, in a year.
+    /// The yearly cost of the design's machines.
     pub cost: f64,
-    /// Its expected unavailability.
-    pub share: f64,
+    /// The expected fraction of the year in which it is down.
+    pub unavailability: f64,
+    /// The data that it is expected to lose in a year.
     pub data: DataLoss,
-    /// Whether the compared settings are at the values that they have anyway.
+    /// Whether it is the unchanged design: it overrides no setting with another value than the scenario already
+    /// has.
     pub is_default: bool,
 }
 
-/// Gives the unavailability of one design minus that of another. Only the width of its interval is read.
-pub(super) type Excess<'a> = dyn Fn(usize, usize) -> Estimate + 'a;
+/// Estimates the unavailability of one design minus that of another, given their indices. It supplies the sampling
+/// error, which the offers lack.
+pub(super) type SampledDifference<'a> = dyn Fn(usize, usize) -> Estimate + 'a;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Rule<'a> {
     pub prices: Prices,
-    pub(super) excess: &'a Excess<'a>,
+    pub(super) sampled_difference: &'a SampledDifference<'a>,
 }
 
 /// The price of an hour of downtime at which two designs have the same total cost.
@@ -39,66 +45,91 @@ pub(super) struct Crossing {
 }
 
 impl Rule<'_> {
-    /// For offers whose downtimes are taken as they are.
+    /// A rule that treats the unavailabilities of the offers as exact.
     pub fn new(prices: Prices) -> Rule<'static> {
         Rule {
             prices,
-            excess: &|_, _| exact(0.0),
+            sampled_difference: &|_, _| exact(0.0),
         }
     }
 
+    /// The yearly cost of the machines, the downtime and the lost data of an offer.
     pub fn total(&self, offer: &Offer) -> f64 {
         offer.cost
-            + self.prices.of_downtime(offer.share)
+            + self.prices.of_downtime(offer.unavailability)
             + self.prices.of_data(&offer.data).estimate
     }
 
-    /// Chooses a design. Exact ties go to the offer with less downtime, then to the first.
+    /// Chooses the design with the lowest total, and returns its index. None without offers.
+    ///
+    /// Between designs whose machines cost the same, sampling error alone could decide the lowest total. So
+    /// among those that cost as much as the lowest one, only clear differences count:
+    ///
+    /// 1. Those whose total is significantly above that of any offer drop out.
+    /// 2. The totals of the others cannot be told apart, but their parts may. Safety goes before availability,
+    ///    so those that lose clearly more writes drop out next, and then those with significantly more downtime.
+    /// 3. The unchanged design wins if it remains, as nothing justifies a change. Otherwise the lowest total does.
     pub fn choose(&self, offers: &[Offer]) -> Option<usize> {
         let lowest = self.lowest(offers)?;
-        // Sampling error must not decide between designs whose machines cost the same.
-        let mut tied = Vec::from_iter(
-            offers
-                .iter()
-                .copied()
-                .filter(|offer| offer.cost == lowest.cost),
-        );
+        let mut tied = offers.to_vec();
+        tied.retain(|offer| offer.cost == lowest.cost);
         if tied.len() > 1 {
-            tied.retain(|offer| offers.iter().all(|other| self.gap(offer, other).low <= 0.0));
+            tied.retain(|offer| {
+                offers
+                    .iter()
+                    .all(|other| self.total_difference(offer, other).low <= 0.0)
+            });
             drop_beaten(&mut tied, |a, b| {
                 loses_clearly_more(a.data.writes, b.data.writes)
             });
-            drop_beaten(&mut tied, |a, b| self.more_downtime(a, b).low > 0.0);
+            drop_beaten(&mut tied, |a, b| {
+                self.unavailability_difference(a, b).low > 0.0
+            });
         }
         let default = tied.iter().find(|offer| offer.is_default);
+        // Each pair has its own interval, so the tests need not be transitive, and may leave no offer.
         Some(default.or(self.lowest(&tied)).unwrap_or(lowest).design)
     }
 
+    /// The offer with the lowest total. An exact tie goes to the one with less downtime, and then to the first.
     fn lowest<'o>(&self, offers: &'o [Offer]) -> Option<&'o Offer> {
         offers.iter().min_by(|a, b| {
             let by_total = self.total(a).total_cmp(&self.total(b));
-            by_total.then(a.share.total_cmp(&b.share))
+            by_total.then(a.unavailability.total_cmp(&b.unavailability))
         })
     }
 
     /// The best other design whose total may be the lower one, within sampling error.
     pub(super) fn close_rival(&self, offers: &[Offer], chosen: &Offer) -> Option<usize> {
         let mut rivals = offers.to_vec();
-        rivals.retain(|other| other.design != chosen.design && self.gap(other, chosen).low < 0.0);
+        rivals.retain(|other| {
+            other.design != chosen.design && self.total_difference(other, chosen).low < 0.0
+        });
         Some(self.lowest(&rivals)?.design)
     }
 
     /// The total cost of `a` minus that of `b`.
-    pub(super) fn gap(&self, a: &Offer, b: &Offer) -> Estimate {
-        sum(exact(a.cost - b.cost), self.outage_gap(self.prices, a, b))
+    pub(super) fn total_difference(&self, a: &Offer, b: &Offer) -> Estimate {
+        sum(
+            exact(a.cost - b.cost),
+            self.outage_cost_difference(self.prices, a, b),
+        )
     }
 
-    /// The price from which `dearer` beats `cheaper`. None if it does so at no price, or at all.
+    /// The price of an hour of downtime above which `dearer` has a lower total than `cheaper`. None if there is no
+    /// such break-even price, because `dearer` costs no more even with free downtime, or certainly saves nothing.
+    ///
+    /// The difference of the totals is linear in the price: `extra_cost - price * saved_hours`. Lost data enters
+    /// the first term if its price is fixed, and the second if it is priced as so many hours of downtime. The
+    /// interval reflects only the sampling error of `saved_hours`.
     pub(super) fn crossing(&self, cheaper: &Offer, dearer: &Offer) -> Option<Crossing> {
-        let fixed = self.outage_gap(self.prices.fixed_part(), dearer, cheaper);
+        let fixed = self.outage_cost_difference(self.prices.at_free_downtime(), dearer, cheaper);
         let extra_cost = dearer.cost - cheaper.cost + fixed.estimate;
-        let saved_hours = self.outage_gap(self.prices.slope(), cheaper, dearer);
+        // At one unit of money an hour, the saved cost equals the saved hours.
+        let unit_prices = self.prices.rise_per_unit_of_downtime_price();
+        let saved_hours = self.outage_cost_difference(unit_prices, cheaper, dearer);
         let price = |hours: f64| (hours > 0.0 && extra_cost > 0.0).then(|| extra_cost / hours);
+        // A larger saving pays at a lower price, so the ends swap.
         Some(Crossing {
             per_hour: price(saved_hours.estimate),
             low: price(saved_hours.high)?,
@@ -107,17 +138,26 @@ impl Rule<'_> {
     }
 
     /// By how much the downtime and the lost data of `a` cost more than those of `b`.
-    fn outage_gap(&self, prices: Prices, a: &Offer, b: &Offer) -> Estimate {
-        let downtime = self.more_downtime(a, b).scaled(prices.of_downtime(1.0));
+    fn outage_cost_difference(&self, prices: Prices, a: &Offer, b: &Offer) -> Estimate {
+        let downtime = self
+            .unavailability_difference(a, b)
+            .scaled(prices.of_year_down());
         sum(downtime, prices.of_more_data(&a.data, &b.data))
     }
 
-    fn more_downtime(&self, a: &Offer, b: &Offer) -> Estimate {
-        // Equal downtime on the same random numbers is a tie, which no longer run would break.
-        if a.design == b.design || a.share == b.share && a.share > 0.0 {
+    /// The unavailability of `a` minus that of `b`, with its confidence interval.
+    fn unavailability_difference(&self, a: &Offer, b: &Offer) -> Estimate {
+        // All designs get the same random numbers, so equal downtime means the same outages: a tie that no longer
+        // run would break. Two zeros only mean that no outage was sampled yet, so they keep their interval.
+        if a.design == b.design || a.unavailability == b.unavailability && a.unavailability > 0.0 {
             return exact(0.0);
         }
-        let (paired, estimate) = ((self.excess)(a.design, b.design), a.share - b.share);
+        // The sampled difference may come from another estimator than the offers, and so have another centre. Its
+        // interval is shifted to the difference of the offers, so that it agrees with their totals.
+        let (paired, estimate) = (
+            (self.sampled_difference)(a.design, b.design),
+            a.unavailability - b.unavailability,
+        );
         Estimate {
             estimate,
             low: estimate - (paired.estimate - paired.low),
@@ -127,6 +167,8 @@ impl Rule<'_> {
     }
 }
 
+/// Removes each offer that is worse than any other. Removed ones still count as others, so the order does not
+/// matter.
 fn drop_beaten(offers: &mut Vec<Offer>, is_worse: impl Fn(&Offer, &Offer) -> bool) {
     let all = offers.clone();
     offers.retain(|offer| !all.iter().any(|other| is_worse(offer, other)));
@@ -151,7 +193,7 @@ mod tests {
         let offer = |(design, hours): (usize, &f64)| Offer {
             design,
             cost: 1000.0 * (design + 1) as f64,
-            share: hours * HOUR,
+            unavailability: hours * HOUR,
             ..Offer::default()
         };
         hours.iter().enumerate().map(offer).collect()
@@ -169,7 +211,7 @@ mod tests {
     fn noisy(prices: Prices) -> Rule<'static> {
         Rule {
             prices,
-            excess: &|_, _| Estimate {
+            sampled_difference: &|_, _| Estimate {
                 low: -0.5 * HOUR,
                 high: 0.5 * HOUR,
                 ..exact(0.0)
@@ -237,7 +279,7 @@ mod tests {
             )| Offer {
                 design,
                 cost: 1000.0 * f64::from(servers),
-                share: hours * HOUR,
+                unavailability: hours * HOUR,
                 data: losing(libm::exp10(events), libm::exp10(seconds)),
                 is_default: is_default && design == 0,
             };
@@ -259,12 +301,12 @@ mod tests {
         fn no_third_design_makes_a_significantly_worse_one_win(offers in any_offers(), price in 1.0..5e3) {
             let rule = noisy(prices(price));
             let chosen = &offers[rule.choose(&offers).unwrap()];
-            prop_assert!(offers.iter().all(|other| rule.gap(chosen, other).low <= 0.0));
+            prop_assert!(offers.iter().all(|other| rule.total_difference(chosen, other).low <= 0.0));
         }
 
         #[test]
         fn downtime_that_all_share_does_not_matter(offers in any_offers(), price in 1.0..5e3, hours in 0.0..50.0) {
-            let more = Vec::from_iter(offers.iter().map(|offer| Offer { share: offer.share + hours * HOUR, ..*offer }));
+            let more = Vec::from_iter(offers.iter().map(|offer| Offer { unavailability: offer.unavailability + hours * HOUR, ..*offer }));
             let rule = noisy(prices(price));
             prop_assert_eq!(rule.choose(&offers), rule.choose(&more));
         }

@@ -1,4 +1,9 @@
 //! The recommended size at every combination of a sweep's other inputs, and between them.
+//!
+//! A sweep simulates a *point* for each combination of the values of some paths of a scenario. The paths that count
+//! nodes make up the *sizes*, which compete. The others are *inputs*, such as the MTBF or a price. A *cell* holds
+//! all sizes at one combination of the inputs, and its *key* has the index of each input's value. Between cells the
+//! figures are interpolated, and the choice is made again.
 
 use super::Prices;
 use super::candidate::{Candidate, Choice, Position, Terms, choose};
@@ -9,13 +14,15 @@ use quorate_core::scenario::study::axis;
 use quorate_core::sort::Sort;
 use std::collections::{BTreeMap, HashMap};
 
-/// Whole numbers up to this count things, such as sites, so there is nothing between them.
+/// Whole numbers up to this are taken to count things, such as sites, so there is nothing between them. The value
+/// is a heuristic: larger ones are more likely amounts, such as prices.
 const MAX_COUNT: u64 = 20;
 /// Shares from this one on are availabilities, which are spaced by their nines.
 const MIN_AVAILABILITY: f64 = 0.9;
 /// Bisections that find a boundary to more digits than any output has.
 const BISECTIONS: usize = 40;
-/// The cases in which a summary looks for winners between the listed prices: about a second of work.
+/// The most lines of cells along which a summary looks for winners between the listed values: about a second of
+/// work.
 const MAX_SCANNED: usize = 500;
 
 /// A varied path that is no size.
@@ -25,9 +32,11 @@ pub struct Input {
     pub(crate) values: Vec<String>,
     /// The coordinate of each value: its number, or else its index.
     pub(crate) coordinates: Vec<f64>,
+    /// Whether figures may be interpolated between its values.
     pub(crate) is_continuous: bool,
     pub(crate) is_availability: bool,
-    /// Failed requests jump where a survivor becomes overloaded, so nothing is interpolated along it.
+    /// Whether it changes the utilisation. Failed requests jump where a surviving node becomes overloaded, so
+    /// nothing is interpolated along it.
     pub(crate) changes_load: bool,
     /// The indices of the values, by ascending coordinate.
     order: Vec<usize>,
@@ -66,11 +75,14 @@ impl Input {
         axis::unit_of(&self.values[0])
     }
 
-    /// Whether results between its values are exact.
+    /// Whether results between its values are exact, because it is a price or a target, which changes the verdict
+    /// but nothing that is simulated.
     pub(crate) fn is_exact(&self) -> bool {
         self.is_continuous && axis::only_judges(&self.path)
     }
 
+    /// Records the value that the scenario itself has, so that a picture can mark it. A discrete input must list
+    /// that value, perhaps in another unit.
     pub fn set_own(&mut self, value: &str) {
         let number = |value: &str| axis::number_in(self.unit(), value);
         self.own = if self.is_continuous {
@@ -93,8 +105,8 @@ impl Input {
             .collect()
     }
 
-    /// The value at or below a coordinate and, if it lies between two, the next one and its
-    /// position.
+    /// The index of the value at or below a coordinate; below all values, that of the lowest. If the coordinate
+    /// lies between two values, also the index of the next one, and the position between them.
     fn locate(&self, coordinate: f64) -> (usize, Option<(usize, Position)>) {
         let at = if self.is_continuous {
             coordinate
@@ -144,21 +156,20 @@ struct SurveyCell {
 }
 
 impl SurveyCell {
+    /// The candidates, if all points are finished. A choice among only some sizes could be wrong.
     fn complete(&self) -> Option<&[(usize, Candidate)]> {
         (self.points.len() == self.candidates.len()).then_some(&self.candidates)
     }
 }
 
-/// Whether the utilisation of a size differs between values of an input.
+/// Whether the utilisation of a size differs between two cells that differ only in this input.
 fn changes_load(cells: &BTreeMap<Vec<usize>, SurveyCell>, input: usize) -> bool {
     let mut seen = HashMap::new();
     cells.iter().any(|(key, cell)| {
         cell.candidates.iter().any(|(size, candidate)| {
             candidate.utilisation.is_some_and(|load| {
-                *seen
-                    .entry((&key[..input], &key[input + 1..], size))
-                    .or_insert(load)
-                    != load
+                let other_inputs = (&key[..input], &key[input + 1..]);
+                *seen.entry((other_inputs, size)).or_insert(load) != load
             })
         })
     })
@@ -170,13 +181,16 @@ pub struct Survey {
     pub(crate) sizes: Vec<Vec<(String, String)>>,
     pub inputs: Vec<Input>,
     pub(crate) currency: String,
-    /// By the indices of the inputs' values.
+    /// The cells by their keys.
     cells: BTreeMap<Vec<usize>, SurveyCell>,
 }
 
 impl Survey {
-    /// `points` gives the values of every point, and its figures if it is finished. Paths with a single
-    /// value are left out.
+    /// Sorts the points into cells, and chooses in each complete one.
+    ///
+    /// `values` lists the values of each of the `paths`, and `is_size` says whether a path counts nodes. `points`
+    /// gives the value of each path at every point, and its figures if it is finished. Paths with a single value
+    /// are left out.
     pub fn new(
         paths: &[String],
         values: &[Vec<String>],
@@ -187,6 +201,7 @@ impl Survey {
         let varied = (0..paths.len()).filter(|path| values[*path].len() > 1);
         let (of_sizes, of_inputs): (Vec<_>, Vec<_>) =
             varied.partition(|path| is_size(&paths[*path]));
+        // For each path, the index of each of its values.
         let indices = Vec::from_iter(
             values
                 .iter()
@@ -197,6 +212,7 @@ impl Survey {
             let key = |paths: &[usize]| {
                 Vec::<usize>::from_iter(paths.iter().map(|path| indices[*path][&point[*path]]))
             };
+            // Sizes are numbered in the order of their first appearance.
             let count = sizes.len();
             let size = *sizes.entry(key(&of_sizes)).or_insert(count);
             let cell = cells.entry(key(&of_inputs)).or_default();
@@ -230,20 +246,23 @@ impl Survey {
         }
     }
 
-    /// The recommended design of a finished case.
+    /// The figures of the size that `choice` recommends in the cell with this key.
     pub(crate) fn winner(&self, key: &[usize], choice: Choice) -> Option<&Candidate> {
         let mut candidates = self.cells.get(key)?.candidates.iter();
         Some(&candidates.find(|(size, _)| Some(*size) == choice.design)?.1)
     }
 
-    /// The limits on the utilisation of the sizes that exceed theirs, each once.
+    /// The distinct limits on the utilisation, of the sizes that are not shown to carry their peak. A summary names
+    /// them if any size was ruled out by its peak. A size without a verdict (None) counts as not shown.
     pub(crate) fn limits(&self) -> Vec<f64> {
         let all = self.cells.values().flat_map(|cell| &cell.candidates);
         let overloaded = all.filter(|(_, candidate)| candidate.carries_peak != Some(true));
         distinct(overloaded.map(|(_, candidate)| candidate.terms.limit))
     }
 
-    /// The terms of the first finished case.
+    /// The prices and targets that the scenario of the first finished point states. They stand for the whole
+    /// survey, which is exact unless they are varied. If they are, the callers still learn whether downtime has a
+    /// price.
     fn terms(&self) -> Option<&Terms> {
         let (_, first) = self
             .cells
@@ -252,12 +271,12 @@ impl Survey {
         Some(&first.terms)
     }
 
-    /// The stated price of an hour of downtime in that case.
+    /// The stated price of an hour of downtime at that point.
     pub(crate) fn price(&self) -> Option<f64> {
         self.terms()?.downtime_cost_per_hour
     }
 
-    /// That, or else the example price. None if a target takes its place.
+    /// The stated price, or else the example of the price list. None if an availability target takes its place.
     pub fn price_in_force(&self) -> Option<f64> {
         Prices::in_force(self.price(), self.terms().map(Terms::prices))
     }
@@ -281,10 +300,11 @@ impl Survey {
             .collect()
     }
 
-    /// The choices at all combinations, and those that arise only between the listed prices or targets.
+    /// The choices in all cells, and those that arise only between the listed prices or targets.
     pub(crate) fn all_choices(&self) -> Vec<Choice> {
         let mut all = Vec::from_iter(self.choices().map(|(_, choice)| choice));
         if let Some(along) = self.exact_input() {
+            // Each line of cells along that input is scanned once, from its cell with the first value.
             for key in self
                 .cells
                 .keys()
@@ -301,7 +321,8 @@ impl Survey {
         all
     }
 
-    /// The price or target along which boundaries are given.
+    /// The index of the price or target along which boundaries are given, because they are exact there. Any such
+    /// input would serve; of several, the last is taken by convention.
     pub(crate) fn exact_input(&self) -> Option<usize> {
         self.inputs.iter().rposition(Input::is_exact)
     }
@@ -330,7 +351,7 @@ impl Survey {
             .filter_map(|(key, cell)| Some((&key[..], cell.choice?)))
     }
 
-    /// Only the cases in which these inputs have the values with these indices.
+    /// The survey with only some cells. `fixed` has pairs of the index of an input and the index of its value.
     pub(crate) fn restricted(&self, fixed: &[(usize, usize)]) -> Survey {
         let kept = self
             .cells
@@ -352,11 +373,14 @@ impl Survey {
         candidates.find_map(|(size, candidate)| Some((*size, candidate.terms.data_risks.first()?)))
     }
 
-    /// The sizes at a coordinate for each input.
+    /// The figures of each size where the inputs have the coordinates `at`. None if a cell around there is
+    /// incomplete.
     pub(crate) fn candidates_at(&self, at: &[f64]) -> Option<Vec<(usize, Candidate)>> {
         self.interpolate(at, &[])
     }
 
+    /// Interpolates along one input after another, by recursion. `key` has the value indices of the first inputs,
+    /// which are already fixed; once it is complete, it names a cell.
     fn interpolate(&self, at: &[f64], key: &[usize]) -> Option<Vec<(usize, Candidate)>> {
         let Some(input) = self.inputs.get(key.len()) else {
             return Some(self.cells.get(key)?.complete()?.to_vec());
@@ -378,7 +402,8 @@ impl Survey {
         choose(&self.candidates_at(at)?)
     }
 
-    /// The coordinates of one input from which on each design wins, with the others as in `at`.
+    /// The coordinates of one input from which on each size wins, with the other inputs as in `at`. The size is
+    /// None where none will do.
     pub(crate) fn boundaries(&self, input: usize, at: &[f64]) -> Vec<(f64, Option<usize>)> {
         let winner = |coordinate: f64| {
             let mut at = at.to_vec();
@@ -389,6 +414,8 @@ impl Survey {
         let (mut low, mut current) = (coordinates[0], winner(coordinates[0]));
         let mut boundaries = Vec::from_iter(current.map(|design| (low, design)));
         for end in coordinates {
+            // Several sizes may win in turn between two listed values. Each bisection finds where the current one
+            // stops winning, and the search goes on from just beyond that.
             while winner(end) != current {
                 (_, low) = bisect((low, end), BISECTIONS, |middle| winner(middle) == current);
                 current = winner(low);

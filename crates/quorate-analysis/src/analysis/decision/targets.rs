@@ -1,4 +1,7 @@
 //! Whether a design meets the targets and limits that its scenario states.
+//!
+//! A [`TargetStatus`] is ordered from best to worst: met, undecided, missed. None means that nothing is asked for,
+//! and comes before them all. So `max` combines statuses into the worst. What could not be measured is undecided.
 
 use super::TargetStatus;
 use crate::analysis::latency_target::Missed;
@@ -18,6 +21,7 @@ pub(super) struct Required<'a> {
 }
 
 impl<'a> Required<'a> {
+    /// Collects the requirements on `service`. `designs` and `outcomes` have an entry for each design.
     pub fn of(
         service: &'a str,
         designs: &[Option<&Description>],
@@ -29,6 +33,7 @@ impl<'a> Required<'a> {
         Required {
             service,
             target: targets.reduce(f64::max),
+            // `Missed` has the requests that miss a latency objective, and exists only if there is one.
             has_latency_objective: results.any(|result| Missed::of(result).is_some()),
         }
     }
@@ -39,6 +44,7 @@ impl<'a> Required<'a> {
         self.target.is_some()
     }
 
+    /// The status of one design. Its own availability target goes before the strictest one of the others.
     fn status(&self, design: Option<&Description>, outcome: &RunOutcome) -> Option<TargetStatus> {
         let stated = own_target(design, outcome, self.service);
         let service = outcome.service(self.service);
@@ -54,6 +60,8 @@ impl<'a> Required<'a> {
     }
 }
 
+/// The availability target that this design states for a service. A comparison may know the service by an alias,
+/// which `own_name` resolves.
 fn own_target(design: Option<&Description>, outcome: &RunOutcome, service: &str) -> Option<f64> {
     design?.targets.get(outcome.own_name(service)).copied()
 }
@@ -70,7 +78,8 @@ pub(super) fn of_services(
         .max()
 }
 
-/// The status of the RPO and RTO that any of the designs asks for, if one does.
+/// The status of one design's `outcome` for every RPO and RTO that any of `all` designs asks for. Its own limit
+/// goes before that of another design, and a data set that it lacks is undecided.
 pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<TargetStatus> {
     let data_sets = all.iter().flat_map(|run| &run.disaster_recovery);
     let statuses = data_sets.flat_map(|wanted| {
@@ -87,22 +96,26 @@ pub(super) fn of_data_sets(outcome: &RunOutcome, all: &[RunOutcome]) -> Option<T
     statuses.max()
 }
 
-/// Combines `status` with the checks of the planning year: a utilisation limit, and growth.
+/// Combines `status` with the load of the planning year, which includes the growth of the demand.
 pub(super) fn in_planning_year(
     status: Option<TargetStatus>,
     scenario: &Scenario,
     year: Option<&YearLoad>,
 ) -> Option<TargetStatus> {
-    let limit = planning_year::stated_limit(scenario)
+    let of_utilisation = planning_year::stated_limit(scenario)
         .map(|limit| year.map_or(TargetStatus::Undecided, |year| year.status(limit)));
-    let outgrown = year.and_then(|year| year.outgrown.as_ref()).and(status);
-    status
-        .max(limit)
-        .max(outgrown.map(|_| TargetStatus::Undecided))
+    // Simulations keep the demand of the first day. If growth alone overloads the design, they cannot show that
+    // a target is met, so any target is at best undecided.
+    let is_outgrown = year.is_some_and(|year| year.outgrown.is_some());
+    let of_growth = (is_outgrown && status.is_some()).then_some(TargetStatus::Undecided);
+    status.max(of_utilisation).max(of_growth)
 }
 
 /// The status of all that a scenario asks for besides availability: latency, RPO, RTO and utilisation.
-/// A [common RPO](disaster::common_rpo_s) is left out, because it can change without a simulation.
+///
+/// A sweep stores this status, and reuses a simulation for points that differ only in their availability target or
+/// their *common RPO*: one RPO for all data, with no other RPO or RTO stated. The sweep judges those two itself, so
+/// they are left out here.
 pub fn limits_status(
     scenario: &Scenario,
     outcome: &RunOutcome,
@@ -113,21 +126,24 @@ pub fn limits_status(
         .iter()
         .filter_map(|(_, service)| latency_status(service))
         .max();
-    // A design that its demand outgrows cannot be shown to meet any other target either.
-    let growth = ((!scenario.targets.is_empty() || scenario.has_recovery_targets())
-        && year.is_some())
-    .then_some(TargetStatus::Met);
+    // Growth makes even the targets that are left out undecided. `in_planning_year` does that only to an existing
+    // status, so they enter with the neutral `Met`.
+    let has_targets = !scenario.targets.is_empty() || scenario.has_recovery_targets();
+    let placeholder = (has_targets && year.is_some()).then_some(TargetStatus::Met);
     let recovery = of_data_sets(outcome, std::slice::from_ref(outcome))
         .filter(|_| disaster::common_rpo_s(scenario).is_none());
-    in_planning_year(latency.max(recovery).max(growth), scenario, year)
+    in_planning_year(latency.max(recovery).max(placeholder), scenario, year)
 }
 
 /// Whether a service meets an availability target.
 pub fn availability_status(service: &ServiceOutcome, target: Option<f64>) -> Option<TargetStatus> {
-    let expected = service.expected_share(service.load.is_some());
+    // A service with a load of requests is judged by the share that fails, and any other by the share of time down.
+    let by_requests = service.load.is_some();
+    let expected = service.expected_share(by_requests);
     target.map(|target| service.status(expected, target))
 }
 
+/// Whether enough requests are answered in time. None without a latency objective.
 fn latency_status(service: &ServiceOutcome) -> Option<TargetStatus> {
-    Missed::of(service).map(|Missed { share, target }| service.status(share, target.share))
+    Missed::of(service).map(|late| service.status(late.share, late.target.share))
 }

@@ -47,7 +47,7 @@ impl AdviceReport {
     fn set_prices(&mut self, stated_per_hour: Option<f64>, listed: OutagePrices) {
         let prices = Prices::new(stated_per_hour, listed, self.target.is_some());
         self.downtime_cost_per_hour = stated_per_hour;
-        self.example_downtime_cost_per_hour = prices.example_beside(stated_per_hour);
+        self.example_downtime_cost_per_hour = prices.example_unless_stated(stated_per_hour);
         self.prices = Some(prices);
         self.renew_recommendation();
     }

@@ -1,7 +1,9 @@
-//! Narrows down the value of an input at which the winner loses.
+//! Narrows down the value of an input at which the *winner*, the recommended design, loses to a rival.
 //!
-//! Where the totals of two designs cross, the saving of one over the other follows nearly a power law, so
-//! interpolation finds the value in one or two steps. Where a goal decides, only bisection is left.
+//! A *probe* makes the choice at one value, and a *bracket* is a probe at which the winner holds with one at which
+//! it loses. Where the total costs of two designs cross, the saving of one over the other follows nearly a power
+//! law in the input, so interpolation finds the value in one or two steps. Where a goal decides, only bisection is
+//! left.
 
 use super::probe::{Bracket, Probe, Prober, Simulator, WinnerAndRival};
 use super::reason;
@@ -10,23 +12,26 @@ use quorate_core::diagnostic::Diagnostic;
 
 /// Bisection ends when the ends are within this factor, so that their middle is within 5% of both.
 const NARROW: f64 = 1.1;
-/// Enough to bisect a range of a factor of 400 that far.
+/// Each step takes simulations. Six are enough to bisect a range of a factor of 400 down to [`NARROW`].
 const MAX_STEPS: usize = 6;
-/// Interpolation ends when a saving is within about this fraction of the cost that it has to pay for.
+/// Interpolation ends when a saving is within about this fraction of the cost that it has to pay for. The value is
+/// a heuristic: a smaller one takes more probes for digits that are not reported.
 const NEAR: f64 = 0.03;
 
 pub(super) struct Boundary {
     pub value: f64,
+    /// The values between which the boundary may lie, given the sampling error and the width of the last bracket.
     pub interval: [f64; 2],
     /// Whether the winner loses above the value.
     pub is_above: bool,
     /// The design that takes over.
     pub choice: Option<usize>,
-    /// A design, and what changes for it.
+    /// The index of a design, and what changes for it at the boundary.
     pub reason: Option<(usize, Diagnostic)>,
 }
 
-/// The boundaries next to the assumed value, at most one on each side.
+/// The boundaries next to the assumed value, at most one on each side. The ends of the plausible values are probed
+/// first: if the winner holds at both, it is taken to hold between them.
 pub(super) fn all<S: Simulator>(prober: &mut Prober<'_, S>) -> Result<Vec<Boundary>, S::Error> {
     let [low, high] = prober.varied.assumed.plausible;
     let ends = [prober.probe(low)?, prober.probe(high)?];
@@ -40,7 +45,8 @@ pub(super) fn all<S: Simulator>(prober: &mut Prober<'_, S>) -> Result<Vec<Bounda
             holding: centre.clone(),
             losing,
         })),
-        // The winner is best on average over a range, but not at its centre.
+        // If the scenario states the input as a range, the comparison averages over it. The winner can be best on
+        // average, but not at the centre.
         Some(holding) => vec![Bracket {
             holding,
             losing: centre,
@@ -63,17 +69,60 @@ fn on_both_sides(centre: &Probe) -> Vec<Boundary> {
     vec![boundary(true), boundary(false)]
 }
 
+/// Narrows the bracket `widest`, and describes the boundary in it.
 fn within<S: Simulator>(prober: &mut Prober<'_, S>, widest: Bracket) -> Result<Boundary, S::Error> {
-    let mut bracket = widest.clone();
+    let (bracket, crossing) = narrowed(prober, widest.clone())?;
+    let [low, high] = bracket.ends();
+    let (value, interval) = match crossing {
+        Some(EqualTotals {
+            value,
+            margin,
+            is_settled,
+        }) => {
+            // A settled crossing is uncertain only by its sampling error. Any other may lie anywhere in the bracket.
+            let [low, high] = if is_settled { [value; 2] } else { [low, high] };
+            (value, [low.min(value / margin), high.max(value * margin)])
+        }
+        None => (bracket.middle(), [low, high]),
+    };
+    let is_above = bracket.losing.value > bracket.holding.value;
+    // If the scenario states one value and no range, the comparison itself ran at that value, which is the holding
+    // end of `widest`. Unless it was a close call, it has shown that the winner holds there, so the interval of the
+    // boundary must not reach past that value.
+    let has_one_value = prober.varied.assumed.range.is_none();
+    let is_shown_to_hold = has_one_value && prober.decision.close_rival.is_none();
+    let ([low, high], assumed) = (interval, widest.holding.value);
+    let interval = if !is_shown_to_hold {
+        interval
+    } else if is_above {
+        [low.max(assumed), high]
+    } else {
+        [low, high.min(assumed)]
+    };
+    Ok(Boundary {
+        value,
+        interval,
+        is_above,
+        choice: bracket.losing.trial.choice,
+        reason: reason::of(prober, &bracket, &widest)?,
+    })
+}
+
+/// Shrinks a bracket by probing at the interpolated crossing of the totals, or in its middle if there is none.
+/// Returns the last bracket with its crossing.
+fn narrowed<S: Simulator>(
+    prober: &mut Prober<'_, S>,
+    mut bracket: Bracket,
+) -> Result<(Bracket, Option<EqualTotals>), S::Error> {
     let mut crossing = EqualTotals::in_bracket(prober, &bracket)?;
     for _ in 0..MAX_STEPS {
         let [low, high] = bracket.ends();
         let probe = match &crossing {
             _ if high / low <= NARROW => break,
             Some(crossing) if crossing.is_settled => break,
-            // A design that does not beat the winner at the far end does not do so nearer by.
+            // A design that cannot beat the winner at the losing end does not do so nearer by, and is left out.
             Some(crossing) => {
-                let designs = bracket.losing.trial.in_play(prober.winner);
+                let designs = bracket.losing.trial.winner_and_challengers(prober.winner);
                 prober.probe_among(crossing.value, &designs)?
             }
             None => prober.probe(bracket.middle())?,
@@ -85,33 +134,7 @@ fn within<S: Simulator>(prober: &mut Prober<'_, S>, widest: Bracket) -> Result<B
         }
         crossing = EqualTotals::in_bracket(prober, &bracket)?;
     }
-    let [low, high] = bracket.ends();
-    let (value, interval) = match crossing {
-        Some(EqualTotals {
-            value,
-            margin,
-            is_settled,
-        }) => {
-            let [low, high] = if is_settled { [value; 2] } else { [low, high] };
-            (value, [low.min(value / margin), high.max(value * margin)])
-        }
-        None => (bracket.middle(), [low, high]),
-    };
-    let is_above = bracket.losing.value > bracket.holding.value;
-    // Unless the comparison is a close call, it has shown that the winner holds at an exact assumed value.
-    let is_shown = prober.decision.close_rival.is_none() && prober.varied.assumed.range.is_none();
-    let ([low, high], held) = (interval, widest.holding.value);
-    Ok(Boundary {
-        value,
-        interval: match (is_shown, is_above) {
-            (false, _) => interval,
-            (true, true) => [low.max(held), high],
-            (true, false) => [low, high.min(held)],
-        },
-        is_above,
-        choice: bracket.losing.trial.choice,
-        reason: reason::of(prober, &bracket, &widest)?,
-    })
+    Ok((bracket, crossing))
 }
 
 /// Where the totals of the winner and of a rival are estimated to be equal.
@@ -124,16 +147,18 @@ struct EqualTotals {
     is_settled: bool,
 }
 
-/// The lead of a rival at one value.
+/// By how much a rival's total is below the winner's at one value of the input.
 #[derive(Clone, Copy)]
 struct Lead {
     value: f64,
     amount: f64,
+    /// Half the width of the confidence interval of `amount`.
     error: f64,
 }
 
 impl EqualTotals {
-    /// None unless the totals alone decide at both ends.
+    /// The crossing with the rival that is chosen at the losing end. None unless both designs are eligible (they
+    /// meet the goals and carry the peak) at both ends, since otherwise the totals are not what decides.
     fn in_bracket<S: Simulator>(
         prober: &mut Prober<'_, S>,
         Bracket { holding, losing }: &Bracket,
@@ -155,12 +180,13 @@ impl EqualTotals {
             })
         };
         let leads = lead(holding, &before).zip(lead(losing, &beyond));
-        let extra_cost = beyond.machines - winner.machines;
+        let extra_cost = beyond.machine_cost - winner.machine_cost;
         Ok(leads.and_then(|(before, beyond)| EqualTotals::between(before, beyond, extra_cost)))
     }
 
-    /// `extra_cost` is what the machines of the rival cost more. None if its lead does not change sign,
-    /// as where the rule breaks a tie.
+    /// Interpolates the value at which the rival's lead is zero, from its leads `before` and `beyond` the boundary.
+    /// `extra_cost` is what its machines cost more than the winner's. None if the lead does not change sign, as
+    /// where a tie is broken.
     fn between(before: Lead, beyond: Lead, extra_cost: f64) -> Option<EqualTotals> {
         if before.amount >= 0.0 || beyond.amount <= 0.0 {
             return None;
@@ -168,6 +194,8 @@ impl EqualTotals {
         // The saving in outages is the lead plus the extra cost. Its ratio to that cost is 1 at the crossing.
         let ratio = |lead: Lead| (lead.amount + extra_cost) / extra_cost;
         let is_power_law = extra_cost != 0.0 && ratio(before) > 0.0 && ratio(beyond) > 0.0;
+        // A power law is a straight line in log-log axes, and the log of the ratio is zero at the crossing. Near
+        // there, its error is that of the ratio. If the ratio has no logarithm, the lead itself is interpolated.
         let straightened = |lead: Lead| {
             if !is_power_law {
                 return lead;
@@ -180,7 +208,9 @@ impl EqualTotals {
         };
         let (first, second) = (straightened(before), straightened(beyond));
         let slope = (second.amount - first.amount) / libm::log(second.value / first.value);
-        let (nearer, unchanged) = if first.amount.abs() < second.amount.abs() {
+        // The end nearer to the crossing gives its error: an error in the lead, divided by the slope, is one in the
+        // log of the value.
+        let (nearer, nearer_in_money) = if first.amount.abs() < second.amount.abs() {
             (first, before)
         } else {
             (second, beyond)
@@ -188,7 +218,8 @@ impl EqualTotals {
         Some(EqualTotals {
             value: first.value * libm::exp(-first.amount / slope),
             margin: libm::exp(nearer.error / slope.abs()),
-            is_settled: unchanged.amount.abs() <= unchanged.error.max(NEAR * extra_cost.abs()),
+            is_settled: nearer_in_money.amount.abs()
+                <= nearer_in_money.error.max(NEAR * extra_cost.abs()),
         })
     }
 }

@@ -1,11 +1,13 @@
-//! The values of single inputs at which the rule would choose another design.
+//! Finds *reversals*: the values of single inputs at which another design than the recommended one, the *winner*,
+//! would have the lowest total cost among those that meet the goals.
 //!
-//! 1. For each input that a user can know, a [`probe`] applies the rule at both ends of its plausible values.
+//! 1. For each input that a user can find out, a [`probe`] makes the choice at both ends of its *plausible* values:
+//!    its stated range, or else a wide one around the assumed value.
 //! 2. Where the winner loses, [`boundary`] narrows down the value at which that begins.
 //! 3. [`reason`] says what changes there.
 //!
-//! The caller simulates, as a [`Simulator`]. The price of downtime needs no simulation.
-//! See docs/explanation/methods.md#reversals.
+//! The caller simulates, as a [`Simulator`]. The price of downtime needs no simulation. See
+//! docs/explanation/methods.md#reversals.
 
 mod boundary;
 mod probe;
@@ -28,21 +30,23 @@ pub use result::{Condition, DecisiveDefault, Reason, Reversal, SearchedInput, Un
 pub use rivals::Trend;
 pub use trial::Trial;
 
-/// No value is written with more significant digits.
+/// No value is written with more significant digits. Probes are rounded to as many, so that the value that is
+/// simulated can be written exactly.
 pub const MAX_DIGITS: usize = 3;
-/// Those of an assumed value, and of the ends of an interval.
+/// The significant digits of an assumed value, and of the ends of an interval.
 const USUAL_DIGITS: usize = 2;
 
 /// The input that is searched, and what the comparison knows of it.
 pub struct Varied {
     pub input: Knowable,
     pub assumed: Assumed,
-    /// One for each design. None if the input is no range of its forecast.
+    /// For each design, how its downtime follows the input. None unless the input is a range in its scenario.
     pub trends: Vec<Option<Trend>>,
 }
 
 impl Varied {
-    /// The factor by which `value` is milder than `reference`; below 1 if it is harsher.
+    /// The factor by which `value` is milder than `reference`, which means that it causes fewer outages. It is
+    /// below 1 if `value` is harsher.
     fn mildness(&self, value: f64, reference: f64) -> f64 {
         if self.input.is_worse_if_higher() {
             reference / value
@@ -51,7 +55,8 @@ impl Varied {
         }
     }
 
-    /// Whether a value means fewer outages than the assumed one, beyond the rounding of either.
+    /// Whether the value of a probe is milder than the assumed one. It is rounded to [`MAX_DIGITS`], so the assumed
+    /// value is too: otherwise a probe at the assumed value could count as mild.
     fn is_mild(&self, value: f64) -> bool {
         let assumed = self.input.rounded(self.assumed.central, MAX_DIGITS);
         self.mildness(value, assumed) > 1.0
@@ -65,16 +70,17 @@ pub struct Found {
 }
 
 impl Decision {
-    /// The index of the recommended design, if all totals are known, so that a search can tell who wins.
+    /// The index of the recommended design, if all competing designs have a total cost. Otherwise a search cannot
+    /// tell who wins.
     #[doc(hidden)]
     pub fn reversible_choice(&self) -> Option<usize> {
         let mut ranked = self.designs.iter().filter(|design| design.is_ranked);
         let has_totals = ranked.all(|design| design.total_cost_per_year.is_some());
-        let (winner, _) = self.featured()?;
-        (self.recommended.is_some() && has_totals).then_some(winner)
+        self.recommended_index().filter(|_| has_totals)
     }
 
-    /// The index of the design with the lowest total among the others that would do.
+    /// The index of the design with the lowest total among the others that are safe, have enough capacity and meet
+    /// their targets.
     #[doc(hidden)]
     pub fn nearest_rival(&self, winner: usize) -> Option<usize> {
         let total = |(index, design): (usize, &DesignFigures)| {
@@ -130,6 +136,7 @@ pub fn along<S: Simulator>(
     let name = |design: usize| decision.designs[design].name.clone();
     let reversal = |boundary: Boundary| {
         let [lowest, highest] = assumed.plausible;
+        // Only the plausible values were searched, so nothing is claimed beyond them.
         let interval = boundary.interval.map(|end| end.clamp(lowest, highest));
         let digits = supported_digits(boundary.value, interval, |digits| {
             input.rounded(boundary.value, digits)
@@ -163,7 +170,8 @@ pub fn along<S: Simulator>(
     })
 }
 
-/// The ends of the band of prices that lie among the plausible ones. None if downtime has no price.
+/// The reversals in the price of downtime. The decision already has the band of prices in which the winner holds,
+/// so they are the ends of that band that lie among the plausible prices. None if downtime has no price.
 pub fn along_price(decision: &Decision) -> Option<Found> {
     let band = decision.price_band.as_ref()?;
     let assumed = Assumed::exact(decision.prices?.downtime_per_hour);
@@ -172,8 +180,10 @@ pub fn along_price(decision: &Decision) -> Option<Found> {
     let reversal = |end: &Option<PriceBoundary>, above: bool| {
         let end = end.as_ref()?;
         let price = (end.per_hour).filter(|price| (lowest..=highest).contains(price))?;
+        // If the saving is not significant, the interval has no high end, and is cut at the highest plausible
+        // price.
         let interval = [end.low, end.high.unwrap_or(highest)];
-        // The verdict gives this price too, with the usual digits.
+        // The verdict of the comparison gives this price too, with the usual digits, and the two must agree.
         let digits = supported_digits(price, interval, |digits| rounded(price, digits));
         let digits = digits.max(USUAL_DIGITS);
         let change = if above {
@@ -210,24 +220,28 @@ pub fn along_price(decision: &Decision) -> Option<Found> {
     })
 }
 
-/// Whether a value lies outside the plausible ones, by more than the rounding of a probe at their end.
+/// Whether a value lies outside the plausible ones. A probe at their end is rounded to three digits, which moves it
+/// by less than 1%, and must not count as outside.
 fn is_beyond(value: f64, assumed: Assumed) -> bool {
     const ROUNDING: f64 = 1.01;
     let [lowest, highest] = assumed.plausible;
     value * ROUNDING < lowest || value > highest * ROUNDING
 }
 
-/// The fewest digits with which rounding moves a value by less than its standard error, which is half of
-/// the way to an end of its interval.
+/// The fewest significant digits with which rounding moves a value by less than its standard error. That is about
+/// half of the way to an end of its 95% interval, on a logarithmic scale. `round` rounds the value to so many
+/// digits.
 fn supported_digits(value: f64, [low, high]: [f64; 2], round: impl Fn(usize) -> f64) -> usize {
     let allowed = (low * value).sqrt()..=(high * value).sqrt();
     let fitting = (1..MAX_DIGITS).find(|digits| allowed.contains(&round(*digits)));
     fitting.unwrap_or(MAX_DIGITS)
 }
 
-/// The plausible values are read as every range is: as the central 90% of a lognormal belief.
+/// The probability that the input lies above `value`, or else below it. The plausible values are read as every
+/// range is: as the central 90% of a lognormal distribution.
 fn probability_beyond(value: f64, above: bool, assumed: Assumed) -> f64 {
     let [low, high] = assumed.plausible.map(libm::log);
+    // The z-score is linear in the logarithm, and is `UPPER_SCORE`, that of the 95th percentile, at the high end.
     let score = UPPER_SCORE * (2.0 * libm::log(value) - low - high) / (high - low);
     normal_above(if above { score } else { -score })
 }

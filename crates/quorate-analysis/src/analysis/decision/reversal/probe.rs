@@ -1,6 +1,9 @@
 //! Finds the choice at one value of an input, from as few simulations as will do.
 //!
-//! The winner is simulated first. Its [`rivals`] follow only if their totals could be lower.
+//! The *winner* is the design that the comparison recommends, and the others are its [`rivals`]. The lowest total
+//! cost wins among the designs that meet the goals and can carry the peak demand. Each rival has a *floor*, a lower
+//! bound on its total at the value. The winner is simulated first, and a rival follows only if its floor gives it a
+//! chance.
 
 use super::rivals::{self, Rival};
 use super::trial::{Entry, Trial};
@@ -15,6 +18,7 @@ pub trait Simulator {
     /// Whether a design carries its peak at this value. That takes no simulation.
     fn carries_peak(&mut self, value: f64, design: usize) -> Result<bool, Self::Error>;
 
+    /// Simulates the designs with these indices at this value, and chooses among them.
     fn trial(&mut self, value: f64, designs: &[usize]) -> Result<Trial, Self::Error>;
 }
 
@@ -25,7 +29,7 @@ pub(super) struct Probe {
     pub trial: Trial,
 }
 
-/// Two probes with a boundary between them.
+/// Two probes with a boundary between them: the winner is chosen at `holding`, and not at `losing`.
 #[derive(Clone)]
 pub(super) struct Bracket {
     pub holding: Probe,
@@ -33,11 +37,14 @@ pub(super) struct Bracket {
 }
 
 impl Bracket {
+    /// The two values, the lower one first.
     pub fn ends(&self) -> [f64; 2] {
         let (first, second) = (self.holding.value, self.losing.value);
         [first.min(second), first.max(second)]
     }
 
+    /// The geometric mean of the two values. Inputs are positive and uncertain by factors, so they are bisected on
+    /// a logarithmic scale.
     pub fn middle(&self) -> f64 {
         (self.holding.value * self.losing.value).sqrt()
     }
@@ -57,11 +64,13 @@ pub(super) struct Prober<'a, S> {
 }
 
 impl<S: Simulator> Prober<'_, S> {
+    /// Whether the winner is still chosen at a probe.
     pub fn holds(&self, probe: &Probe) -> bool {
         probe.trial.choice == Some(self.winner)
     }
 
-    /// The choice among all designs.
+    /// The choice among all designs. The value is rounded first, so that a report can give exactly what was
+    /// simulated.
     pub fn probe(&mut self, value: f64) -> Result<Probe, S::Error> {
         let value = self.varied.input.rounded(value, MAX_DIGITS);
         let rivals = rivals::at(value, self.varied, self.decision, self.winner);
@@ -72,6 +81,8 @@ impl<S: Simulator> Prober<'_, S> {
             };
             return Ok(Probe { value, trial });
         }
+        // The winner comes first, with a floor that never skips it. Simulations are cached, so each further trial
+        // simulates only the design that it adds.
         let winner = Rival {
             design: self.winner,
             floor: 0.0,
@@ -93,7 +104,8 @@ impl<S: Simulator> Prober<'_, S> {
         Ok(Probe { value, trial })
     }
 
-    /// Simulates the two at the value of a probe, unless that has both.
+    /// The figures of the winner and of a rival at the value of a probe. They are simulated unless the probe has
+    /// both.
     pub fn pair(&mut self, probe: &Probe, rival: usize) -> Result<WinnerAndRival, S::Error> {
         let winner = self.winner;
         let mut designs = Vec::new();
@@ -114,12 +126,16 @@ impl<S: Simulator> Prober<'_, S> {
         })
     }
 
+    /// Whether the figures of the comparison already show that the winner is chosen at this value.
     fn holds_without_simulation(&self, value: f64, rivals: &[Rival]) -> bool {
+        // A mild value causes fewer outages or less load than the assumed one. The winner then still meets its goals
+        // and carries its peak, and its total is at most that in the comparison, which is the ceiling.
         if self.varied.is_mild(value) {
             let ceiling = rivals::ceiling_if_mild(self.decision, self.winner);
             return rivals.iter().all(|rival| rival.floor >= ceiling);
         }
-        // Without a rival, only a goal or the peak can rule the winner out.
+        // At a harsher value its total has no such bound, so any rival may win. Without a rival, only a goal or
+        // the peak can rule the winner out.
         let has_goals = self.decision.designs[self.winner].targets.is_some();
         rivals.is_empty() && !has_goals && self.varied.input != Knowable::Peak
     }
@@ -132,19 +148,27 @@ impl<S: Simulator> Prober<'_, S> {
         }
     }
 
-    /// The total below which a rival could be the first design to take over from the winner.
+    /// The total that a rival must be able to undercut to be worth a simulation, given the `trial` of the designs
+    /// that were simulated so far.
+    ///
+    /// That is usually the best total so far. But the search wants the first design that takes over as the input
+    /// moves away from its assumed value, and designs tend to take over in the order of their cost: 3 nodes yield
+    /// to 4, and those to 5. So a rival whose machines cost between those of the winner and of the best design so
+    /// far only has to beat the winner.
     fn total_to_beat(&self, trial: &Trial, rival: usize) -> f64 {
-        let Some(chosen) = trial.choice.and_then(|chosen| trial.entry(chosen)) else {
+        let Some(best) = trial.choice.and_then(|chosen| trial.entry(chosen)) else {
             return f64::INFINITY;
         };
-        // A design between the winner and the best so far may win first, and lose to that one later.
-        let machines = self.decision.designs[rival]
+        let rival_cost = self.decision.designs[rival]
             .cost_per_year
             .unwrap_or_default();
-        let is_between = |winner: &&Entry| {
-            winner.is_eligible && (winner.machines - machines) * (chosen.machines - machines) <= 0.0
+        // A value lies between two others if its differences from them have opposite signs.
+        let is_rival_between = |winner: &Entry| {
+            (winner.machine_cost - rival_cost) * (best.machine_cost - rival_cost) <= 0.0
         };
-        let winner = trial.entry(self.winner).filter(is_between);
-        winner.unwrap_or(chosen).total
+        match trial.entry(self.winner) {
+            Some(winner) if winner.is_eligible && is_rival_between(winner) => winner.total,
+            _ => best.total,
+        }
     }
 }

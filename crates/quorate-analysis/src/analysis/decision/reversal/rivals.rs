@@ -1,7 +1,8 @@
-//! Tells from the figures of the comparison which designs could win at another value of an input.
+//! Tells from the figures of a comparison which designs could beat its *winner* at another value of an input.
 //!
-//! Each gets a floor: the least that its total can be there. A design whose floor is above the winner's
-//! total needs no simulation.
+//! Each rival gets a *floor*: the least that its total cost can be there. One whose floor is above the winner's
+//! total needs no simulation. A value is *mild* if it causes fewer outages than the assumed one, and otherwise
+//! *harsh*. If the input is an uncertain range, the figures of the comparison are means over that range.
 
 use super::Varied;
 use crate::analysis::decision::{Decision, DesignFigures};
@@ -11,18 +12,21 @@ use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 use quorate_runner::record::RunOutcome;
 
-/// A [`Trend`] is fitted, and holds all other inputs at their centres. The downtime may be lower by this factor.
+/// A [`Trend`] is only a fit, with all other inputs at their centres, so the downtime may be lower by this factor.
+/// The value is a heuristic: a larger one simulates more rivals, and a smaller one may miss a reversal.
 const TREND_MARGIN: f64 = 1.25;
 
 /// How the downtime of a design follows the range of an input, as factors on its mean over that range.
 #[derive(Clone, Copy, Debug)]
 pub struct Trend {
     at_centre: f64,
+    /// The factors at the low and at the high end of the range.
     at_ends: [f64; 2],
 }
 
 impl Trend {
-    /// Reads the forecast of the deciding service. `range` is the label of the input's range.
+    /// Reads the trend from the forecast of the deciding service, which fits its unavailability as a function of
+    /// the ranges. `range` is the label of the input's range. None without a forecast, or without downtime.
     pub fn of(record: &RunOutcome, decision: &Decision, range: &str) -> Option<Trend> {
         let service = record.service(&decision.service)?;
         let (_, forecast) = service.measured(decision.is_by_requests);
@@ -30,7 +34,8 @@ impl Trend {
         // A forecast lists only the inputs that have an effect.
         let listed = shares.iter().find(|share| share.input == range);
         let ends = listed.map_or([centre; 2], |share| share.unavailability);
-        // The weights of the Gauss-Hermite rule with three points.
+        // The mean over the range, approximately: the three-point Gauss-Hermite rule, whose outer nodes lie near
+        // its ends.
         let mean = (ends[0] + 4.0 * centre + ends[1]) / 6.0;
         (centre > 0.0).then(|| Trend {
             at_centre: centre / mean,
@@ -38,12 +43,17 @@ impl Trend {
         })
     }
 
-    /// A power law from the centre to the end on the side of `value`.
+    /// The factor at `value`, by a power law from the centre to the end of the range on that side.
     fn at(&self, value: f64, varied: &Varied) -> f64 {
-        let (centre, ends) = (varied.assumed.central, varied.assumed.plausible);
-        let side = usize::from(value > centre);
-        let way = libm::log(value / centre) / libm::log(ends[side] / centre);
-        self.at_centre * libm::pow(self.at_ends[side] / self.at_centre, way)
+        let (centre, [low, high]) = (varied.assumed.central, varied.assumed.plausible);
+        let [at_low, at_high] = self.at_ends;
+        let (end, at_end) = if value > centre {
+            (high, at_high)
+        } else {
+            (low, at_low)
+        };
+        let fraction_of_way = libm::log(value / centre) / libm::log(end / centre);
+        self.at_centre * libm::pow(at_end / self.at_centre, fraction_of_way)
     }
 }
 
@@ -53,9 +63,11 @@ pub(super) struct Rival {
     pub floor: f64,
 }
 
-/// The designs that are not ruled out at every value, the most promising first.
+/// The rivals that could win at `value`, the lowest floor first.
 pub(super) fn at(value: f64, varied: &Varied, decision: &Decision, winner: usize) -> Vec<Rival> {
     let designs = &decision.designs;
+    // No value helps a design that does not compete, has a setting that puts data at risk, or has one that the real
+    // software would refuse or replace (`overridden`). Only another peak can cure a lack of capacity.
     let can_win = |design: &usize| {
         let figures = &designs[*design];
         *design != winner
@@ -66,8 +78,8 @@ pub(super) fn at(value: f64, varied: &Varied, decision: &Decision, winner: usize
     };
     let mut rivals = Vec::from_iter((0..designs.len()).filter(can_win));
     if varied.is_mild(value) {
-        // Milder conditions favour cheaper designs. The best dearer one stays, because it may be the one
-        // that suffers from this input.
+        // Milder conditions favour cheaper designs, so dearer ones are dropped. The best of them stays: this input
+        // may be the very thing that held it back.
         let is_dearer =
             |design: usize| designs[design].cost_per_year > designs[winner].cost_per_year;
         let total = |design: &usize| designs[*design].total_cost_per_year.unwrap_or_default();
@@ -84,7 +96,8 @@ pub(super) fn at(value: f64, varied: &Varied, decision: &Decision, winner: usize
     rivals
 }
 
-/// The most that the total of a design can be at a mild value: the high end of that in the comparison.
+/// The most that the total of a design can be at a mild value. Its outages cost no more than in the comparison, so
+/// this is its total at the high ends of their confidence intervals.
 pub(super) fn ceiling_if_mild(decision: &Decision, design: usize) -> f64 {
     let figures = &decision.designs[design];
     let outages = [downtime_cost(decision, figures), figures.data_cost_per_year];
@@ -92,10 +105,13 @@ pub(super) fn ceiling_if_mild(decision: &Decision, design: usize) -> f64 {
     figures.cost_per_year.unwrap_or_default() + at_most
 }
 
+/// The least that the total of a design can be at `value`: its machines, and the low ends of its costs of downtime
+/// and lost data in the comparison, scaled by the most that the value can reduce them.
 fn floor(value: f64, varied: &Varied, decision: &Decision, design: usize) -> f64 {
     let figures = &decision.designs[design];
     let machines = figures.cost_per_year.unwrap_or_default();
-    // The figures of the comparison are means over a range, so they are no worse than at its harsh end.
+    // `relief` is the factor by which the value is milder than the harshest one in the comparison, as a mean over a
+    // range is no worse than its harsh end. It is at least 1, as outages do not fall under harsher conditions.
     let references = varied.assumed.range.unwrap_or([varied.assumed.central; 2]);
     let [first, second] = references.map(|reference| varied.mildness(value, reference));
     let relief = first.max(second).max(1.0);
@@ -106,6 +122,8 @@ fn floor(value: f64, varied: &Varied, decision: &Decision, design: usize) -> f64
     // An outage that takes k failures at once gets rarer by at most the kth power.
     let failures = figures.failures_tolerated.unwrap_or_default() + 1;
     let by_power = libm::pow(relief, failures as f64).recip();
+    // The trend gives a second lower bound on the downtime, and the higher one counts. It says nothing about lost
+    // data.
     let by_trend =
         varied.trends[design].map_or(0.0, |trend| trend.at(value, varied) / TREND_MARGIN);
     let at_least = |cost: Option<Estimate>| cost.map_or(0.0, |cost| cost.low.max(0.0));
@@ -114,9 +132,10 @@ fn floor(value: f64, varied: &Varied, decision: &Decision, design: usize) -> f64
         + at_least(figures.data_cost_per_year) * by_power
 }
 
+/// The yearly cost of a design's failed requests if it has a demand, and otherwise of its time down.
 fn downtime_cost(decision: &Decision, design: &DesignFigures) -> Option<Estimate> {
     let of_time =
         (design.downtime_s_per_year).map(|time| time.scaled(Nanos::SECONDS_PER_YEAR.recip()));
     let share = design.failed_share.or(of_time)?;
-    Some(share.scaled(decision.prices?.of_downtime(1.0)))
+    Some(share.scaled(decision.prices?.of_year_down()))
 }

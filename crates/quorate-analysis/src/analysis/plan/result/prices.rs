@@ -10,7 +10,7 @@ impl PlanReport {
     #[doc(hidden)]
     pub fn choose(&mut self, prices: Prices, stated_per_hour: Option<f64>) {
         self.downtime_cost_per_hour = stated_per_hour;
-        self.example_downtime_cost_per_hour = prices.example_beside(stated_per_hour);
+        self.example_downtime_cost_per_hour = prices.example_unless_stated(stated_per_hour);
         self.prices = Some(prices);
         self.add_total_costs();
         let offer = |(index, design): (usize, &DesignReport)| {
@@ -61,7 +61,7 @@ impl DesignReport {
         };
         Some(Offer {
             cost: self.cost_per_year,
-            share: share.estimate,
+            unavailability: share.estimate,
             data: self.data,
             ..Offer::default()
         })
