@@ -1,5 +1,9 @@
-//! The conditions that a user can find out, such as the size of the data, and the values that a scenario
-//! assumes for them.
+//! The conditions that a user can find out, such as the size of the data, and the values that a scenario assumes
+//! for them.
+//!
+//! Each has an override with a short path, such as `mtbf`, which expands to the full paths of all parts that have
+//! the value: its *targets*. A scenario may state a value as a *range*, the central 90% of a distribution. A
+//! z-score picks a value from it: 0 the centre, and ±[`UPPER_SCORE`] the ends.
 
 use crate::data::parameters;
 use crate::scenario::advice::{Overrides, Variant};
@@ -7,7 +11,8 @@ use crate::scenario::document::{self, Item};
 use crate::scenario::range::{self, Range, SHOWN_DIGITS, UPPER_SCORE, Unit};
 use crate::scenario::{Scenario, library, mean_times, read, reader, short_paths, template, units};
 
-/// An exact value is taken to be right within this factor.
+/// An exact value is taken to be right within this factor. The value is a heuristic: a larger one makes the search
+/// for other winners report conditions that hardly anyone has, and a smaller one hides likely ones.
 const FACTOR_OF_EXACT: f64 = 3.0;
 /// Two values are the same if they differ by less than this fraction, which allows for rounding in texts.
 const SAME_WITHIN: f64 = 1e-4;
@@ -49,6 +54,7 @@ impl Assumed {
         }
     }
 
+    /// Whether both have the same plausible values, so that one search over those serves both.
     pub fn is_same_as(&self, other: &Assumed) -> bool {
         let ([low, high], [other_low, other_high]) = (self.plausible, other.plausible);
         is_same(low, other_low) && is_same(high, other_high)
@@ -106,8 +112,9 @@ impl Knowable {
         read.unwrap_or(value)
     }
 
-    /// Those of the overrides in `set` that its own does not replace in a design.
+    /// The overrides of `set`, without those that the override of this condition would replace in `design`.
     pub fn without_overrides(self, design: &Variant<'_>, set: &[(String, String)]) -> Overrides {
+        // A path has several spellings: `protocol.` is optional, and a mean time has a short form.
         let full = |path: &str| mean_times::expanded_path(path.trim_start_matches("protocol."));
         let targets = design.document().map(|document| self.targets(&document));
         let replaced = Vec::from_iter(targets.iter().flatten().map(|target| full(target)));
@@ -116,7 +123,11 @@ impl Knowable {
         set.iter().filter(is_kept).cloned().collect()
     }
 
-    /// `scenario` is `design`, already read.
+    /// The value that a design assumes for this condition, with the values that are plausible. `design` is the text
+    /// with its overrides, and `scenario` the same design as it was read.
+    ///
+    /// It reads the value with all ranges at their low ends, their centres and their high ends. If the ends differ,
+    /// the value is a range itself, and those are the plausible ends.
     pub fn assumed_by(
         self,
         design: &Variant<'_>,
@@ -133,10 +144,12 @@ impl Knowable {
                 NoSingleValue::Absent
             });
         }
-        let at = |score: f64| {
-            let mut document = document.clone();
-            let drawn = range::draw(&mut document, "", &|_| score, &mut Vec::new())
-                .and_then(|()| read::drawn(scenario, design.files, &|_| score));
+        let at = |z_score: f64| {
+            // Some targets are read from the document and others from the scenario, so both get fixed ranges.
+            let score_of_range = |_name: &str| z_score;
+            let (mut document, root_key, mut unused_ranges) = (document.clone(), "", Vec::new());
+            let drawn = range::draw(&mut document, root_key, &score_of_range, &mut unused_ranges)
+                .and_then(|()| read::drawn(scenario, design.files, &score_of_range));
             let drawn = drawn.map_err(|_| NoSingleValue::Absent)?;
             self.common_value(&targets, &drawn, &document)
         };
@@ -156,8 +169,9 @@ impl Knowable {
         Ok(assumed)
     }
 
-    /// The default of a system is the size of our test data, and says nothing of the user's. So if the scenario
-    /// states no value, all those of a template's range are plausible.
+    /// The ends of the range that the built-in templates assume, if a system's parameter is left at its default.
+    /// That default is the size of this project's test data, and says nothing of the user's, so the whole range is
+    /// plausible.
     fn usual_if_unstated(self, targets: &[String], scenario: &Scenario) -> Option<[f64; 2]> {
         targets.iter().find_map(|target| {
             let (name, key) = target.strip_prefix("protocol.")?.split_once('.')?;
@@ -165,6 +179,8 @@ impl Knowable {
             let mut all = system.parameters.iter();
             all.find(|(path, parameter)| *path == key && !parameter.overridden)?;
             let workload = parameters::of(&system.kind).workload.as_ref()?;
+            // Templates state the usual workload as lines of TOML. Drawing from the parsed value collects its
+            // range.
             let lines = template::workload(workload, Some(library::DEFAULT_PROFILE));
             let mut usual = document::parse(name, &lines).ok()?.at(key)?.clone();
             let mut ranges = Vec::new();
@@ -174,7 +190,8 @@ impl Knowable {
         })
     }
 
-    /// The label of the range of a scenario that has these ends. None unless there is exactly one.
+    /// The label of the range in `scenario` that has the ends of `assumed`, by which forecasts know that input.
+    /// None unless there is exactly one. The ends are compared as they are displayed, which allows for rounding.
     pub fn range_label(self, assumed: Assumed, scenario: &Scenario) -> Option<String> {
         let ends = assumed.range?.map(|end| self.text(end, SHOWN_DIGITS));
         let has_ends =
@@ -187,18 +204,22 @@ impl Knowable {
 
     /// The full paths that its override sets.
     pub fn targets(self, document: &Item) -> Vec<String> {
-        let expansion = short_paths::expand(document, self.path(), "", &|_| false);
+        // Only the paths are wanted, so the override has an empty value and stands alone.
+        let (value, is_also_overridden) = ("", |_key: &str| false);
+        let expansion = short_paths::expand(document, self.path(), value, &is_also_overridden);
         let overrides = expansion.ok().flatten().unwrap_or_default().overrides;
         overrides.into_iter().map(|(path, _)| path).collect()
     }
 
+    /// The value that all targets share. Targets without a finite, positive value are ignored.
     fn common_value(
         self,
         targets: &[String],
         scenario: &Scenario,
         document: &Item,
     ) -> Result<f64, NoSingleValue> {
-        // Beside a database, a data set with a size of its own is that of a small coordinator.
+        // If a software system (`protocol.`) has the value, only systems count. A data set with a size of its own
+        // is then that of a small coordinator beside the database, and not the data that the user means.
         let is_of_system = |target: &String| target.starts_with("protocol.");
         let has_system = targets.iter().any(is_of_system);
         let mut values = targets
@@ -214,18 +235,21 @@ impl Knowable {
         }
     }
 
+    /// The value at a full path of the form `TABLE.NAME.KEY`. Each table keeps it in another place.
     fn value_at(self, target: &str, scenario: &Scenario, document: &Item) -> Option<f64> {
         let (table, rest) = target.split_once('.')?;
         let (name, key) = rest.split_once('.')?;
         let (failure, repair) = match table {
             "protocol" => {
                 let system = scenario.protocols.iter().find(|one| one.name == name)?;
+                // The `/s` is optional for this reader, so it serves for a data size as well as for a write rate.
                 return system.parameters.bytes_per_second(key).ok();
             }
             "data" => return reader::bytes(document.at(target)?).ok(),
             "service" => {
                 let demand = document.at(target.strip_suffix(".peak")?)?;
                 let rate = |key| reader::rate(demand.child(key)?).ok();
+                // A demand states either its peak, or its mean rate, which the daily profile raises by a factor.
                 return rate("peak").or_else(|| Some(rate("rate")? * scenario.load.peak_factor()));
             }
             "node" => {
@@ -233,6 +257,7 @@ impl Knowable {
                 let node = &scenario.nodes[*group.members.first()?];
                 (&node.failure, &node.repair)
             }
+            // The remaining table is `component`, for the physical hosts of containers.
             _ => {
                 let host = scenario.components.iter().find(|one| one.name == name)?;
                 (&host.failure, &host.repair)

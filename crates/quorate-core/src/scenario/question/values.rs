@@ -1,4 +1,8 @@
 //! Reads the value of an input as people type it: `6 months`, `4 nines`, `2-4`, `1,5h`, `$5,000/h`.
+//!
+//! It is returned in the spelling of an *override* (`--set PATH=VALUE`), which the stricter reader of scenario
+//! files understands. A comma may group thousands, mark decimals or separate the values of a list; what cannot be
+//! told apart is refused.
 
 use super::{Input, Lost};
 use crate::automaton::Nanos;
@@ -13,9 +17,10 @@ use std::fmt;
 /// The kind of quantity that an input takes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
+    /// A number of nodes, perhaps with a witness, or a range of such.
     Size,
     Sites,
-    /// Greater than zero.
+    /// A time that is greater than zero.
     MeanTime,
     Time,
     Data,
@@ -52,7 +57,12 @@ type Read<T = String> = Result<T, Refusal>;
 const USUAL_DECIMALS: [&str; 3] = ["5", "25", "75"];
 /// What may stand between the ends of a range of sizes.
 const RANGE_SIGNS: [&str; 5] = ["..", "-", "–", "~", " to "];
+/// The abbreviations that stand for `/s` in a rate of requests.
 const REQUESTS_PER_SECOND: [&str; 6] = ["rps", "qps", "tps", "RPS", "QPS", "TPS"];
+
+/// The significant digits of a write rate: more than people type, and few enough to drop the floating-point noise of
+/// converting it to one per second.
+const WRITE_RATE_DIGITS: usize = 7;
 
 impl Input {
     /// One value, or those of a list, each as an override takes it.
@@ -69,8 +79,10 @@ impl Input {
         let Some(comma) = Comma::in_number(text).filter(|_| self.kind.has_decimals()) else {
             return as_list;
         };
+        // One comma between digits may be a decimal one. Availabilities need no unit, so both readings are valid
+        // and the digits decide. Other values need a unit each, so a valid list goes first.
         let is_decimal = match self.kind {
-            Kind::Availability => comma.is_in_availability(),
+            Kind::Availability => comma.is_decimal_in_availability(),
             _ => as_list.is_err() && comma.is_usual_decimal(),
         };
         match (self.kind.read(&comma.with_point()), as_list) {
@@ -89,8 +101,10 @@ impl Input {
         }
     }
 
-    /// The value of an override as the reader of scenarios takes it. What that reader understands stays
-    /// as it is, because stored results are matched by these texts; so does what it refuses better.
+    /// The value of an override in a spelling that the reader of scenarios understands.
+    ///
+    /// A text that it understands already stays as it is, because stored results are matched by these texts. So
+    /// does an invalid one without a comma, for which that reader has the better error message.
     pub(in crate::scenario) fn respelled(&self, text: &str) -> Read {
         let bare = unquoted(text);
         // A table or an array, such as a range.
@@ -103,7 +117,7 @@ impl Input {
         }
     }
 
-    /// A value from [`Self::read_all`] with the unit that it was read in, which `6m` does not show.
+    /// A value from [`Self::read_all`], to be repeated to the user with an unmistakable unit: `6m` becomes `6min`.
     pub fn spelled_out(&self, value: &str) -> String {
         match (self.kind, units::mean_s(value)) {
             (Kind::MeanTime | Kind::Time, Ok(0.0)) => "0s".to_owned(),
@@ -152,12 +166,14 @@ impl<'a> Comma<'a> {
         format!("{}.{}{}", self.before, self.after, self.unit)
     }
 
+    /// Whether it looks like a decimal, as `0,3` and `1,5` do, and not like a list that lacks its first unit.
     fn is_usual_decimal(&self) -> bool {
         self.before == "0" || USUAL_DECIMALS.contains(&self.after)
     }
 
-    /// `95,99` is a list, but `99,95`, `98,5` and `95,99%` are not.
-    fn is_in_availability(&self) -> bool {
+    /// Whether this is a decimal comma in an availability. It separates a list only between bare two-digit
+    /// percentages, of which the first is not 0 or 99: `95,99` is a list, but `99,95`, `98,5` and `95,99%` are not.
+    fn is_decimal_in_availability(&self) -> bool {
         ["0", "99"].contains(&self.before) || self.after.len() != 2 || self.unit.trim() == "%"
     }
 
@@ -215,7 +231,9 @@ impl Kind {
         }
     }
 
-    /// The error is that of the first value that is wrong.
+    /// Reads a list: split at every comma, or else only at those that follow a unit. If both fail, the error is
+    /// that of the first wrong value in the first attempt. Prices in several currencies are refused, as they cannot
+    /// be compared.
     fn read_list(self, text: &str) -> Read<Vec<String>> {
         let read_each = |parts: Vec<&str>| {
             let values = parts.into_iter().map(|part| self.read(part.trim()));
@@ -249,18 +267,20 @@ fn split_after_units(text: &str) -> Vec<&str> {
     parts
 }
 
-/// A message with the details of a unit's error, which exist only in English.
+/// Turns the error of a unit into a refusal. Its details exist only in English, so the Korean text is the `general`
+/// message.
 fn with_details(general: Diagnostic) -> impl Fn(UnitError) -> Refusal {
     move |error| {
         let text = Text {
             en: format!("{}; {}", error.message, error.help),
             ko: general.text(Wording::neutral(Language::Korean)),
         };
+        // The template of this message is just `{name}`, so it passes any text through.
         message("decision-named").value("name", text).into()
     }
 }
 
-/// A range with `..`, however it was written.
+/// A range with `..`, however it was written. A sign with nothing before it, such as a minus, makes no range.
 fn with_range_sign(text: &str) -> String {
     let ends = RANGE_SIGNS.iter().find_map(|sign| text.split_once(sign));
     match ends.filter(|(from, _)| !from.is_empty()) {
@@ -269,6 +289,7 @@ fn with_range_sign(text: &str) -> String {
     }
 }
 
+/// Reads one size, such as `2+witness`, or a range of sizes.
 fn sizes(text: &str) -> Read {
     let size = |text: &str| match Size::parse(text) {
         Some(Size { nodes: 0, .. }) => Err(message("input-no-nodes").into()),
@@ -279,6 +300,8 @@ fn sizes(text: &str) -> Read {
     Ok(ends?.join(".."))
 }
 
+/// The text without the commas that group its thousands. It refuses `5.000`, which is five thousand in much of
+/// Europe.
 fn unambiguous(text: &str) -> Read {
     if amount::may_group_with_point(text) {
         Err(message("amount-point-refused").into())
@@ -288,6 +311,7 @@ fn unambiguous(text: &str) -> Read {
 }
 
 fn time(text: &str) -> Read {
+    // Zero is the same in every unit, so it needs none.
     let text = unambiguous(if text == "0" { "0s" } else { text })?;
     units::mean_s(&text).map_err(with_details(message("input-time-invalid")))?;
     Ok(text)
@@ -324,7 +348,8 @@ fn rate(text: &str) -> Read {
     }
 }
 
-/// A comma could group digits or separate sizes, and `100,200GB` differs by a factor of 500 between the two.
+/// Reads an amount of data. It refuses any comma: `100,200GB` could be one size or two, which differ by a factor of
+/// 500.
 fn data_size(text: &str) -> Read {
     if text.contains(',') {
         return Err(message("amount-of-data-has-comma").into());
@@ -334,6 +359,7 @@ fn data_size(text: &str) -> Read {
     Ok(text)
 }
 
+/// Reads an amount of data per time, by default per second, and writes it per second.
 fn write_rate(text: &str) -> Read {
     if text == "0" {
         return Ok("0B/s".to_owned());
@@ -342,11 +368,16 @@ fn write_rate(text: &str) -> Read {
     let (amount, per) = text.split_once('/').unwrap_or((text, "s"));
     let bytes = units::bytes(&data_size(amount)?).map_err(&invalid)?;
     let per_second = units::rate_per_s(&format!("1/{per}")).map_err(&invalid)?;
-    Ok(format!("{}/s", units::bytes_text(bytes * per_second, 7)))
+    Ok(format!(
+        "{}/s",
+        units::bytes_text(bytes * per_second, WRITE_RATE_DIGITS)
+    ))
 }
 
-/// A price for each `unit` of time. It keeps its currency, unless that is the one of the example prices.
+/// Reads a price per any time, and writes it per `unit`. `from_hourly` converts the price of an hour to that unit.
 fn price(text: &str, unit: &str, from_hourly: impl Fn(f64) -> f64) -> Read {
+    // A shell expands an unquoted `$5` to nothing, which leaves `,000/h` of `$5,000/h`, `/h` of `$5/h`, and `k/h`
+    // of `$5k/h`.
     if text.starts_with([',', '/', 'k']) {
         return Err(message("price-lost-digit").into());
     }
@@ -363,6 +394,7 @@ pub fn hourly(amount: f64, currency: &str) -> String {
     written_price(amount, Some(currency), "h")
 }
 
+/// Writes a price per `unit`. EUR is left out: it is the currency of the built-in prices, and so the default.
 fn written_price(amount: f64, currency: Option<&str>, unit: &str) -> String {
     match currency {
         None | Some("EUR") => format!("{amount}/{unit}"),
@@ -370,7 +402,7 @@ fn written_price(amount: f64, currency: Option<&str>, unit: &str) -> String {
     }
 }
 
-/// Undoes the rounding of the way through hours.
+/// Rounds to cents. That removes the floating-point error of converting a yearly price to an hourly one and back.
 pub(super) fn cents(amount: f64) -> f64 {
     (amount * 100.0).round() / 100.0
 }
