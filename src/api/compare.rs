@@ -1,4 +1,7 @@
-//! [`compare`]: several designs on common random numbers.
+//! [`compare`]: simulates several designs on common random numbers, and recommends one.
+//!
+//! The result of simulating a design is its *record*, a [`RunOutcome`]. A design is a scenario with overrides, of
+//! which the *varied* ones are those that the user listed several values for.
 
 mod candidates;
 mod decisive;
@@ -166,15 +169,16 @@ pub fn compare(
     progress: &dyn Progress,
 ) -> Result<Compared, Error> {
     let (mut compared, search) = compare_before_search(designs, options, progress, None)?;
-    // The progress of the comparison is complete, and must not fall back.
+    // The comparison has filled the progress bar, which must not fall back. So the search reports on a full one.
     let shares = designs.len() + 1;
     let complete = SplitProgress::new(progress, shares, shares);
     search.run(&mut compared, &complete.aside("reversals"));
     Ok(compared)
 }
 
-/// The comparison with its verdict, and the search for reversals that may follow. A `viewer` gets rough
-/// figures of all designs first, and then each refined one.
+/// The comparison with its verdict, and the search for reversals that may follow. The two are apart so that a front
+/// end can show the verdict while the search runs. A `viewer` gets rough figures of all designs first, and then each
+/// refined one.
 pub(crate) fn compare_before_search(
     designs: &[Design],
     options: &CompareOptions,
@@ -188,17 +192,19 @@ pub(crate) fn compare_before_search(
     let request = options.simulation.request();
     let mut entrants = entrants(designs, options)?;
     let (price_file, currency) = (options.cost.as_deref(), options.currency.as_deref());
+    // The price list for all designs together, with warnings about doubtful prices.
     let (costs, price_warnings) = checked_price_list(price_file, currency, designs, progress)?;
-
-    // Simulate each design, and again with a setting if it misses its RPO.
+    // For each design, warnings about overrides and options that have no effect.
     let diagnostics = ineffective::of_all(designs, &options.simulation, progress);
+
+    // Simulate each design, and again with a setting such as synchronous commits if it misses its RPO.
     let evaluator = evaluator(&entrants, options)?;
     let mut preview =
         viewer.map(|viewer| Preview::new(viewer, &entrants, &options.service, &costs));
     if let Some(preview) = &mut preview {
         preview.sample_all(&evaluator, progress)?;
     }
-    // The decision and its remedy take about as long as one more design.
+    // Each design gets an equal share of the progress. The decision takes about as long as one more design.
     let shares = SplitProgress::new(progress, 0, designs.len() + 1);
     let mut outcomes = evaluate_all(&evaluator, &entrants, &shares, preview)?;
     for (entrant, outcome) in entrants.iter_mut().zip(&mut outcomes) {
@@ -208,7 +214,7 @@ pub(crate) fn compare_before_search(
         }
     }
 
-    // Add what can be said only of all designs together.
+    // Add the warnings to the records. After an interruption there are fewer records than designs.
     let completed = |(outcome, diagnostics)| run::completed(outcome, diagnostics, request.rel_err);
     let outcomes = Vec::from_iter(outcomes.into_iter().zip(diagnostics).map(completed));
     let scenarios = Vec::from_iter(entrants.iter().map(|entrant| entrant.scenario.clone()));
@@ -222,6 +228,7 @@ pub(crate) fn compare_before_search(
         )
     };
     let assumed_by_design = Vec::from_iter(scenarios.iter().take(outcomes.len()).map(assumed));
+    // Designs without a common service are compared by their main ones, which each record repeats as `main`.
     let main_services = descriptions
         .iter()
         .map(|design| design.main_service.as_deref());
@@ -229,7 +236,7 @@ pub(crate) fn compare_before_search(
     let mut outcomes =
         warnings::with_warnings_of_fairness(outcomes, &assumed_by_design, &scenarios, &costs);
 
-    // Decide among the designs of each case.
+    // Decide among the designs of each case, which are those with the same conditions and goals.
     let begun = designs.iter().take(outcomes.len());
     let conditions = Vec::from_iter(begun.map(|design| question::conditions(design.varied())));
     let mut decision = decision::by_case(&conditions, |_, indices| {
@@ -237,28 +244,29 @@ pub(crate) fn compare_before_search(
         let judge = Judge {
             entrants: indices.iter().map(|index| &entrants[*index]).collect(),
             descriptions: indices.iter().map(|index| &descriptions[*index]).collect(),
+            // The price of a server may be one of the conditions, so each case needs its own price list.
             costs: stated_price_list(price_file, currency, &of_case)?,
             options,
             evaluator: &evaluator,
             progress: &shares,
         };
-        let judged = judge.decide(
-            indices
-                .iter()
-                .map(|index| outcomes[*index].clone())
-                .collect(),
-        )?;
-        for (index, sharpened) in indices.iter().zip(judged.outcomes) {
-            outcomes[*index] = sharpened;
+        let records = indices.iter().map(|index| outcomes[*index].clone());
+        let judged = judge.decide(records.collect())?;
+        // In a close call the judge simulates more. The result must show the figures that it decided by.
+        for (index, refined) in indices.iter().zip(judged.outcomes) {
+            outcomes[*index] = refined;
         }
         Ok::<_, Error>(judged.decision)
     })?;
     if outcomes.iter().all(|outcome| !outcome.interrupted) {
+        // Completes the last share of the progress.
         shares.begin("decision").end();
     }
     if let Some(decision) = &mut decision {
+        // For a built-in template, it is on record which of its default values would change the choice.
         decision.set_decisive_defaults(decisive::defaults(&entrants, decision, options));
     }
+
     let sources = Vec::from_iter(designs.iter().map(|design| design.source().name()));
     let compared = Compared {
         decision,
@@ -295,6 +303,7 @@ pub(crate) fn compare_roughly(
         .sample_all(&evaluator(&entrants, options)?, progress)
 }
 
+/// The designs as they take part: under distinct names, and held to the same RPO. Fails for an unknown service.
 fn entrants(designs: &[Design], options: &CompareOptions) -> Result<Vec<Entrant>, Error> {
     let mut scenarios = named_scenarios(designs);
     fairness::share_rpo_targets(&mut scenarios);
@@ -309,12 +318,14 @@ fn entrants(designs: &[Design], options: &CompareOptions) -> Result<Vec<Entrant>
     Ok(designs.iter().zip(scenarios).map(entrant).collect())
 }
 
+/// One evaluator for all designs, so that they get the same random numbers.
 fn evaluator(entrants: &[Entrant], options: &CompareOptions) -> Result<Evaluator, RunError> {
     let named = Vec::from_iter(entrants.iter().map(Entrant::for_runner));
     Evaluator::new(&options.simulation.request(), &named, Purpose::Compared)
 }
 
-/// Evaluates the designs in turn. After an interruption, it returns those that were begun.
+/// Evaluates the designs in turn, and shows each result in the `preview`. After an interruption, it returns those
+/// that were begun, which are at least one.
 fn evaluate_all(
     evaluator: &Evaluator,
     entrants: &[Entrant],
@@ -326,21 +337,17 @@ fn evaluate_all(
         let scenario = &entrant.scenario;
         let share = shares.begin(&scenario.name);
         let mut earlier = entrants.iter().zip(&outcomes);
-        let outcome =
-            match earlier.find(|(other, _)| differ_in_prices(&other.design, &entrant.design)) {
-                Some((_, twin)) => {
-                    let fingerprint = format!("{:016x}", scenario.fingerprint);
-                    twin.clone()
-                        .for_twin(fingerprint, None)
-                        .named(scenario.name.clone())
-                }
-                None => match evaluator.record(entrant.for_runner(), &WithRows(&share)) {
-                    Err(RunError::Interrupted) if !outcomes.is_empty() => break,
-                    outcome => outcome?,
-                },
-            };
+        let twin = earlier.find(|(other, _)| differ_only_in_prices(&other.design, &entrant.design));
+        let outcome = match twin {
+            Some((_, record)) => relabelled(record, scenario),
+            // `WithRows` keeps the result of every run, from which the paired differences are computed.
+            None => match evaluator.record(entrant.for_runner(), &WithRows(&share)) {
+                Err(RunError::Interrupted) if !outcomes.is_empty() => break,
+                outcome => outcome?,
+            },
+        };
         if let Some(preview) = &mut preview {
-            preview.show(outcomes.len(), &outcome, true)?;
+            preview.show_refined(outcomes.len(), &outcome)?;
         }
         let is_interrupted = outcome.interrupted;
         outcomes.push(outcome);
@@ -352,8 +359,17 @@ fn evaluate_all(
     Ok(outcomes)
 }
 
-/// Whether two values of a list of prices are all that parts these designs, so that one record serves both.
-fn differ_in_prices(first: &Design, second: &Design) -> bool {
+/// A copy of a record for a `scenario` that differs only in prices, under its own name and fingerprint.
+fn relabelled(record: &RunOutcome, scenario: &Scenario) -> RunOutcome {
+    let fingerprint = format!("{:016x}", scenario.fingerprint);
+    let other_rpo_target_s = None;
+    let copy = record.clone().for_twin(fingerprint, other_rpo_target_s);
+    copy.named(scenario.name.clone())
+}
+
+/// Whether two designs differ only in the listed price of downtime or of a server. Prices change no simulation, so
+/// one record serves both.
+fn differ_only_in_prices(first: &Design, second: &Design) -> bool {
     let simulated = |design: &Design| {
         let mut options = design.options().clone();
         options
@@ -366,12 +382,14 @@ fn differ_in_prices(first: &Design, second: &Design) -> bool {
     is_one_source && first.varied() != second.varied() && simulated(first) == simulated(second)
 }
 
+/// Whether all designs are variants of the same scenario file or template.
 fn is_one_scenario<'a>(designs: impl IntoIterator<Item = &'a Design>) -> bool {
     let mut names = designs.into_iter().map(|design| design.source().name());
     let first = names.next();
     names.all(|name| Some(name) == first)
 }
 
+/// The overrides and the failure profile that all designs have in common.
 fn shared_options(first: &Design, designs: &[Design]) -> DesignOptions {
     let mut shared = first.options().clone();
     for options in designs.iter().map(Design::options) {

@@ -1,4 +1,7 @@
 //! What the decision needs to know of each design besides its figures: its price, its size and its settings.
+//!
+//! A design is a scenario with overrides (`PATH=VALUE`). Its *varied* or compared overrides are those for which the
+//! user listed several values. Each is a condition, a goal or a *choice*, and a choice is a size or a *setting*.
 
 use super::is_one_scenario;
 use crate::api::{Design, Diagnostic, Error};
@@ -11,29 +14,34 @@ use quorate_core::scenario::study::axis;
 use quorate_core::scenario::{Scenario, refused};
 use quorate_runner::design::description::Description;
 use quorate_runner::design::inventory::Inventory;
-use quorate_runner::design::part::told;
+use quorate_runner::design::part::told as canonical_form;
 use quorate_runner::experiments::inspect;
 
 /// A design that takes part, under the name that it has in the comparison.
 #[derive(Clone)]
 pub(super) struct Entrant {
     pub design: Design,
+    /// The design's scenario with two changes by the comparison: a distinct name, and the RPO targets of its rivals
+    /// where it states none.
     pub scenario: Scenario,
-    /// The change that it was given to meet a goal.
+    /// The change, such as synchronous commits, that the comparison made so that it meets its RPO.
     pub needed_change: Option<Remedy>,
 }
 
 impl Entrant {
+    /// The design in the form that the simulation takes.
     pub fn for_runner(&self) -> quorate_runner::design::Design<'_> {
         quorate_runner::design::Design::new(&self.scenario, self.design.files())
     }
 
-    /// The same entrant with other overrides, of which those in `derived` are new and not the user's.
+    /// The same entrant, read again with `set` as all its overrides. `derived` marks those of them that the
+    /// comparison is adding, so that results can tell them from the user's.
     pub fn with_overrides(&self, set: Overrides, derived: Overrides) -> Result<Entrant, Error> {
         let design = (self.design.with_overrides(set)?)
             .varying(self.design.varied().to_vec())
             .deriving([self.design.derived(), &derived].concat());
         Ok(Entrant {
+            // Reading the design again would lose the two changes that the comparison made.
             scenario: Scenario {
                 name: self.scenario.name.clone(),
                 rpo_targets_s: self.scenario.rpo_targets_s.clone(),
@@ -64,7 +72,8 @@ impl Entrant {
         settings
     }
 
-    /// The design without its compared settings, if it has any.
+    /// The *plain* design: this one without its compared settings, so that it has their defaults. None if it has no
+    /// such settings, or is invalid without them.
     fn without_settings(&self) -> Option<Design> {
         let (settings, mut set) = (self.settings(), self.design.options().set.clone());
         set.retain(|setting| !settings.contains(&setting));
@@ -83,38 +92,54 @@ impl Entrant {
                 .find(|setting| is_same_path(&setting.path, path));
             before.is_some_and(|before| is_same_value(&before.value, value))
         };
-        // Not every key is among the settings that can be tuned.
+        // `values` lists only the keys that can be tuned. Any other setting is at its default if the scenarios have
+        // the same canonical form, which holds all that is simulated.
         self.settings().iter().all(is_unchanged)
-            || told(plain.scenario()) == told(self.design.scenario())
+            || canonical_form(plain.scenario()) == canonical_form(self.design.scenario())
     }
 
-    /// The systems that only other services than these read. Without any, all services count.
+    /// The software systems that none of the `services` depends on, but another service does. Their settings must
+    /// not rule the design out. An empty list of services stands for all, so no system is unused then.
     fn unused_systems(&self, services: &[String]) -> Vec<String> {
         if services.is_empty() {
             return Vec::new();
         }
-        let read_by = |counts: bool| {
-            let is_wanted = |name: &str| services.iter().any(|service| service == name) == counts;
-            inspect::parts_read_by(&self.scenario, self.design.files(), &is_wanted)
+        let files = self.design.files();
+        let counts = |name: &str| services.iter().any(|service| service == name);
+        let used = inspect::parts_read_by(&self.scenario, files, &counts);
+        // The design may lack these services, or its model may not build. Then nothing is known to be unused.
+        if used.is_empty() {
+            return Vec::new();
+        }
+        let mut of_others = inspect::parts_read_by(&self.scenario, files, &|name| !counts(name));
+        of_others.retain(|system| !used.contains(system));
+        of_others
+    }
+
+    /// The path and the value of its only choice, if that is a number of nodes with or without a witness. The value
+    /// of a numeric setting also passes, so callers check the path.
+    fn only_count(&self) -> Option<(&str, Size)> {
+        let [(path, value)] = self.choices()[..] else {
+            return None;
         };
-        let (used, mut others) = (read_by(true), read_by(false));
-        others.retain(|system| !used.is_empty() && !used.contains(system));
-        others
+        Some((path, Size::parse(value)?))
     }
 }
 
-/// The path of a protocol's setting may leave out `protocol.`.
+/// Whether two paths name the same setting. That of a software system may leave out `protocol.`.
 pub(super) fn is_same_path(first: &str, second: &str) -> bool {
     first.trim_start_matches("protocol.") == second.trim_start_matches("protocol.")
 }
 
+/// Whether two values are the same text, or the same number in different units, such as `60s` and `1min`.
 fn is_same_value(first: &str, second: &str) -> bool {
     let [first, second] = [first, second].map(axis::unquoted);
     let number = |value| axis::number_in(axis::unit_of(first), value);
     first == second || number(first).is_some_and(|first| Some(first) == number(second))
 }
 
-/// `descriptions` are those of the entrants, and `services` the ones that count.
+/// Describes each entrant for the decision. `descriptions` has their structure, and `services` are the ones that
+/// count. Fails if the price list cannot price a design.
 pub(super) fn of<'a>(
     entrants: &[&'a Entrant],
     descriptions: &[&'a Description],
@@ -130,12 +155,9 @@ pub(super) fn of<'a>(
             let error = Diagnostic::error("decision-price-missing").value("design", &scenario.name);
             Error::invalid(error.value("reason", reason))
         })?;
-        let size = match entrant.choices()[..] {
-            [(path, value)] if has_one_source => {
-                Size::parse(value).map(|size| (path.as_str(), size))
-            }
-            _ => None,
-        };
+        // Reports call a design by its size, such as "3 nodes", if nothing else sets it apart. Only the path `nodes`
+        // or `node.GROUP.count` gives such a name.
+        let size = entrant.only_count().filter(|_| has_one_source);
         let count = size.map(|(path, size)| (path, u64::from(size.nodes)));
         let group_size = count.and_then(|(path, count)| {
             let group = match path {
@@ -155,6 +177,8 @@ pub(super) fn of<'a>(
             is_default: plain
                 .as_ref()
                 .is_some_and(|plain| entrant.has_settings_of(plain)),
+            // Why the real software would refuse or replace a compared setting, if it accepts the plain design. The
+            // simulated value would then not be in force, so the design cannot be recommended.
             overridden: plain.and_then(|plain| refused::newly(plain.scenario(), scenario)),
             needed_change: entrant.needed_change.clone(),
             unused_systems: entrant.unused_systems(services),
@@ -163,7 +187,8 @@ pub(super) fn of<'a>(
     Ok(candidates)
 }
 
-/// In designs with several tiers, the only one whose size differs.
+/// The group of nodes that the short path `nodes` resizes in designs with several tiers: the only one whose size
+/// differs between them. None without tiers, or unless exactly one differs.
 fn resized_tier(descriptions: &[&Description]) -> Option<String> {
     let inventories = Vec::from_iter(descriptions.iter().copied().map(Inventory::from));
     let mut groups = inventories

@@ -1,4 +1,9 @@
-//! Warns if the compared designs do not meet the same faults and operators, or are not measured at the same point.
+//! Keeps a comparison fair. It warns if the designs do not face the same faults, operators and costs, or are not
+//! measured at the same point, and it holds them to the same RPO.
+//!
+//! Two kinds of design are special. A *static* model (`is_arithmetic`) is a k-of-n formula in which nothing reacts.
+//! A scenario *without nodes* is a provider's service with a stated availability. A *gray failure* is a partial
+//! one, such as a slow disk; the model of a system may lack a *rule* for how the software reacts to it.
 
 use crate::api::{Diagnostic, RunOutcome};
 use quorate_analysis::analysis::assumptions::{Assumed, has_correlated_nodes};
@@ -7,51 +12,75 @@ use quorate_core::scenario::advice::Costs;
 use quorate_core::scenario::gray::warnings::substitutes;
 use quorate_core::scenario::{ProtocolSpec, Scenario, path};
 
-/// For each design, a warning of the failure causes that it omits but another one models. Static models
-/// are ranked only if all designs are static.
+/// For each design, a warning of the failure causes that it omits but a rival models, which makes it look too good.
+/// Each list has an entry for each design, and `assumed` says what that design leaves out.
 pub(super) fn spared_causes(
     outcomes: &[RunOutcome],
     assumed: &[(String, Assumed)],
     scenarios: &[Scenario],
 ) -> Vec<Option<Diagnostic>> {
-    // A design that avoids a shared component is not spared its failures: it is better.
-    let has_bursts = scenarios.iter().any(has_correlated_nodes);
-    let has_partitions = scenarios
-        .iter()
-        .any(|scenario| scenario.partitions.len() > scenario.environment.site_links.len());
+    // Static models compete only if all designs are static.
     let all_static = outcomes.iter().all(RunOutcome::is_arithmetic);
-    let is_ranked = |outcome: &RunOutcome| all_static || !outcome.is_arithmetic();
-    let peers = outcomes
-        .iter()
-        .zip(assumed)
-        .zip(scenarios)
-        .filter(|((outcome, _), _)| is_ranked(outcome));
-    let peers =
-        Vec::from_iter(peers.map(|((_, (_, assumed)), scenario)| (scenario.machines(), assumed)));
-    let warning = |outcome: &RunOutcome, assumptions: &Assumed, scenario: &Scenario| {
-        // A provider's availability covers all causes.
-        if !scenario.has_nodes {
+    let designs = outcomes.iter().zip(assumed).zip(scenarios);
+    let designs =
+        Vec::from_iter(
+            designs.map(|((outcome, (_, assumed)), scenario)| ModelledCauses {
+                scenario,
+                assumed,
+                is_ranked: all_static || !outcome.is_arithmetic(),
+            }),
+        );
+    let warning = |design: &ModelledCauses<'_>| {
+        // A provider's availability covers all causes, but it is only a claim beside simulated designs.
+        if !design.scenario.has_nodes {
             let has_rival_with_nodes = scenarios.iter().any(|other| other.has_nodes);
             return has_rival_with_nodes
                 .then(|| Diagnostic::warning("compare-availability-stated"));
         }
-        // A single site has no inter-site link, so it does not omit that link's partitions.
-        let could_be_partitioned = has_partitions || scenario.sites().len() > 1;
-        let is_faced = |cause: &&Diagnostic| {
-            let mut exposed = peers.iter().filter(|(nodes, _)| can_face(*nodes, cause));
-            (has_bursts || !cause.is("not-modelled-correlated-failures"))
-                && (could_be_partitioned || !cause.is("not-modelled-partitions"))
-                && can_face(scenario.machines(), cause)
-                && exposed.any(|(_, other)| other.faces(cause))
+        let is_spared = |cause: &&Diagnostic| {
+            is_omission(cause, design.scenario, scenarios)
+                && designs.iter().any(|rival| rival.models(cause))
         };
-        let spared = Vec::from_iter(assumptions.missing_causes().filter(is_faced));
-        (!spared.is_empty() && is_ranked(outcome))
+        let spared = Vec::from_iter(design.assumed.missing_causes().filter(is_spared));
+        (!spared.is_empty() && design.is_ranked)
             .then(|| Diagnostic::warning("compare-spared-causes").value("causes", spared))
     };
-    let designs = outcomes.iter().zip(assumed).zip(scenarios);
-    designs
-        .map(|((outcome, (_, assumptions)), scenario)| warning(outcome, assumptions, scenario))
-        .collect()
+    designs.iter().map(warning).collect()
+}
+
+/// A design with the causes of failure that it models.
+struct ModelledCauses<'a> {
+    scenario: &'a Scenario,
+    assumed: &'a Assumed,
+    /// Whether it competes.
+    is_ranked: bool,
+}
+
+impl ModelledCauses<'_> {
+    /// Whether it competes, and faces a cause that another design leaves out.
+    fn models(&self, cause: &Diagnostic) -> bool {
+        self.is_ranked && can_face(self.scenario.machines(), cause) && self.assumed.faces(cause)
+    }
+}
+
+/// Whether it is a gap in the model of `scenario` that it lacks a cause, and not a merit of its design.
+fn is_omission(cause: &Diagnostic, scenario: &Scenario, all: &[Scenario]) -> bool {
+    if !can_face(scenario.machines(), cause) {
+        return false;
+    }
+    if cause.is("not-modelled-correlated-failures") {
+        // A design that avoids a shared component, such as one power supply, really is better. So only bursts
+        // that fail several nodes without such a component count as omitted.
+        return all.iter().any(has_correlated_nodes);
+    }
+    if cause.is("not-modelled-partitions") {
+        // Each link between sites is listed as a partition too. A single site has no such link, so it omits
+        // something only if some design has further partitions.
+        let has_further =
+            |design: &Scenario| design.partitions.len() > design.environment.site_links.len();
+        return scenario.sites().len() > 1 || all.iter().any(has_further);
+    }
+    true
 }
 
 /// Some causes need a second node, so it is no omission that a single one lacks them.
@@ -65,7 +94,8 @@ fn can_face(nodes: usize, cause: &Diagnostic) -> bool {
     nodes > 1 || !of_clusters.iter().any(|code| cause.is(code))
 }
 
-/// The warning for a cluster that is measured at its servers, beside one that includes its client path.
+/// The warning for a cluster that is measured at its servers, beside one that includes the path from its clients,
+/// such as a load balancer, and so has more that can fail.
 pub(super) fn missing_client_path(
     outcome: &RunOutcome,
     scenario: &Scenario,
@@ -83,7 +113,8 @@ pub(super) fn missing_client_path(
         .then(|| Diagnostic::warning("compare-without-client-path"))
 }
 
-/// The designs that are built on other technologies than this one, and not merely on more or fewer.
+/// The designs that are built on other technologies than this one, and not merely on more or fewer: each of the two
+/// runs a system that the other lacks. A system is known by its preset, and the path from the clients is none.
 fn other_technologies<'a>(
     scenario: &'a Scenario,
     all: &'a [Scenario],
@@ -101,23 +132,25 @@ fn other_technologies<'a>(
         .filter(move |other| has_own_system(scenario, other) && has_own_system(other, scenario))
 }
 
-/// Each system that has no rule for a gray failure that occurs, with what its model does instead.
+/// The name of each system that lacks a rule for a gray failure of its scenario, with a message for each kind of
+/// failure. The message says what the model does instead. It depends only on the kind, so it also identifies that.
 fn lacking_rules(scenario: &Scenario) -> Vec<(&str, Vec<Diagnostic>)> {
     let faults = Vec::from_iter(scenario.gray.occurring().map(|(fault, _)| fault));
     substitutes(&faults, scenario)
 }
 
-/// A warning for each system that is spared a gray failure for which another technology has a rule.
+/// A warning for each system that lacks a rule for a kind of gray failure, while a rival technology with gray
+/// failures lacks it in none of its systems. The two models then react to different things.
 pub(super) fn missing_rules(scenario: &Scenario, all: &[Scenario]) -> Vec<Diagnostic> {
     let rivals =
         other_technologies(scenario, all).filter(|other| other.gray.occurring().next().is_some());
-    let of_rivals = Vec::from_iter(rivals.map(lacking_rules));
-    let is_faced = |fault: &Diagnostic| {
-        let mut of_rivals = of_rivals.iter();
-        of_rivals.any(|systems| systems.iter().all(|(_, lacking)| !lacking.contains(fault)))
+    let lacking_by_rival = Vec::from_iter(rivals.map(lacking_rules));
+    let is_covered_in_a_rival = |fault: &Diagnostic| {
+        let mut rivals = lacking_by_rival.iter();
+        rivals.any(|systems| systems.iter().all(|(_, lacking)| !lacking.contains(fault)))
     };
     let warning = |(system, mut faults): (&str, Vec<Diagnostic>)| {
-        faults.retain(is_faced);
+        faults.retain(is_covered_in_a_rival);
         let warning = Diagnostic::warning("compare-missing-rules").value("system", system);
         (!faults.is_empty()).then(|| warning.value("faults", faults))
     };
@@ -183,7 +216,8 @@ pub(super) fn unpaid_staff(
     })
 }
 
-/// Gives a service without an RPO the strictest that another design states for it.
+/// Gives a service without an RPO the strictest that another design states for it, so that none wins by stating
+/// none.
 pub(super) fn share_rpo_targets(scenarios: &mut [Scenario]) {
     let stated = Vec::from_iter(
         scenarios

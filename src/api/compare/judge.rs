@@ -1,10 +1,13 @@
-//! Gathers the figures that the rule of `compare` needs, and applies it.
+//! Gathers the figures that the rule of `compare` needs, and applies it. The rule chooses the lowest total cost
+//! among the designs that are safe and meet the goals; tolerated failures break its ties.
 //!
-//! 1. Experiments find the load of each design, and the failures that the deciding service tolerates.
+//! 1. Experiments find the load of each design, and the failures that the *deciding service* tolerates. That is the
+//!    service whose figures explain the choice: the main one, or else the least available in the leading design.
 //! 2. The rule decides.
-//! 3. Designs whose sampling error could change that decision get sharper forecasts, and the rule decides
-//!    again. Only a first decision can tell which designs are worth that work.
-//! 4. The remedies are sought.
+//! 3. Designs whose sampling error could change that decision get sharper forecasts (estimates of their downtime
+//!    from larger samples), and the rule decides again. Only a first decision can tell which designs are worth that
+//!    work.
+//! 4. The remedies are sought: changes that would improve the chosen design.
 
 use super::CompareOptions;
 use super::candidates::{self, Entrant};
@@ -45,7 +48,7 @@ pub(super) struct Judged {
 }
 
 impl Judge<'_> {
-    /// `outcomes` are the records of the entrants.
+    /// Takes the four steps. `outcomes` are the simulated records of the entrants, in their order.
     pub fn decide(&self, outcomes: Vec<RunOutcome>) -> Result<Judged, Error> {
         let services = &self.options.service;
         let candidates = candidates::of(&self.entrants, &self.descriptions, services, &self.costs)?;
@@ -86,6 +89,8 @@ impl Judge<'_> {
         Ok(Judged { outcomes, decision })
     }
 
+    /// Runs the experiments for the deciding service, and applies the rule. They are slow, so that service is first
+    /// found from a provisional choice without them. None if the designs have no service.
     fn examine_and_decide(
         &self,
         designs: &[ComparedDesign<'_>],
@@ -114,10 +119,13 @@ impl Judge<'_> {
         if decision.service == service {
             return Some(decision);
         }
-        // A broken tie has led to another design, whose least available service is another one.
+        // The tolerated failures broke a tie in favour of another design than the provisional one, and its least
+        // available service is another. The result needs the experiments for that service too. This is repeated
+        // only once, which bounds the work; the choice is valid either way, as only exact ties are at stake.
         decide_for(&decision.service)
     }
 
+    /// Finds how many node failures `service` tolerates in each design, and how much a failure raises the load.
     fn examine(&self, service: &str, outcomes: &[RunOutcome], examinations: &mut [Examination]) {
         let progress = self.progress.aside("decision");
         let stop = progress.stop();
@@ -125,7 +133,8 @@ impl Judge<'_> {
             examinations.iter_mut().zip(outcomes).zip(&self.entrants)
         {
             examination.add_tolerance(entrant.for_runner(), record, service, stop);
-            // A site can take the quorum of one service and leave another running.
+            // The loss of a site can take the quorum of one service and leave another running, so all that count
+            // are tried.
             if entrant.scenario.sites().len() > 1 {
                 let counted = &self.options.service;
                 let names = entrant.scenario.services.iter().map(|spec| &spec.name);
@@ -133,16 +142,20 @@ impl Judge<'_> {
                     examination.add_tolerance(entrant.for_runner(), record, other, stop);
                 }
             }
+            // A design without a demand has no utilisation. A copy with a nominal (implied) demand still shows by
+            // what factor the loss of a node raises the load of the others. The closure gives None for a design
+            // with its own demand.
             examination.add_load_factor(service, || {
-                let loaded = entrant
-                    .design
-                    .with_implied_demand(record.own_name(service))?;
+                // The comparison may know the service by the alias `main`, which the scenario lacks.
+                let name_in_scenario = record.own_name(service);
+                let loaded = entrant.design.with_implied_demand(name_in_scenario)?;
                 let loaded = Design::new(loaded.scenario(), loaded.files());
                 Some(after_losses::utilisation(loaded, record.seed, stop))
             });
         }
     }
 
+    /// Step 4. An interruption leaves the decision without remedies.
     fn add_remedies(
         &self,
         decision: &mut Decision,
@@ -173,7 +186,10 @@ pub(super) fn criteria<'a>(
     let stated = scenarios().filter_map(|scenario| scenario.downtime_cost_per_hour);
     Criteria {
         services: &options.service,
+        // No service is forced to decide.
         deciding: None,
+        // All designs need one price. Different scenario files may state different ones; as with targets, the
+        // strictest applies to all.
         downtime_cost_per_hour: options.downtime_cost.or(stated.reduce(f64::max)),
         listed_prices: costs.outage_prices(),
         currency: &costs.currency,

@@ -1,7 +1,7 @@
 //! Gives a template the setting that its RPO needs, such as synchronous commits.
 //!
-//! A template stands for a technology, whose settings are part of the answer. A user's own design stays
-//! as it is given.
+//! A template is a built-in design that stands for a technology, whose settings are part of the answer. A user's
+//! own design stays as it is given.
 
 use super::candidates::{Entrant, is_same_path};
 use crate::api::observer::WithRows;
@@ -14,8 +14,12 @@ use quorate_runner::record::RunOutcome;
 use quorate_runner::record::data_loss::LostWrites;
 use quorate_runner::record::recovery::Objective;
 
-/// The design with the cheapest change that makes it meet its RPO, or else with the first that brings it nearer,
-/// and the record of that. None if it meets its RPO as it is, or if no change helps.
+/// The design with a change that helps it towards its RPO, and the simulated record of that. None if it is no
+/// template, has no RPO, meets it already, or if no change helps.
+///
+/// The changes are tried from the cheapest on. The first that improves the status of the RPO is taken, where the
+/// order from best to worst is met, undecided (within sampling error), missed. Failing that, it is the first that
+/// loses clearly fewer writes.
 pub(super) fn with_change(
     entrant: &Entrant,
     record: &RunOutcome,
@@ -24,13 +28,11 @@ pub(super) fn with_change(
     progress: &dyn Progress,
 ) -> Result<Option<(Entrant, RunOutcome)>, Error> {
     let design = &entrant.design;
-    // No setting replaces a copy or a backup.
+    // No setting replaces a missing copy of the data, or a backup.
     let lacks_copies =
         (record.disaster_recovery.iter()).any(|data| data.lack_of_backup().is_some());
-    if !design.source().is_template()
-        || rpo_status(record) <= Some(TargetStatus::Met)
-        || lacks_copies
-    {
+    let needs_no_change = matches!(rpo_status(record), None | Some(TargetStatus::Met));
+    if !design.source().is_template() || needs_no_change || lacks_copies {
         return Ok(None);
     }
     let mut nearer = None;
@@ -38,8 +40,10 @@ pub(super) fn with_change(
         let Some(changed) = changed(entrant, change, set) else {
             continue;
         };
+        // `WithRows` keeps the result of every run, which the paired differences between designs need.
         let after = match evaluator.record(changed.for_runner(), &WithRows(progress)) {
             Ok(after) if !after.interrupted => after,
+            // An interruption ends the search, and keeps what it has found.
             Ok(_) | Err(RunError::Interrupted) => break,
             Err(error) => return Err(error.into()),
         };
@@ -53,28 +57,32 @@ pub(super) fn with_change(
     Ok(nearer)
 }
 
-/// None if the change would undo a setting of the user.
-fn changed(entrant: &Entrant, change: Remedy, set: Overrides) -> Option<Entrant> {
+/// The entrant with a `change`, which consists of the overrides `added`. None if that would undo a setting of the
+/// user, or if the design is invalid with it; the next change is then tried.
+fn changed(entrant: &Entrant, change: Remedy, added: Overrides) -> Option<Entrant> {
     let given = &entrant.design.options().set;
-    if set
-        .iter()
-        .any(|(path, _)| given.iter().any(|(other, _)| is_same_path(other, path)))
-    {
+    let is_given = |path: &str| given.iter().any(|(other, _)| is_same_path(other, path));
+    if added.iter().any(|(path, _)| is_given(path)) {
         return None;
     }
-    let changed = entrant.with_overrides([&given[..], &set].concat(), set);
+    let all = [&given[..], &added].concat();
+    // The second argument marks the added ones as derived, so that results do not list them as the user's.
+    let changed = entrant.with_overrides(all, added).ok()?;
     Some(Entrant {
         needed_change: Some(change),
-        ..changed.ok()?
+        ..changed
     })
 }
 
+/// The worst status of the RPOs of its data sets. None if it states no RPO.
 fn rpo_status(record: &RunOutcome) -> Option<TargetStatus> {
     let all = record.disaster_recovery.iter();
     all.filter_map(|data| Some(data.status(Objective::Rpo, data.rpo_target_s?)))
         .max()
 }
 
+/// How often and how much the design loses writes, taken from the service that loses them most often. Services
+/// share their stores, so a sum would count losses twice. The decision reads the same figure.
 fn lost_writes(record: &RunOutcome) -> Option<LostWrites> {
     let services = record.services.iter();
     LostWrites::most_frequent(services.filter_map(|(_, service)| service.expected_lost_writes()))

@@ -1,6 +1,10 @@
 //! Rough figures of all designs, which a front end can show while the comparison runs.
 //!
 //! They come from an evaluator of their own, so the result does not depend on whether anyone looks.
+//!
+//! A scenario may state its inputs as uncertain ranges. Its *record*, the result of a simulation, then first has
+//! the downtime at the centres of those ranges, and later a *forecast* of the mean over them. Only that mean is
+//! shown: it is much higher, because bad cases weigh more.
 
 use super::candidates::{self, Entrant};
 use crate::api::observer::Silent;
@@ -12,8 +16,15 @@ use quorate_engine::estimate::Estimate;
 use quorate_runner::design::description::Description;
 use quorate_runner::evaluation::Evaluator;
 
-/// Gets all designs with their figures, whenever one has changed.
+/// A callback that gets all designs with their figures, whenever one has changed.
 pub(crate) type Viewer<'a> = &'a dyn Fn(&[ComparedDesign<'_>], &[Sampled]);
+
+/// The size of the sample behind a record.
+#[derive(PartialEq)]
+enum PreviewSample {
+    Small,
+    Full,
+}
 
 pub(super) struct Preview<'a> {
     viewer: Viewer<'a>,
@@ -50,29 +61,34 @@ impl<'a> Preview<'a> {
         progress.about("rough figures");
         for index in 0..self.entrants.len() {
             let design = self.entrants[index].for_runner();
-            // The full evaluation reports any error.
+            // The full evaluation reports any error. `Silent` keeps this side computation out of the progress bar.
             let Ok(record) = evaluator.availability(design, &Silent(progress)) else {
                 break;
             };
-            self.show(index, &record, false)?;
+            self.show(index, &record, PreviewSample::Small)?;
         }
         Ok(())
     }
 
-    /// Replaces the figures of a design by those of its record.
-    pub fn show(
+    /// Replaces the rough figures of a design by those of its full evaluation.
+    pub fn show_refined(&mut self, index: usize, record: &RunOutcome) -> Result<(), Error> {
+        self.show(index, record, PreviewSample::Full)
+    }
+
+    /// Replaces the figures of a design by those of its record, and calls the viewer.
+    fn show(
         &mut self,
         index: usize,
         record: &RunOutcome,
-        is_refined: bool,
+        sample: PreviewSample,
     ) -> Result<(), Error> {
-        // An unfinished record may have only the figure at the central values, which is much lower.
+        // An unfinished record may lack its forecast.
         if record.interrupted {
             return Ok(());
         }
         self.figures[index] = Sampled {
             downtime_s_per_year: self.downtime(index, record),
-            is_refined,
+            is_refined: sample == PreviewSample::Full,
         };
         let descriptions = Vec::from_iter(&self.descriptions);
         let designs = candidates::of(&self.entrants, &descriptions, self.services, self.costs)?;
@@ -80,7 +96,8 @@ impl<'a> Preview<'a> {
         Ok(())
     }
 
-    /// That of the main service among those that count, or else of the least available.
+    /// The yearly downtime that stands for a design: that of its main service if it is among the `services` (all,
+    /// if none is named), or else of the least available of those. Services that lack their forecast are left out.
     fn downtime(&self, index: usize, record: &RunOutcome) -> Option<Estimate> {
         let mut counted = Vec::from_iter(&record.services);
         counted.retain(|(name, _)| self.services.is_empty() || self.services.contains(name));

@@ -1,4 +1,7 @@
 //! The variants and sizes that `compare` uses if the user names none.
+//!
+//! A *template* is a built-in design that stands for a technology, and a *size* is a number of servers with or
+//! without a witness. The *varied* overrides of a design are those for which several values are compared.
 
 use crate::api::Design;
 use quorate_analysis::analysis::demand_sizes;
@@ -11,6 +14,7 @@ use quorate_runner::experiments::inspect;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicBool;
 
+/// The number of servers in the largest of [`Size::usual`].
 const LARGEST_USUAL: u16 = 5;
 
 impl Design {
@@ -42,12 +46,15 @@ impl Design {
                 && !design.is_sized()
                 && varied.all(|(path, _)| question::role(path) != Role::Choice)
         };
+        // Several designs of one template are cases if they vary only conditions or goals, such as the MTBF. If the
+        // user varies a choice, that is the comparison, and no sizes are added.
         let has_cases = designs.iter().all(|design| !design.varied().is_empty());
         let is_one_template = designs.len() == 1 || has_cases && super::is_one_scenario(&designs);
         if !is_one_template || !designs.iter().all(is_open) {
             return designs;
         }
         let with_sizes = |design: &Design| {
+            // The overrides that sizing appends are marked as derived, so that results do not list them as the user's.
             let derive = |sized: Design| {
                 let added = sized.options().set[design.options().set.len()..].to_vec();
                 sized.deriving(added)
@@ -55,10 +62,12 @@ impl Design {
             let sized = design.at_sizes(NODES, design.wanted_sizes());
             Some(Vec::from_iter(sized.into_iter().map(derive))).filter(|sized| !sized.is_empty())
         };
+        // If any case has no valid size, the designs stay as they were given.
         let sized: Option<Vec<_>> = designs.iter().map(with_sizes).collect();
         sized.map_or(designs, |sized| sized.concat())
     }
 
+    /// Whether the user has stated a size. The short path `nodes` stands for the count of the first group.
     fn is_sized(&self) -> bool {
         let first = self.scenario().groups.first();
         let first_count = first.map(|group| format!("node.{}.count", group.name));
@@ -71,12 +80,15 @@ impl Design {
     fn wanted_sizes(&self) -> Vec<Size> {
         let scenario = self.scenario();
         let never_stops = AtomicBool::new(false);
-        let seed = crate::api::SimulationOptions::default()
-            .request()
-            .effort(scenario, u64::MAX)
-            .seed;
-        let counts = demand_sizes::after_loss(&self.variant(), scenario, seed, &never_stops);
-        let for_demand = counts.flatten().and_then(|counts| counts.first().copied());
+        // Only the seed of a default run is needed, so its number of runs does not matter.
+        let (request, max_runs) = (crate::api::SimulationOptions::default().request(), u64::MAX);
+        let seed = request.effort(scenario, max_runs).seed;
+        // The servers that each group of nodes needs to carry the peak after the planned loss. None without a demand, or if
+        // no number will do.
+        let by_group =
+            demand_sizes::after_loss(&self.variant(), scenario, seed, &never_stops).flatten();
+        // The sizes apply to the first group, which is the one that `nodes` resizes.
+        let for_demand = by_group.and_then(|counts| counts.first().copied());
         let plain = |nodes| Size {
             nodes,
             has_witness: false,
@@ -89,7 +101,8 @@ impl Design {
             _ => Size::usual().to_vec(),
         };
         if let Some(Lost::Nodes(lost)) = scenario.criteria.lost {
-            // A pool survives with one server left, and a quorum with a majority.
+            // To survive the loss of so many nodes, a pool needs one server left, and a quorum a majority. Each
+            // size is added unless one as large is there.
             let surviving = [lost + 1, 2 * lost + 1]
                 .into_iter()
                 .filter_map(|count| u16::try_from(count).ok());
@@ -107,11 +120,13 @@ impl Design {
         self.at_sizes(path, Size::usual())
     }
 
-    /// Those of the sizes that its systems allow.
+    /// This design at each of the sizes that its systems allow, set through the override `path`.
     fn at_sizes(&self, path: &str, sizes: impl IntoIterator<Item = Size>) -> Vec<Design> {
         let resized = |size: Size| {
             let size = (path.to_owned(), size.to_string());
             let mut set = self.options().set.clone();
+            // A template may have a witness of its own, which is removed first. A size such as `2+witness` adds it
+            // again.
             set.extend([(WITNESS.to_owned(), false.to_string()), size.clone()]);
             Some(
                 self.with_overrides(set)

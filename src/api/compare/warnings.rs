@@ -1,4 +1,5 @@
-//! Adds the warnings that only the comparison of all designs can give to their records.
+//! Adds the warnings that only the comparison of all designs can give. A comparison has no list of warnings of its
+//! own, so they go into the *records*, the results of the single designs.
 
 use super::fairness;
 use crate::api::{Design, Diagnostic, ineffective};
@@ -7,8 +8,8 @@ use quorate_core::scenario::Scenario;
 use quorate_core::scenario::advice::Costs;
 use quorate_runner::record::RunOutcome;
 
-/// The first record gets the warnings about the prices and the compared values. After an interruption,
-/// the last one names the designs that were not run.
+/// The first record gets the warnings about the prices and the compared values. After an interruption, the last one
+/// names the designs that were not run. `outcomes` has at least one record.
 pub(super) fn with_warnings_of_the_whole(
     mut outcomes: Vec<RunOutcome>,
     designs: &[Design],
@@ -26,7 +27,14 @@ pub(super) fn with_warnings_of_the_whole(
     outcomes
 }
 
-/// Warns each design that is spared a cause of failure or a cost, lacks an operator, or is measured at another point than its rivals.
+/// Warns each design that is not modelled on equal terms with its rivals, because it:
+///
+/// - is spared a cause of failure that they face;
+/// - is measured at its servers, while they include the path from their clients;
+/// - does not pay for its operators, while the price of a managed service includes them;
+/// - has no operator who restores a lost quorum, while they have one;
+/// - or has a model without rules for how its software reacts to a gray failure, such as a slow disk, while theirs
+///   has.
 pub(super) fn with_warnings_of_fairness(
     outcomes: Vec<RunOutcome>,
     assumed: &[(String, Assumed)],
@@ -46,7 +54,8 @@ pub(super) fn with_warnings_of_fairness(
     warned.collect()
 }
 
-/// The warning that the compared values make no difference at all.
+/// The warning that all designs have the same figures, so that the compared values probably do not apply. Prices
+/// and goals only judge the figures, and are not expected to change them.
 fn equal_variants(outcomes: &[RunOutcome], designs: &[Design]) -> Option<Diagnostic> {
     let varied = designs.first().map_or(&[][..], Design::varied);
     let (first, others) = outcomes.split_first()?;

@@ -1,4 +1,6 @@
-//! Simulates the compared designs with some of their inputs changed, and hands their figures to the rule.
+//! Simulates the compared designs with some of their inputs changed, and hands their figures to the rule of
+//! `compare`: the lowest total cost among the designs that meet the goals. That shows whether the recommended
+//! design, the *winner*, still wins after the change.
 
 use super::ReversalSearch;
 use crate::api::compare::candidates::{self, Entrant};
@@ -45,13 +47,17 @@ impl<'a> ChangedDesigns<'a> {
         overrides: &dyn Fn(&Entrant) -> Overrides,
         progress: &'a dyn Progress,
     ) -> Result<ChangedDesigns<'a>, Error> {
-        let changed = |entrant: &Entrant| entrant.with_overrides(overrides(entrant), Vec::new());
+        // The change stands for one that the user makes, so no override is marked as derived by the comparison.
+        let no_derived = Vec::new;
+        let changed = |entrant: &Entrant| entrant.with_overrides(overrides(entrant), no_derived());
         let entrants: Vec<_> = (search.entrants.iter().map(changed)).collect::<Result<_, _>>()?;
         let designs = Vec::from_iter(entrants.iter().map(Entrant::for_runner));
         let request = search.options.simulation.request();
         let evaluator = Evaluator::new(&request, &designs, Purpose::Compared)?;
-        // Only latencies, an RPO and stated losses are judged by the run at the central values.
-        let is_judged_by_means = designs.iter().all(|Design { scenario, .. }| {
+        // With uncertain inputs, an evaluation is a run at the centres of their ranges, and a forecast of the means
+        // over them. The rule reads that run only for a demand (its latency), an RPO or RTO, or a stated loss of
+        // servers. Without these, `for_forecasts` saves time by cutting the run to a token size.
+        let needs_only_forecasts = designs.iter().all(|Design { scenario, .. }| {
             !scenario.has_demand()
                 && !scenario.has_recovery_targets()
                 && scenario.criteria.lost.is_none()
@@ -60,7 +66,7 @@ impl<'a> ChangedDesigns<'a> {
             search,
             progress,
             name,
-            evaluator: if is_judged_by_means {
+            evaluator: if needs_only_forecasts {
                 evaluator.for_forecasts()
             } else {
                 evaluator
@@ -70,14 +76,16 @@ impl<'a> ChangedDesigns<'a> {
         })
     }
 
-    /// Takes no simulation.
+    /// Whether a design carries its peak demand after the loss of servers that it must survive; true without a
+    /// demand. This takes no simulation.
     pub fn carries_peak(&self, design: usize) -> bool {
         let (seed, stop) = (self.evaluator.config().seed, self.progress.stop());
         let peak = PeakAfterLoss::of(self.entrants[design].for_runner(), seed, stop);
         peak.is_none_or(|peak| peak.status == TargetStatus::Met)
     }
 
-    /// Applies the rule to the designs with these indices.
+    /// Applies the rule to the designs with these indices, and simulates those that are new. `winner` is an index
+    /// too.
     pub fn trial(
         &mut self,
         designs: &[usize],
@@ -97,25 +105,32 @@ impl<'a> ChangedDesigns<'a> {
         let mains = descriptions.iter().map(|one| one.main_service.as_deref());
         let options = &self.search.options;
         let contenders = Contenders {
+            // As in `compare`, designs without a common service get their main ones repeated under the name `main`.
             outcomes: &main_service::added(records, mains),
             designs: &candidates::of(&entrants, &descriptions, &options.service, costs)?,
             examinations: &Vec::from_iter(figures().map(|one| one.examination.clone())),
         };
+        // The price of downtime is the highest that any design states. It must not depend on which of them take
+        // part here, so it comes from all designs of the original comparison.
         let criteria = judge::criteria(&Vec::from_iter(&self.search.entrants), options, costs);
         Trial::of(contenders, &criteria, designs, winner)
             .ok_or_else(|| Error::invalid(Diagnostic::error("compare-incomparable")))
     }
 
+    /// Evaluates one changed design. An interruption is an error, since partial figures must not be judged.
     fn simulate(&self, entrant: &Entrant) -> Result<Figures, RunError> {
         let (design, progress) = (entrant.for_runner(), self.progress);
         progress.about(&format!("{}, {}", self.name, entrant.scenario.name));
         let experiments = Experiments {
-            // The rule reads failovers only to judge a stated loss of servers.
+            // The rule reads failover times only to judge a stated loss of servers.
             failover: entrant.scenario.criteria.lost.is_some(),
+            // This experiment also finds the data that is lost for good, which is part of every total cost.
             recovery: true,
         };
-        let record =
-            (self.evaluator).evaluate(design, experiments, &WithRows(&Silent(progress)))?;
+        // The search reports its own progress, so `Silent` passes on only a cancellation. `WithRows` keeps the result of
+        // every run, from which the paired differences between designs are computed.
+        let observer = WithRows(&Silent(progress));
+        let record = self.evaluator.evaluate(design, experiments, &observer)?;
         if record.interrupted {
             return Err(RunError::Interrupted);
         }
