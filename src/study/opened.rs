@@ -13,7 +13,7 @@ use quorate_core::scenario::study::Study;
 use quorate_core::scenario::{Files, encoding, faults};
 use quorate_runner::execution::Failure;
 use quorate_runner::plan::request::{EngineName, Request};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
@@ -73,6 +73,7 @@ impl Opened {
             let disk = Disk {
                 around_scenario: DiskFiles::around(&path),
                 study_folder: folder.to_owned(),
+                is_first_named_by_study: Mutex::default(),
             };
             opened.add(input, Some(disk));
         }
@@ -230,9 +231,32 @@ impl FileCache {
 struct Disk {
     around_scenario: DiskFiles,
     study_folder: PathBuf,
+    /// For each path that was read, whether the study or the scenario named it first.
+    is_first_named_by_study: Mutex<HashMap<String, bool>>,
 }
 
 impl Disk {
+    /// Fails if the study and the scenario mean different files by one path. The cache and the
+    /// manifest know a file only by its path, so one would silently stand for both.
+    fn check_unambiguous(&self, path: &str, is_named_by_study: bool) -> Result<(), String> {
+        let mut first_uses =
+            (self.is_first_named_by_study.lock()).unwrap_or_else(PoisonError::into_inner);
+        let first_use = *first_uses
+            .entry(path.to_owned())
+            .or_insert(is_named_by_study);
+        if first_use != is_named_by_study
+            && let Ok(first) = self.bytes(path, first_use)
+            && self
+                .bytes(path, is_named_by_study)
+                .is_ok_and(|second| second != first)
+        {
+            return Err(format!(
+                "the study and its scenario each have a different file called {path}; rename one of them"
+            ));
+        }
+        Ok(())
+    }
+
     /// Reads a file. A path that the study gives is relative to the study, if the file exists
     /// there; any other is relative to the scenario.
     fn bytes(&self, path: &str, is_named_by_study: bool) -> Result<Vec<u8>, String> {
@@ -260,6 +284,9 @@ impl Files for ReadOnce {
     /// `typed` marks a path that comes from an override or a profile option, which here means from
     /// the study.
     fn bytes(&self, path: &str, typed: bool) -> Result<Vec<u8>, String> {
+        if let Some(disk) = &self.disk {
+            disk.check_unambiguous(path, typed)?;
+        }
         let mut files = self.seen.files();
         let bytes = match (files.get(path), &self.disk) {
             (Some(Content::Text(text)), _) => return Ok(text.clone().into_bytes()),

@@ -168,14 +168,15 @@ mod tests {
     #[test]
     fn a_changed_value_is_not_a_rewording() {
         for (path, from, to) in [
-            ("models/galera.toml", "\"5s\"", "\"6s\""),
+            ("models/mongodb.toml", "\"10s\"", "\"11s\""),
             ("models/profiles/cloud-region.toml", "\"180d\"", "\"90d\""),
             (
-                "scenarios/full-copy/3-node.toml",
+                "scenarios/textbook/two-of-three.toml",
                 "schema = 1",
                 "schema = 2",
             ),
         ] {
+            assert!(!CORRECTED.contains(&path), "{path}");
             let mut file = Shipped::at(path).expect("a shipped file");
             file.current = file.current.replace(from, to).leak();
             assert_eq!(file.released(), None, "{path}");

@@ -554,3 +554,65 @@ pub fn without_choice(csv: &str) -> String {
         .flat_map(|line| [line.rsplitn(parts, ',').last().unwrap(), "\n"])
         .collect()
 }
+
+#[test]
+fn a_file_name_that_means_two_files_is_refused() {
+    let place = folder("study-two-files-of-one-name");
+    std::fs::create_dir(place.join("designs")).unwrap();
+    let repair = "{ dist = 'empirical', file = 'repairs.csv', column = 'hours', unit = 'h' }";
+    let scenario = format!(
+        "schema = 1\nname = 'two'\nservice.web.up = 'all(node.up)'\n\
+         node = [{{ name = 'a', mtbf = '1y', repair = {repair} }}, {{ name = 'b', mtbf = '1y', mttr = '1h' }}]"
+    );
+    let study = format!(
+        "schema = 1\nscenarios = ['designs/two.toml']\nreplications = 4\nvary.'node.b.repair' = [{repair}]"
+    );
+    let write = |name: &str, text: &str| std::fs::write(place.join(name), text).unwrap();
+    write("designs/two.toml", &scenario);
+    write("study.toml", &study);
+    write("designs/repairs.csv", "hours\n1\n2\n");
+    let ran_with = |beside_study| {
+        write("repairs.csv", beside_study);
+        run(&["study", &inside(&place, "study.toml")])
+    };
+    assert_eq!(ran_with("hours\n1\n2\n").code, Some(0));
+    let refused = ran_with("hours\n100\n200\n");
+    assert_eq!(refused.code, Some(2));
+    assert!(
+        program::unwrapped(&refused.stderr).contains("rename one"),
+        "{}",
+        refused.stderr
+    );
+}
+
+#[test]
+fn a_partial_merge_says_that_its_recommendation_leaves_cases_out() {
+    let place = folder("study-partial-recommendation");
+    let (study, part) = (inside(&place, "study.toml"), inside(&place, "part"));
+    let text = "schema = 1\nscenarios = ['@textbook/one-server']\nreplications = 20\n\
+                vary = { nodes = [1, 2], mttr = ['1h', '2h', '4h', '8h'], downtime_cost = '5000/h' }";
+    std::fs::write(&study, text).unwrap();
+    let mut parts = Vec::new();
+    for shard in ["1/8", "2/8", "3/8", "4/8", "5/8", "6/8", "7/8"] {
+        parts.push(format!("{part}-{}", &shard[..1]));
+        succeeds(&[
+            "study",
+            &study,
+            "--shard",
+            shard,
+            "--out",
+            parts.last().unwrap(),
+        ]);
+    }
+    let merged = run(&Vec::from_iter(
+        ["merge"]
+            .into_iter()
+            .chain(parts.iter().map(String::as_str)),
+    ));
+    assert_eq!(merged.code, Some(3), "{}", merged.stderr);
+    let summary = program::unwrapped(&merged.stdout);
+    assert!(
+        summary.contains("1 case lacks the results of some sizes"),
+        "{summary}"
+    );
+}

@@ -246,6 +246,12 @@ impl Survey {
         }
     }
 
+    /// The number of cells in which some size is not computed yet, so that nothing is chosen there.
+    pub(crate) fn incomplete_cells(&self) -> usize {
+        let cells = self.cells.values();
+        cells.filter(|cell| cell.complete().is_none()).count()
+    }
+
     /// The figures of the size that `choice` recommends in the cell with this key.
     pub(crate) fn winner(&self, key: &[usize], choice: Choice) -> Option<&Candidate> {
         let mut candidates = self.cells.get(key)?.candidates.iter();

@@ -84,6 +84,9 @@ pub fn sentences(survey: &Survey) -> Vec<Diagnostic> {
                 Vec::from_iter(survey.inputs.iter().map(|input| &input.path)),
             ),
     }];
+    if let count @ 1.. = survey.incomplete_cells() {
+        sentences.insert(0, message("survey-incomplete").value("count", count));
+    }
     if survey.choices().any(|(_, choice)| choice.is_close) {
         sentences.push(message("survey-close-call").value("count", choices.len()));
     }
