@@ -9,7 +9,7 @@ use crate::api::{Diagnostic, RunOutcome};
 use quorate_analysis::analysis::assumptions::{Assumed, has_correlated_nodes};
 use quorate_core::data::operations;
 use quorate_core::scenario::advice::Costs;
-use quorate_core::scenario::gray::warnings::substitutes;
+use quorate_core::scenario::gray::warnings::{substitute, substitutes};
 use quorate_core::scenario::{ProtocolSpec, Scenario, path};
 
 /// For each design, a warning of the failure causes that it omits but a rival models, which makes it look too good.
@@ -139,15 +139,20 @@ fn lacking_rules(scenario: &Scenario) -> Vec<(&str, Vec<Diagnostic>)> {
     substitutes(&faults, scenario)
 }
 
-/// A warning for each system that lacks a rule for a kind of gray failure, while a rival technology with gray
-/// failures lacks it in none of its systems. The two models then react to different things.
+/// Whether a kind of gray failure, identified by its message, occurs in a scenario whose systems all have a rule
+/// for it.
+fn has_rule_for(kind: &Diagnostic, scenario: &Scenario) -> bool {
+    let mut occurring = (scenario.gray.occurring()).filter_map(|(fault, _)| fault.effect.kind());
+    let lacking = lacking_rules(scenario);
+    occurring.any(|other| substitute(other) == *kind)
+        && lacking.iter().all(|(_, kinds)| !kinds.contains(kind))
+}
+
+/// A warning for each system that lacks a rule for a kind of gray failure, while a rival technology meets that kind
+/// and has the rule. The two models then react to different things.
 pub(super) fn missing_rules(scenario: &Scenario, all: &[Scenario]) -> Vec<Diagnostic> {
-    let rivals =
-        other_technologies(scenario, all).filter(|other| other.gray.occurring().next().is_some());
-    let lacking_by_rival = Vec::from_iter(rivals.map(lacking_rules));
-    let is_covered_in_a_rival = |fault: &Diagnostic| {
-        let mut rivals = lacking_by_rival.iter();
-        rivals.any(|systems| systems.iter().all(|(_, lacking)| !lacking.contains(fault)))
+    let is_covered_in_a_rival = |kind: &Diagnostic| {
+        other_technologies(scenario, all).any(|rival| has_rule_for(kind, rival))
     };
     let warning = |(system, mut faults): (&str, Vec<Diagnostic>)| {
         faults.retain(is_covered_in_a_rival);

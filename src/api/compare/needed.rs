@@ -17,9 +17,9 @@ use quorate_runner::record::recovery::Objective;
 /// The design with a change that helps it towards its RPO, and the simulated record of that. None if it is no
 /// template, has no RPO, meets it already, or if no change helps.
 ///
-/// The changes are tried from the cheapest on. The first that improves the status of the RPO is taken, where the
-/// order from best to worst is met, undecided (within sampling error), missed. Failing that, it is the first that
-/// loses clearly fewer writes.
+/// The changes are tried from the cheapest on. The first that meets the RPO is taken. Failing that, it is the
+/// first that turns a missed RPO into an undecided one (within sampling error), or else the first that loses clearly
+/// fewer writes.
 pub(super) fn with_change(
     entrant: &Entrant,
     record: &RunOutcome,
@@ -35,7 +35,7 @@ pub(super) fn with_change(
     if !design.source().is_template() || needs_no_change || lacks_copies {
         return Ok(None);
     }
-    let mut nearer = None;
+    let (mut undecided, mut nearer) = (None, None);
     for (change, set) in remedy::for_lost_writes(&design.variant(), design.scenario(), costs)? {
         let Some(changed) = changed(entrant, change, set) else {
             continue;
@@ -47,14 +47,17 @@ pub(super) fn with_change(
             Ok(_) | Err(RunError::Interrupted) => break,
             Err(error) => return Err(error.into()),
         };
-        if rpo_status(&after) < rpo_status(record) {
+        if rpo_status(&after) == Some(TargetStatus::Met) {
             return Ok(Some((changed, after)));
         }
-        if nearer.is_none() && loses_clearly_more(lost_writes(record), lost_writes(&after)) {
+        // Statuses are ordered met, undecided, missed.
+        if rpo_status(&after) < rpo_status(record) {
+            undecided.get_or_insert((changed, after));
+        } else if nearer.is_none() && loses_clearly_more(lost_writes(record), lost_writes(&after)) {
             nearer = Some((changed, after));
         }
     }
-    Ok(nearer)
+    Ok(undecided.or(nearer))
 }
 
 /// The entrant with a `change`, which consists of the overrides `added`. None if that would undo a setting of the

@@ -23,6 +23,27 @@ fn a_comparison_names_missing_operators_and_rules() {
 }
 
 #[test]
+fn a_rival_that_never_meets_a_gray_failure_is_not_said_to_have_a_rule_for_it() {
+    let place = crate::support::program::folder("rival-without-the-fault");
+    let design = |template: &str, fault: &str| {
+        let path = place.join(format!("{template}.toml"));
+        let text = format!(
+            "extends = '{template}'\nname = '{template}'\nenvironment = false\n\
+             gray_failure.only = {{ {fault}, mtbf = '1y', mttr = '1h' }}"
+        );
+        std::fs::write(&path, text).unwrap();
+        path.display().to_string()
+    };
+    let stalls = "do = 'disk', state = 'stalled'";
+    let kafka = design("kafka", stalls);
+    let is_warned = |fault| {
+        cautions(&format!("{kafka} {}", design("galera", fault))).contains("compare-missing-rules")
+    };
+    assert!(is_warned(stalls));
+    assert!(!is_warned("do = 'degrade', loss = '20%'"));
+}
+
+#[test]
 fn a_managed_service_is_compared_with_a_caution_about_its_sla_and_the_staff() {
     let summary = text("compare managed patroni --engine simulate --replications 2 --horizon 30d");
     assert!(summary.contains("an SLA is a threshold"), "{summary}");

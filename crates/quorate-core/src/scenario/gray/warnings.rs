@@ -82,7 +82,8 @@ pub fn unmodelled<'s>(fault: &GrayFault, scenario: &'s Scenario) -> Vec<&'s str>
 }
 
 /// What the model does in place of a missing rule.
-pub(crate) fn substitute(kind: GrayKind) -> Diagnostic {
+#[doc(hidden)]
+pub fn substitute(kind: GrayKind) -> Diagnostic {
     message(match kind {
         GrayKind::OneWay => "gray-instead-one-way",
         GrayKind::Loss => "gray-instead-loss",
