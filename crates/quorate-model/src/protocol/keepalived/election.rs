@@ -125,7 +125,7 @@ impl<const W: usize> Keepalived<W> {
             step.remove(self.vars.following, backup);
             let master = step
                 .node(self.vars.last_master.at(backup))
-                .expect("set by `hold`");
+                .expect("set by `follow_master`");
             if self.is_lossy(master, backup, step)
                 && !step.has(self.receives_from.at(backup), master)
             {
