@@ -379,6 +379,8 @@ fn differ_only_in_prices(first: &Design, second: &Design) -> bool {
     };
     let is_one_source =
         first.source().name() == second.source().name() && first.text() == second.text();
+    // Only a list of prices makes such twins. Designs that the user gave one by one are each simulated, even if they
+    // are equal.
     is_one_source && first.varied() != second.varied() && simulated(first) == simulated(second)
 }
 

@@ -218,6 +218,8 @@ impl Batch<'_> {
         });
         let is_wanted = |figure: &Figure| wanted.figures().any(|other| other.key == figure.key);
         let has_choice = self.columns.has(ColumnGroup::Choice);
+        // `can_be_forecast` says that the columns include a measure of downtime, which a verdict
+        // prices and judges.
         let has_verdict = self.columns.can_be_forecast()
             && (has_choice || wanted.has(ColumnGroup::Verdict) || self.varies_price_or_target());
         // Disaster recovery is shown only if the scenario describes it or the user names it.

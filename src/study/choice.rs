@@ -33,9 +33,12 @@ pub(crate) fn recommend_sizes(
             .iter()
             .flat_map(|plan| &plan.terms.cost.unpriced),
     );
+    // The columns of the verdict have the cost of each design, so a missing price matters even if
+    // no size is chosen.
     if batch.columns.has(ColumnGroup::Verdict) && !unpriced.is_empty() {
         host.tell(&Diagnostic::note("decision-unpriced").value("parts", unpriced));
     }
+    // The columns of the choice exist only if sizes are varied on a full grid.
     if !batch.columns.has(ColumnGroup::Choice) {
         return Ok(());
     }

@@ -17,8 +17,8 @@ use std::path::{Path, PathBuf};
 /// The hashes of one point.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Fingerprints {
-    /// The hash of all input bytes. Files that ship with the program count as the release that
-    /// hashed texts worded them, so that its rows still match.
+    /// The hash of all input bytes. Files that ship with the program are hashed in the wording that
+    /// they had in the last release that used this hash, so that its rows still match.
     pub text: u64,
     /// The hash of the parsed content, which ignores comments and layout.
     pub meaning: u64,

@@ -195,14 +195,16 @@ impl Opened {
             version: env!("CARGO_PKG_VERSION").to_owned(),
             command,
             hash: hash_of(plans),
+            // A plan says how the result rows of one point are made. A manifest has room for one
+            // seed, and records that of the first point.
             seed: plans[0].making.seed,
             // This build hashes the parsed inputs; earlier ones hashed their texts.
             by_meaning: true,
             // The latest revision of the built-in models that any point uses. A later release can
             // tell from it whether it has corrected one of them.
             revision: plans.iter().map(|plan| plan.revision).max().unwrap_or(0),
-            // If rows of earlier models are kept, the caller lists them once the folder has been
-            // read.
+            // The output folder may hold result rows that a model computed before it was corrected.
+            // The caller reads that folder later, and lists the hashes of their inputs here.
             earlier_fingerprints: BTreeSet::new(),
             request: Some(self.request),
             name: self.name.clone(),

@@ -44,15 +44,18 @@ pub trait Points: Sync {
         true
     }
 
-    /// Whether rows have an optional figure, where it applies.
+    /// Whether rows are to have an optional measure, such as the cost, given by its column name. A
+    /// design to which it does not apply still lacks it.
     #[doc(hidden)]
-    fn wants(&self, _figure: &str) -> bool {
+    fn wants(&self, _measure: &str) -> bool {
         false
     }
 
-    /// Whether the user has named this figure. A sweep wants all figures, but names none.
+    /// Whether the user has named this measure. A sweep wants all measures, but names none. Some,
+    /// such as the RPO, are computed for a scenario that does not describe them only if they are
+    /// named.
     #[doc(hidden)]
-    fn asks_for(&self, _figure: &str) -> bool {
+    fn asks_for(&self, _measure: &str) -> bool {
         false
     }
 
@@ -62,13 +65,16 @@ pub trait Points: Sync {
         Vec::new()
     }
 
-    /// Whether every size stands at the same values of the other paths, so that one can be recommended.
+    /// Whether the points are all combinations of the values, and not a sample. Only then can one
+    /// number of nodes be recommended, because all numbers were tried under the same conditions.
     #[doc(hidden)]
     fn is_grid(&self) -> bool {
         false
     }
 
-    /// Whether runs count lost writes even if no column keeps them.
+    /// Whether runs count lost writes even if no column keeps them. A sweep has an option for that,
+    /// because its caller can receive the whole result of each point. A study keeps only its
+    /// columns, and saves that time.
     fn counts_data_loss(&self) -> bool {
         false
     }

@@ -149,10 +149,13 @@ pub(crate) fn study_assuming(
     let mut samples = Samples::new(study);
     samples.language = host.language();
     if let Some(survey) = &store.survey {
-        (samples.recommendation, samples.recommendation_leads) =
-            (sentences(survey), survey.leads());
+        samples.recommendation = sentences(survey);
+        // Whether the recommended sizes head the page, in place of the point with least downtime.
+        samples.recommendation_leads = survey.leads();
     }
-    samples.ruled_out = super::screening::ruled_out(store, study.paths(), &|_| true)?;
+    // Points that are less safe than others, or miss an RPO, must not be named as the best.
+    let every_point = |_index: usize| true;
+    samples.ruled_out = super::screening::ruled_out(store, study.paths(), &every_point)?;
     store
         .each(&mut |point, row| {
             samples.add(point, row);

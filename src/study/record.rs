@@ -102,6 +102,7 @@ pub(super) fn add_experiments(
     }
     let year = year.as_ref();
     let services = Vec::from_iter(run.services.iter().map(|(name, _)| name.clone()));
+    // The *goals* are a limit on the failover time, and a loss of servers to survive.
     let goals = GoalStatuses::of(design, run, &services, stop).worst();
     for (row, (name, service)) in rows.iter_mut().zip(&run.services) {
         let tolerance = extras
@@ -131,7 +132,9 @@ pub(super) fn add_experiments(
         let mut figures = Vec::from_iter(
             found.map(|figure| (figure.key.as_str(), Cells::of(figure, sources.read(figure)))),
         );
-        // Statuses are ordered from met to missed, so this is the worse of the two.
+        // The *limits* are those on latency, utilisation and recovery. One flag holds them and the
+        // goals, so that a design can later be judged from its rows alone. Statuses are ordered
+        // from met to missed, so `max` gives the worse.
         let limits = limits_status(scenario, run, year).max(goals);
         figures.push(("limits_met", status_cell(limits)));
         *row = row.with(columns, &figures);

@@ -44,6 +44,8 @@ pub fn points(
             is_scripted,
         )?)
     })?;
+    // Scheduling keeps an entry for each shard. Shards beyond the number of points would be empty anyway, so a huge N
+    // is cut to that.
     let assigned = part_of(&costs, part, parts.min(count));
     Ok(twins.points_of(|simulation| assigned.binary_search(&simulation).is_ok()))
 }

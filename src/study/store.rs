@@ -292,6 +292,8 @@ impl<'a> Store<'a> {
         io::copy(&mut self.file(self.finished()), to).map(drop)
     }
 
+    /// Writes the CSV lines of these points without a header, for the command line, which prints
+    /// the header once and then the rows as they are finished.
     #[cfg(feature = "terminal")]
     pub(crate) fn write_rows(&self, points: &[usize], to: &mut dyn Write) -> io::Result<()> {
         io::copy(&mut self.spool.reader(points.iter().copied()), to).map(drop)

@@ -52,7 +52,9 @@ impl Entrant {
         })
     }
 
-    /// Its overrides, but for those that another value of an input would replace.
+    /// Its overrides, without those that set `input`: a condition that users can find out, such as the MTBF. The search
+    /// for a value at which another design wins then adds its own override. `variant` is the design as a text with
+    /// overrides.
     pub fn overrides_without(&self, input: Knowable) -> Overrides {
         input.without_overrides(&self.design.variant(), &self.design.options().set)
     }

@@ -202,18 +202,21 @@ pub(super) fn missing_operator(scenario: &Scenario, all: &[Scenario]) -> Option<
     is_unequal.then(|| Diagnostic::warning("compare-missing-operator").value("systems", waiting))
 }
 
-/// The warning for a design whose operators cost nothing, beside a service whose price includes them.
+/// The warning for a design with operators beside a provider's service. The cost of a design never includes staff, but
+/// the provider's price does. The warning quotes the yearly cost of one person on call if the price list has that item.
 pub(super) fn unpaid_staff(
     scenario: &Scenario,
     all: &[Scenario],
     costs: &Costs,
 ) -> Option<Diagnostic> {
+    // Operators come from the scenario, or from the section `on_call` of its failure profile.
     let has_staff =
         !scenario.operators.is_empty() || scenario.environment.applied.contains(&"on_call");
     if !scenario.has_nodes || !has_staff || all.iter().all(|other| other.has_nodes) {
         return None;
     }
-    Some(match costs.per_year(&[("on_call".to_owned(), 1.0)]) {
+    let one_person_on_call = [("on_call".to_owned(), 1.0)];
+    Some(match costs.per_year(&one_person_on_call) {
         Ok(per_year) => Diagnostic::warning("compare-unpaid-on-call")
             .value("cost", per_year.round())
             .value("currency", &costs.currency),

@@ -26,9 +26,10 @@ use quorate_runner::experiments::after_losses;
 use quorate_runner::record::RunOutcome;
 use std::collections::BTreeMap;
 
-/// Close calls are re-run only among at most this many designs; undecided targets always are. The
-/// largest design is often involved, and four times its work would outlast all the rest.
-const MAX_DESIGNS_TO_REFINE: usize = 4;
+/// A comparison of more designs than this leaves its close calls as they are; undecided targets are always simulated
+/// further. A longer list of sizes reaches larger designs, which are often in the close call, and a sharper forecast of
+/// those would take longer than all the rest. The limit is a heuristic.
+const MAX_DESIGNS_WITH_REFINED_CLOSE_CALLS: usize = 4;
 
 /// Decides among designs that have the same conditions and goals.
 pub(super) struct Judge<'a> {
@@ -201,7 +202,7 @@ pub(super) fn criteria<'a>(
 /// The indices of the designs that get more simulation, because it could change the decision.
 fn to_refine(decision: &Decision, design_count: usize) -> Vec<usize> {
     let mut indices = decision.in_doubt();
-    if design_count > MAX_DESIGNS_TO_REFINE {
+    if design_count > MAX_DESIGNS_WITH_REFINED_CLOSE_CALLS {
         indices.retain(|&index| decision.designs[index].targets == Some(TargetStatus::Undecided));
     }
     indices

@@ -18,8 +18,9 @@ use std::sync::atomic::AtomicBool;
 const LARGEST_USUAL: u16 = 5;
 
 impl Design {
-    /// The paths of the designs to compare, if `name` is that of the reference design, `full-copy`, and of
-    /// no file. An empty list of `services` then gets those that count.
+    /// The paths of the designs to compare, if `name` is that of the reference design, `full-copy`, and of no file. An
+    /// empty list of `services` is then filled with four of its many services, which its documentation compares and by
+    /// which the designs are judged.
     pub fn reference_variants(name: &Path, services: &mut Vec<String>) -> Option<Vec<PathBuf>> {
         let (family, variants, counted) = library::REFERENCE;
         if name.is_file() || name.to_string_lossy().trim_start_matches('@') != family {
@@ -94,7 +95,8 @@ impl Design {
             has_witness: false,
         };
         let mut sizes = match for_demand.and_then(|count| u16::try_from(count).ok()) {
-            // One fewer shows why it is needed, and two more reach the next size with a quorum.
+            // One fewer shows why that number is needed. Two more are enough for a majority to survive one more
+            // failure, whether the number is odd or even.
             Some(needed) if needed >= LARGEST_USUAL => {
                 Vec::from_iter((needed - 1..=needed + 2).map(plain))
             }

@@ -54,8 +54,9 @@ pub(super) fn with_warnings_of_fairness(
     warned.collect()
 }
 
-/// The warning that all designs have the same figures, so that the compared values probably do not apply. Prices
-/// and goals only judge the figures, and are not expected to change them.
+/// The warning that all designs have the same figures, so that the compared values probably do not apply. Prices and
+/// goals only judge the figures, and are not expected to change them. Neither are the *criteria*, a limit on the
+/// failover time or a loss of servers to survive, which separate experiments check.
 fn equal_variants(outcomes: &[RunOutcome], designs: &[Design]) -> Option<Diagnostic> {
     let varied = designs.first().map_or(&[][..], Design::varied);
     let (first, others) = outcomes.split_first()?;

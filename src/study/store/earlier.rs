@@ -29,7 +29,9 @@ pub(super) struct RowOrigin {
     listed: BTreeSet<String>,
     /// Whether the inputs now give other fingerprints.
     is_outdated: bool,
-    /// A manifest of version 1 has the seed only in its command.
+    /// Whether the manifest states the seed. One of version 1 has it only in the text of its
+    /// command, so plans that are rebuilt from it may have the wrong seed, and rows are not held to
+    /// theirs.
     has_seed: bool,
     /// The points by a hash of their values as written, and by one of their parsed values if these
     /// include a list or table. Empty unless rows with other fingerprints are wanted.
@@ -47,6 +49,7 @@ impl RowOrigin {
             is_outdated: stored.hash != hash_of(plans)
                 || plans.iter().any(|plan| plan.revision > stored.revision),
             listed: stored.earlier_fingerprints,
+            // The `request` has the options of the simulation, with the seed. Version 2 added it.
             has_seed: stored.request.is_some(),
             points: HashMap::new(),
         }
@@ -153,6 +156,7 @@ impl Store<'_> {
         if !is_earlier {
             if self.earlier.remove(&index).is_some() {
                 kept.clear();
+                // The dropped rows may have marked the point as missing the requested precision.
                 self.imprecise.remove(&index);
                 self.superseded.insert(index);
             }

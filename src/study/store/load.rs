@@ -186,12 +186,15 @@ impl Store<'_> {
         self.columns.read_each(&mut File::open(path)?, &mut |row| {
             // Whether a size is recommended depends on the other points, so that cell is cleared
             // and decided again. The choice of an earlier release, made by another rule, is kept.
+            // Its rows may lack the figures that the present rule needs.
             let mut row = if row.has_earlier_choice() {
                 row
             } else {
                 row.with_choice(self.columns, None)
             };
             stored.rows += 1;
+            // Figures are named after services. Those of a foreign sweep may lie in the folder too,
+            // and are recognised by this set when outdated figures are removed.
             if !self.services.contains(row.service()) {
                 self.services.insert(row.service().to_owned());
             }
@@ -237,7 +240,9 @@ impl Store<'_> {
         Ok(stored)
     }
 
-    /// The point whose plan produces this row. A row that matches only in meaning is relabelled.
+    /// The point whose plan produces this row. A row that matches only in meaning is relabelled. It
+    /// gets the fingerprint of the plan, and its `spelling` of the swept values. `making` is the
+    /// fingerprint with the run settings.
     fn match_point(&mut self, row: &mut Row, stored: &mut StoredFile) -> Option<usize> {
         let plans = self.plans;
         if let Some(index) = self.index(row)

@@ -131,8 +131,10 @@ impl Decision {
         (0..self.designs.len()).filter(is_in_doubt).collect()
     }
 
-    /// Whether only its undecided targets may keep a design from being recommended. A target is undecided if it
-    /// lies within the confidence interval of the design's figure.
+    /// Whether only its undecided targets may keep a design from being recommended. A target is undecided if it lies
+    /// within the confidence interval of the design's figure. To replace a recommended design, it must also be sound
+    /// and be preferred by the rule. Without a recommendation it is enough that it has the capacity, which more
+    /// simulation cannot give it: with an unsafe setting, it may still become the closest design.
     pub(crate) fn wins_if_targets_are_met(&self, design: &DesignFigures) -> bool {
         let chosen = self.recommended.as_ref().and_then(|name| self.design(name));
         design.targets == Some(TargetStatus::Undecided)

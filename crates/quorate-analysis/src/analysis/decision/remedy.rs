@@ -164,6 +164,8 @@ impl RemedySearch<'_> {
         if let Some(to_beat) = to_beat {
             // The decision may know the service by an alias, which the scenario lacks.
             let service = self.outcomes[index].own_name(&decision.service);
+            // A tier with a single server is a single point of failure that no compared size removes. The user should
+            // learn of it at any price, so its remedy only has to save notable downtime.
             decision.remedy = match self.for_lone_server(index, design)? {
                 Some(change) => self.if_it_saves(index, change, service, progress)?,
                 None => self.of_main_cause(index, design, service, &to_beat, progress)?,

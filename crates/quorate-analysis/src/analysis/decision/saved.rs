@@ -59,7 +59,9 @@ pub(crate) fn decide_again(
             .and_then(|service| service.failover_time())
             .unwrap_or_default();
         if figures.is_ranked {
-            // Reads the further columns of reports from the record alone, as there are no experiments.
+            // A design is ranked if it competes, which needs a result for the deciding service. As in a new decision,
+            // only those get the further columns of reports. These are read from the record alone, as there are no
+            // experiments.
             figures.add_catalogue_figures(outcome, &decision.service, Findings::default());
         }
         // Reports call a design by its size, such as "3 nodes", if these fields are set. That is unique only among

@@ -112,7 +112,9 @@ impl Knowable {
         read.unwrap_or(value)
     }
 
-    /// The overrides of `set`, without those that the override of this condition would replace in `design`.
+    /// The overrides of `set`, without those that the override of this condition would replace in `design`. Callers
+    /// append that override at another value. The old ones would conflict with it, and would confuse the command line
+    /// that is shown to the user.
     pub fn without_overrides(self, design: &Variant<'_>, set: &[(String, String)]) -> Overrides {
         // A path has several spellings: `protocol.` is optional, and a mean time has a short form.
         let full = |path: &str| mean_times::expanded_path(path.trim_start_matches("protocol."));

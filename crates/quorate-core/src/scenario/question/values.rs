@@ -30,6 +30,7 @@ pub(super) enum Kind {
     PricePerHour,
     PricePerYear,
     Failover,
+    /// What a design must survive the loss of: a number of servers, `zone` or `region`.
     Lost,
 }
 
@@ -194,12 +195,16 @@ impl Kind {
         !matches!(self, Kind::Size | Kind::Sites | Kind::Lost)
     }
 
-    /// Whether the reader of scenarios understands this text.
+    /// Whether a text goes to the reader of scenarios as it is, without being respelled.
     fn is_plain(self, text: &str) -> bool {
         match self {
+            // These have readers of their own, which take a single value and report their own errors, so only a comma
+            // needs to be interpreted. A range such as `2-4` is no single value: the commands that take one expand it
+            // beforehand.
             Kind::Size | Kind::Sites | Kind::Lost | Kind::Failover => !text.contains(','),
             Kind::MeanTime | Kind::Time => units::mean_s(text).is_ok(),
             Kind::Data => units::bytes(text).is_ok(),
+            // The reader wants a unit of time, as in `1MB/s`. Respelling adds it to a bare `1MB`.
             Kind::DataRate => !text.contains(',') && text.contains('/'),
             Kind::Availability => units::share(text).is_ok(),
             Kind::Rate => units::rate_per_s(text).is_ok(),

@@ -194,8 +194,11 @@ impl<const W: usize> Galera<W> {
             Some(slot) => slot,
             None => {
                 let view_peers = self.view_peers(observer, step);
+                // Members cannot tell why a peer is silent, so every silence counts as a crash.
                 match self.start_gather(view_peers, FormationCause::Crash, step) {
                     Some(slot) => slot,
+                    // No slot is free. There is one for each member, and this member is in no
+                    // formation, so that is not expected to happen.
                     None => return,
                 }
             }

@@ -107,8 +107,9 @@ impl<const W: usize> Galera<W> {
         }
     }
 
-    /// Stores a new formation in a free slot, preferably that of one of its members, and arms its
-    /// timers. Returns the slot.
+    /// Stores a new formation in a free slot and arms its timers. Returns the slot, or `None` if
+    /// all are in use. Any slot would work, but timers are named after theirs, so that of a member
+    /// makes traces easier to read.
     fn open_slot(
         &self,
         joined: NodeSet<W>,
@@ -193,6 +194,7 @@ impl<const W: usize> Galera<W> {
     fn readmit(&self, slot: Node, first: Node, component: NodeSet<W>, step: &mut Step<'_, W>) {
         let joined = step.get(self.formations.joined.at(slot));
         let dropped_out = step.get(self.formations.dropped_out.at(slot));
+        // `view_peers` are the members that share the view of `first` and are in its component.
         let returning = (self.view_peers(first, step) | (dropped_out & component))
             - joined
             - step.get(self.formations.gone.at(slot));

@@ -129,7 +129,9 @@ impl<const W: usize> Galera<W> {
 
     /// Handles paths from `node` to `peers` that have just come back. If one had only stalled from
     /// packet loss, and all members reach each other directly again, writes stop waiting for a
-    /// relay.
+    /// relay. Such a stall ends when a TCP retransmission gets through, so the old connection works
+    /// again at once. After a real cut it is still backing off, and the measured wait for the relay
+    /// runs to its end.
     pub(super) fn end_hang_if_connections_recovered(
         &self,
         node: Node,

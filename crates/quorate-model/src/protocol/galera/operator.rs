@@ -40,10 +40,14 @@ impl<const W: usize> Galera<W> {
         let recovers_all = self.servers.when(nodes.is_empty());
         step.put(self.vars.start_others_after_bootstrap, recovers_all);
         match action {
+            // The whole procedure of the manual: pc.bootstrap=YES on a running server, or else a
+            // new cluster from the newest data, with safe_to_bootstrap set by hand.
             "bootstrap" => match self.best_survivor(chosen, step) {
                 Some(node) => step.arm(self.timers.bootstrap.at(node), self.settings.bootstrap),
                 None => self.start_new_cluster(chosen, SafeToBootstrap::Overridden, step),
             },
+            // The other two actions only run galera_new_cluster, without and with setting that
+            // flag.
             "new_cluster" => self.start_new_cluster(chosen, SafeToBootstrap::Required, step),
             "force_bootstrap" => self.start_new_cluster(chosen, SafeToBootstrap::Overridden, step),
             _ => {}

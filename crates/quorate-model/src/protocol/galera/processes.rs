@@ -139,7 +139,9 @@ impl<const W: usize> Galera<W> {
         let alone = NodeSet::single(node);
         self.forget_leavers(alone, step);
         vars.view.leave(alone, step);
-        // The timer of a write stall in its component may be stored under this member.
+        // A *hang* blocks the writes of a component while connections recover, and its timer is
+        // stored under one member. If that is this one, the hang ends: the others now wait for the
+        // next view instead.
         self.end_hang(alone, step);
         let all_timers = &self.timers;
         for timers in [

@@ -6,7 +6,9 @@
 //! gvwstate.dat. If all of them were restarted, no other member may be present. In every other case
 //! an operator must bootstrap the cluster.
 //!
-//! Members are servers, which hold data, or arbitrators (garbd), which only vote.
+//! Members are servers, which hold data, or arbitrators (garbd), which only vote. A server is
+//! *Synced* when it has caught up. One that has not gets a full copy (SST) from a *donor*, which
+//! cannot write meanwhile if the copy uses rsync (`sst_blocks_donor`).
 
 use super::Galera;
 use crate::automaton::{Node, NodeSet, Reason, Step};
@@ -23,7 +25,8 @@ enum Recovery<const W: usize> {
 }
 
 impl<const W: usize> Galera<W> {
-    /// The rules that block service now. Empty if the cluster is recovering by itself.
+    /// The rules of Galera that block service now. Empty if the cluster is recovering by itself, or
+    /// if it has no server that could serve.
     pub(super) fn explain(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
         let in_primary = step.get(self.vars.alive) & step.get(self.vars.in_primary);
         if in_primary.intersects(self.servers) {
@@ -74,6 +77,7 @@ impl<const W: usize> Galera<W> {
             self.largest_component(alive, step)
         };
         let servers = here & self.servers;
+        // No rule of Galera is then to blame. The timeline already shows that the servers are down.
         if servers.is_empty() {
             return None;
         }

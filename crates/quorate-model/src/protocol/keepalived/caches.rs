@@ -97,10 +97,15 @@ impl<const W: usize> Keepalived<W> {
             return NodeSet::EMPTY;
         };
         if answering.contains(named) {
+            // The named holder still answers, so an expired entry would find it again. Only the
+            // periodic GARP of a rival turns the caches. That needs a master whose daemon works (is
+            // `advertising`): a killed daemon leaves its address behind, which answers ARP but
+            // announces nothing.
             (answering & self.advertising(step))
                 .without(named)
                 .when(self.caches.is_refreshed)
         } else {
+            // The entry leads nowhere, so clients take any holder that answers their ARP request.
             answering
         }
     }

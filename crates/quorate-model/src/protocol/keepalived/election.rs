@@ -209,7 +209,9 @@ impl<const W: usize> Keepalived<W> {
             self.priority(backup, step),
         );
         if u64::from(now) < before {
-            // The priority fell meanwhile, and the running timer was shifted.
+            // The priority fell during the skew. The real daemon lengthens its running timer at
+            // that moment, and the model adds the difference here. A rise would shorten the timer
+            // by milliseconds, which is ignored.
             let longer = self.settings.skew(now) - self.settings.skew(before as u16);
             step.set_count(self.vars.skew_priority.at(backup), u64::from(now));
             step.arm(self.timers.skew.at(backup), Delay::Fixed(longer));

@@ -344,7 +344,9 @@ impl<const W: usize> Keepalived<W> {
         let up = step.get(self.world.up);
         let daemons = self.daemons(step);
         for node in daemons - works {
-            // systemd sends SIGCONT after SIGTERM, so a frozen daemon leaves as well.
+            // A daemon that worked at the last reaction handles SIGTERM, even if its node has
+            // finished shutting down by now. So does a frozen daemon on a running node, because
+            // systemd sends SIGCONT after SIGTERM.
             let gets_sigterm = seen.contains(node) || step.has(self.world.running, node);
             if gets_sigterm && step.has(self.process.stopped, node) {
                 self.send_priority_zero(node, step);

@@ -225,10 +225,12 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// A run starts, or a hung one has been stopped.
+    /// Handles the timer of the check script: a run starts, or a hung one has been stopped.
     pub(super) fn checked(&self, script: &Script<W>, node: Node, step: &mut Step<'_, W>) {
         let was_hung = step.has(script.runs.hung, node);
         step.remove(script.runs.hung, node);
+        // `self.process` is the keepalived daemon. While it is frozen it runs no script, and its
+        // checks start anew when it resumes.
         if !step.has(self.process.works, node) {
             return;
         }

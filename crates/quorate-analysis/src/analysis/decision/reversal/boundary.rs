@@ -120,11 +120,13 @@ fn narrowed<S: Simulator>(
         let probe = match &crossing {
             _ if high / low <= NARROW => break,
             Some(crossing) if crossing.is_settled => break,
-            // A design that cannot beat the winner at the losing end does not do so nearer by, and is left out.
+            // Totals change smoothly, so a design that cannot beat the winner at the losing end does not do so nearer
+            // by, and is left out.
             Some(crossing) => {
                 let designs = bracket.losing.trial.winner_and_challengers(prober.winner);
                 prober.probe_among(crossing.value, &designs)?
             }
+            // Without a crossing, a goal decides. Any design may begin to meet it inside the bracket, so all take part.
             None => prober.probe(bracket.middle())?,
         };
         if prober.holds(&probe) {

@@ -199,6 +199,7 @@ pub fn along_price(decision: &Decision) -> Option<Found> {
                 probability: probability_beyond(price, above, assumed),
             },
             choice: Some(end.design.clone()),
+            // The price is exact, so it gets all digits, and reads as the user gave it.
             assumed: Some(text(assumed.central, MAX_DIGITS)),
             assumed_range: None,
             interval: Some(interval.map(|end| text(end, digits))),

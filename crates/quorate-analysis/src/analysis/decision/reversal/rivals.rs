@@ -43,7 +43,8 @@ impl Trend {
         })
     }
 
-    /// The factor at `value`, by a power law from the centre to the end of the range on that side.
+    /// The factor at `value`, by a power law from the centre to the end of the range on that side. A trend exists only
+    /// for an input that is a range, and its plausible values are then the ends of that range.
     fn at(&self, value: f64, varied: &Varied) -> f64 {
         let (centre, [low, high]) = (varied.assumed.central, varied.assumed.plausible);
         let [at_low, at_high] = self.at_ends;
