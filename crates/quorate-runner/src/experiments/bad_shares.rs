@@ -1,4 +1,6 @@
-//! Simulates numbered runs, and returns for each the share of time or requests that was bad.
+//! Simulates a range of numbered runs, and returns for each the share of time or requests that counts against a
+//! service. A run's number fixes its random numbers, so a caller can extend a sample, or pair the runs of two
+//! designs.
 
 use crate::design::absorbing;
 use crate::estimators::incidents::demand_of;
@@ -14,7 +16,7 @@ use quorate_model::model::{Model, build, with_width};
 use std::ops::Range;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// Starting a run costs about this many events.
+/// Starting a run costs about as much as this many events, which are added to its work.
 const EVENTS_PER_RUN: u64 = 30;
 
 /// What counts against a service.
@@ -32,8 +34,9 @@ pub enum BadMeasure {
 pub struct RunRange {
     /// For each run, the bad share of each measure.
     pub rows: Vec<Vec<Option<f64>>>,
-    /// The slowest mean repair as a share of the horizon.
+    /// The slowest mean repair as a share of the horizon. Callers allow for an unobserved outage of this length.
     pub repair: f64,
+    /// The work of all runs, in simulated events.
     pub events: u64,
 }
 
@@ -41,18 +44,22 @@ pub struct RunRange {
 pub struct ProgressCounter<'a> {
     pub observer: &'a dyn ProgressObserver,
     pub done: AtomicU64,
+    /// The number of runs that are planned.
     pub of: u64,
 }
 
+/// Simulates runs of a design, and measures the same bad shares in each.
 pub struct ShareSampler<'a> {
     pub config: &'a RunConfig,
     /// For each column, the index of a service and what counts against it. None leaves it empty.
     pub measures: &'a [Option<(usize, BadMeasure)>],
+    /// Whether requests and queues are simulated. Without them a run is cheaper, but has no counts of requests.
     pub with_load: bool,
     pub counter: &'a ProgressCounter<'a>,
 }
 
 impl ShareSampler<'_> {
+    /// Simulates the runs with these numbers, in parallel.
     pub fn run(
         &self,
         scenario: &Scenario,
@@ -69,6 +76,7 @@ impl ShareSampler<'_> {
         runs: Range<u64>,
     ) -> Result<RunRange, RunError> {
         let model: Model<W> = build::model(scenario, files)?;
+        // `for_measures` stops maintaining the signals that no measure reads, which saves work.
         let model = if self.with_load {
             model.for_measures()
         } else {
@@ -88,6 +96,7 @@ impl ShareSampler<'_> {
             });
             Ok((Vec::from_iter(row), record.events + EVENTS_PER_RUN))
         };
+        // A thread takes `CHUNK` consecutive runs at a time, on a simulator that it borrows from the pool.
         let starts = Vec::from_iter(runs.clone().step_by(CHUNK as usize));
         let chunks = parallel::try_map(&starts, |first| {
             let numbers = *first..runs.end.min(first + CHUNK);
@@ -125,6 +134,8 @@ fn bad_share<const W: usize>(
     let totals = &record.services[service];
     match (measure, demand) {
         (BadMeasure::Time, _) => Nanos(totals.down_ns).seconds() / horizon.seconds(),
+        // Without a simulated demand there are no requests to count, and none can be slow. `failed_s` is the failed
+        // fraction of requests integrated over time, so it also counts partial outages.
         (_, None) => totals.failed_s / horizon.seconds(),
         (BadMeasure::Latency, Some(demand)) => {
             demand.missed / demand.requests.max(f64::MIN_POSITIVE)
@@ -133,8 +144,11 @@ fn bad_share<const W: usize>(
     }
 }
 
-/// A bound on the unavailability from the loss of a whole cluster of more than `order` nodes that
-/// no operator bootstraps. It lasts to the end of the run, and may be missing from any sample.
+/// An upper bound on the unavailability from the loss of a whole cluster that no operator restarts. Such an outage
+/// is rare but lasts to the end of the run, so a sample may lack it.
+///
+/// Clusters of at most `order` members are left out, for callers whose search for cut sets already covers that many
+/// failures. With 0, all clusters count.
 pub fn lasting_bound(
     scenario: &Scenario,
     files: &dyn Files,

@@ -1,8 +1,13 @@
-//! The losses of one design: which sets of nodes to try, and where the work lands after failover.
+//! Simulates losses of nodes for capacity planning, and finds which nodes take the work after the failover.
+//!
+//! A *demand* is the stream of requests of one service, and passes through one or more tiers of nodes. Each loss is
+//! simulated until the cluster is quiescent: its software has finished reacting, and nothing is repaired. Where
+//! there are many sets of nodes to lose, only one of each class of symmetric sets is tried.
 
 use super::choices::{self, binomial};
 use super::loss_scope;
 use crate::execution::{RunError, parallel};
+use crate::experiments::error::as_run_error;
 use quorate_core::automaton::{Alike, Node, NodeSet, State};
 use quorate_core::scenario::question::Lost;
 use quorate_core::scenario::{Files, Group, Scenario};
@@ -23,7 +28,10 @@ const MAX_SETS: usize = 200;
 
 /// The quiescent cluster after one loss.
 pub struct Case {
+    /// The indices of the lost nodes.
     pub lost: Vec<usize>,
+    /// For each pool of nodes to which the workload sends work, the nodes that are in it now. A tier's `on` is an
+    /// index into this list.
     pub members: Vec<Vec<usize>>,
     /// The state of each demand's service.
     pub readings: Vec<Reading>,
@@ -35,6 +43,7 @@ pub struct Case {
 pub struct LossSet {
     pub workload: Workload,
     pub cases: Vec<Case>,
+    /// Whether some possible losses were not tried.
     pub is_sampled: bool,
 }
 
@@ -42,6 +51,7 @@ pub struct LossSet {
 #[derive(Clone, Copy)]
 pub struct LossTrial<'a> {
     pub files: &'a dyn Files,
+    /// Whether the nodes of a set are lost at once or one after another.
     pub how: Loss,
     pub seed: u64,
     pub stop: &'a AtomicBool,
@@ -63,15 +73,15 @@ fn load<const W: usize>(model: &Model<W>) -> Result<&Load<W>, RunError> {
 impl LossTrial<'_> {
     /// Loses nodes that carry load, a zone or a region.
     pub fn losses(&self, scenario: &Scenario, lost: Lost) -> Result<LossSet, RunError> {
-        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(lost, true))
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(lost, LosableNodes::Serving))
     }
 
     /// Loses `count` nodes, whether or not they carry load.
     pub fn losses_of_any(&self, scenario: &Scenario, count: usize) -> Result<LossSet, RunError> {
-        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(Lost::Nodes(count), false))
+        with_width!(scenario, W => self.simulator::<W>(scenario)?.losses(Lost::Nodes(count), LosableNodes::All))
     }
 
-    /// The most nodes of a group that can be lost without a service going down.
+    /// An estimate of the most nodes of a group that can be lost without a service going down.
     pub fn tolerance(&self, scenario: &Scenario, group: usize) -> Result<usize, RunError> {
         with_width!(scenario, W => self.simulator::<W>(scenario)?.tolerance(group))
     }
@@ -95,6 +105,14 @@ impl LossTrial<'_> {
     }
 }
 
+/// The machines among which the lost ones are chosen.
+#[derive(Clone, Copy, PartialEq)]
+enum LosableNodes {
+    /// Those that carry load.
+    Serving,
+    All,
+}
+
 struct LossSimulator<'a, const W: usize> {
     scenario: &'a Scenario,
     model: Model<W>,
@@ -104,8 +122,9 @@ struct LossSimulator<'a, const W: usize> {
 }
 
 impl<const W: usize> LossSimulator<'_, W> {
+    /// The quiescent state after the loss of these nodes, and the work of simulating it.
     fn state(&self, lost: &[usize]) -> Result<(State<W>, u64), RunError> {
-        // One loss takes fewer events than the event loop's polling interval.
+        // The event loop checks for cancellation only after more events than one loss takes.
         check_cancelled(self.stop)?;
         loss::after_with_work(
             &self.model,
@@ -114,23 +133,21 @@ impl<const W: usize> LossSimulator<'_, W> {
             self.seed,
             self.stop,
         )
-        .map_err(|error| RunError::of_replication(0, error))
+        .map_err(as_run_error)
     }
 
+    /// Simulates one loss, and reads the pools and the services from its result. Also returns the work.
     fn case(&self, lost: &[usize]) -> Result<(Case, u64), RunError> {
         let (load, (state, work)) = (load(&self.model)?, self.state(lost)?);
-        let mut places = Vec::new();
-        load.places(&state, &mut places);
-        let members = Load::members(&places);
+        let mut pools = Vec::new();
+        load.places(&state, &mut pools);
+        let members = Load::members(&pools);
         let services = self.model.services();
         let demands = load.demands.iter();
         let readings = Vec::from_iter(demands.map(|demand| services[demand.service].read(&state)));
         let is_down = |index: &usize| {
             let stream = &load.workload().streams[*index];
-            let lacks_nodes = stream
-                .stages
-                .iter()
-                .any(|stage| members[stage.on].is_empty());
+            let lacks_nodes = stream.stages.iter().any(|tier| members[tier.on].is_empty());
             readings[*index].is_down() || (stream.rate_per_s > 0.0 && lacks_nodes)
         };
         let case = Case {
@@ -142,11 +159,13 @@ impl<const W: usize> LossSimulator<'_, W> {
         Ok((case, work))
     }
 
-    fn losses(&self, lost: Lost, only_serving: bool) -> Result<LossSet, RunError> {
+    /// Chooses the sets of nodes for one kind of loss, and simulates as many as the work budget covers.
+    fn losses(&self, lost: Lost, losable: LosableNodes) -> Result<LossSet, RunError> {
         let load = load(&self.model)?;
+        // Zones and regions are all tried, so they are never a sample.
         let whole = |sets: Vec<Group>| (sets.into_iter().map(|set| set.members).collect(), false);
         let (sets, is_sample): (Vec<Vec<usize>>, bool) = match lost {
-            Lost::Nodes(count) if only_serving => {
+            Lost::Nodes(count) if losable == LosableNodes::Serving => {
                 self.sets(loss_scope::machines_with_load(self.scenario, load), count)?
             }
             Lost::Nodes(count) => self.sets(self.model.registry().machines(), count)?,
@@ -175,7 +194,8 @@ impl<const W: usize> LossSimulator<'_, W> {
             return Ok((evenly().collect(), false));
         }
         let classes = self.classes(among)?;
-        // The worst loss is mostly within one group, and hits its nodes with a role of their own.
+        // A sample must not miss the worst loss. That mostly lies within one group, and hits the nodes with a role
+        // of their own, which form the smallest classes. So each group contributes that set first.
         let mut by_role = classes.clone();
         by_role.order_by_key(Vec::len);
         let mut sets = Vec::new();
@@ -184,6 +204,7 @@ impl<const W: usize> LossSimulator<'_, W> {
             order.order_by_key(|node| !group.members.contains(node));
             sets.push(order[..count].to_vec());
         }
+        // Nodes of a class are interchangeable, so sets differ only in how many they take from each class.
         let mut distinct = Vec::new();
         combine(&classes, count, &mut Vec::new(), &mut distinct);
         let is_sample = distinct.len() > MAX_SETS;
@@ -196,7 +217,8 @@ impl<const W: usize> LossSimulator<'_, W> {
         Ok((quorate_core::grouping::distinct(sets), is_sample))
     }
 
-    /// Classes of nodes that no group, signal or service tells apart while all nodes are up.
+    /// Partitions `among` into classes of interchangeable nodes: while all nodes are up, no group, pool, signal (a
+    /// named set of nodes in the model), protocol or service tells them apart.
     fn classes(&self, among: NodeSet<W>) -> Result<Vec<Vec<usize>>, RunError> {
         let (state, _) = self.state(&[])?;
         let mut symmetry = Alike::all(self.scenario.nodes.len());
@@ -219,19 +241,25 @@ impl<const W: usize> LossSimulator<'_, W> {
             .for_each(|service| service.tell_apart(&mut symmetry));
         let mut classes = symmetry.classes();
         classes.retain(|class| among.contains(class[0]));
+        // `Alike` lists no class for a node that is like no other.
         let classed: NodeSet<W> = classes.iter().flatten().copied().collect();
         classes.extend((among - classed).iter().map(|node| vec![node]));
         let indices = |class: &Vec<Node>| class.iter().map(|node| node.index()).collect();
         Ok(classes.iter().map(indices).collect())
     }
 
+    /// Bisects on the number of lost members, assuming that losing more never helps.
+    ///
+    /// As a heuristic, each number is tried with only two sets, the first and the last members, instead of
+    /// with all subsets. That catches a special role at either end, such as a primary on the first node, and
+    /// can overstate the tolerance if only a set in the middle is fatal.
     fn tolerance(&self, group: usize) -> Result<usize, RunError> {
         let members = &self.scenario.groups[group].members;
         let (mut low, mut high) = (0, members.len());
         while low < high {
             let count = (low + high).div_ceil(2);
-            let ends = [&members[..count], &members[members.len() - count..]];
-            if self.case(ends[0])?.0.down.is_empty() && self.case(ends[1])?.0.down.is_empty() {
+            let (first, last) = (&members[..count], &members[members.len() - count..]);
+            if self.survives(first)? && self.survives(last)? {
                 low = count
             } else {
                 high = count - 1
@@ -240,6 +268,12 @@ impl<const W: usize> LossSimulator<'_, W> {
         Ok(low)
     }
 
+    fn survives(&self, lost: &[usize]) -> Result<bool, RunError> {
+        let (case, _work) = self.case(lost)?;
+        Ok(case.down.is_empty())
+    }
+
+    /// Reads the multi-writer systems from the replication flows of the healthy cluster.
     fn multi_writers(&self) -> Result<Vec<Group>, RunError> {
         let (state, _) = self.state(&[])?;
         let mut groups = Vec::new();
@@ -248,7 +282,10 @@ impl<const W: usize> LossSimulator<'_, W> {
             if let Some(system) = automaton.replication() {
                 system.flows(&state, &mut flows);
             }
+            // `writers` are the nodes that acknowledge writes, and `from` the copies that send theirs to all
+            // others. With several of both, every writer must also apply the writes of the others.
             flows.retain(|flow| flow.from.len() > 1 && flow.writers.len() > 1);
+            // A system is listed once, so its first such flow stands for it.
             groups.extend(flows.first().map(|flow| Group {
                 name: automaton.name().to_owned(),
                 members: flow.writers.iter().map(Node::index).collect(),
@@ -258,7 +295,8 @@ impl<const W: usize> LossSimulator<'_, W> {
     }
 }
 
-/// Adds each way to take `count` more nodes from the classes, until there are too many.
+/// Adds to `all` each way to extend `set` by `count` nodes from the classes. It stops just beyond [`MAX_SETS`],
+/// which tells the caller to sample instead.
 fn combine(classes: &[Vec<usize>], count: usize, set: &mut Vec<usize>, all: &mut Vec<Vec<usize>>) {
     let Some((class, rest)) = classes.split_first().filter(|_| count > 0) else {
         return all.push(set.clone());

@@ -1,9 +1,9 @@
-//! The error of an analysis that can be refused because of an option. See docs/contributing/algorithms.md for the
-//! analyses.
+//! The errors of experiments, and of analyses that can be refused because of an option.
 
 use crate::execution::RunError;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::error::ScenarioError;
+use quorate_engine::engine::SimulationError;
 
 /// Why an analysis has no result.
 #[derive(Debug, thiserror::Error)]
@@ -20,4 +20,10 @@ impl From<Box<ScenarioError>> for AnalysisError {
     fn from(error: Box<ScenarioError>) -> AnalysisError {
         AnalysisError::Run(RunError::Scenario(error))
     }
+}
+
+/// Converts the error of a simulation that is not one of a run's numbered replications. A [`RunError`] must
+/// name a replication, so it names the first.
+pub(super) fn as_run_error(error: SimulationError) -> RunError {
+    RunError::of_replication(0, error)
 }

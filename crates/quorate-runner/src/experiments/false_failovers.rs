@@ -1,24 +1,32 @@
-//! False failovers: the pauses and episodes of packet loss after which a system gives up a node that
-//! has not failed. They are counted in a simulation without any other fault.
+//! False failovers: a system gives up a node that has not failed, because a pause or packet loss made it look dead.
+//! Such faults are *gray* faults, and one occurrence is an *episode*.
+//!
+//! They are counted in a simulation without any other fault, so that every failover in it is a false one. A
+//! failover shows as a change of a *signal*, which is a named set of nodes in the model.
 
+use super::event_loops;
 use crate::design::part::without_requests;
 use crate::design::without_causes;
 use crate::execution::{RunConfig, RunError};
+use crate::experiments::error::as_run_error;
 use quorate_core::automaton::{NodeSet, SetId, State};
 use quorate_core::data::operations::{self, Failover};
 use quorate_core::scenario::gray::{Effect, GrayFault};
 use quorate_core::scenario::{Files, Scenario};
-use quorate_engine::engine::{EventLoop, SimulationError};
+use quorate_engine::engine::SimulationError;
 use quorate_engine::estimate::{Estimate, Moments, rare_total};
 use quorate_model::model::{Model, build, with_width};
 use std::sync::atomic::AtomicBool;
 
-/// No further run begins after this many episodes: if a tenth of them end in a failover, the standard
-/// error is then 5%. Nor does one begin after this many events.
+/// No further run begins after this many episodes: if a tenth of them end in a failover, the standard error is then
+/// 5%.
 const ENOUGH_EPISODES: u64 = 4_000;
+/// No further run begins after this many events either. It bounds the cost where episodes are rare.
 const MAX_EVENTS: u64 = 20_000_000;
 /// Frequent episodes still get the runs that an interval needs.
 const MIN_RUNS: u64 = 8;
+/// If no failover is observed, the upper bound assumes that a run with any would have this many.
+const ASSUMED_PER_RUN: f64 = 1.0;
 
 /// The random faults that leave a node alive, but can make it look dead.
 pub fn causes(scenario: &Scenario) -> impl Iterator<Item = &GrayFault> {
@@ -39,7 +47,8 @@ pub fn per_year(
         &mut noisy,
         &without_causes::spontaneous_transitions(scenario, files)?,
     );
-    // Keep other gray faults without arrivals, because expressions may read their signals.
+    // That has removed the gray faults too. Put them all back, because expressions may read their signals, but let
+    // only the causes of false failovers occur.
     let is_cause = |fault: &GrayFault| causes(scenario).any(|cause| cause == fault);
     noisy
         .gray
@@ -50,14 +59,18 @@ pub fn per_year(
         }));
     with_width!(&noisy, W => {
         let model = build::model::<W>(&noisy, files)?;
-        count(&noisy, &model, config, stop).map_err(|error| RunError::of_replication(0, error))
+        count(&noisy, &model, config, stop).map_err(as_run_error)
     })
 }
 
+/// The change of a signal that a [`Watch`] looks for.
 #[derive(Clone, Copy, PartialEq)]
 enum Change {
+    /// A role, such as the primary, goes to another node than its last holder.
     Takeover,
+    /// A node enters the set, such as that of the fenced nodes.
     Entry,
+    /// A node leaves the set, such as that of the members.
     Exit,
 }
 
@@ -79,9 +92,11 @@ impl<const W: usize> Watch<W> {
         })
     }
 
+    /// Whether the watched change has occurred since the last call.
     fn has_changed(&mut self, state: &State<W>) -> bool {
         let (before, now) = (self.before, state.set(self.set));
-        // A role has one holder. If that returns from a pause, it takes nothing over.
+        // A role remembers its last single holder while it is vacant or shared with earlier holders. Otherwise a
+        // holder that returns from a pause would look like a takeover.
         if self.change != Change::Takeover || now.len() == 1 || !(now - before).is_empty() {
             self.before = now;
         }
@@ -92,14 +107,17 @@ impl<const W: usize> Watch<W> {
     }
 }
 
-/// Updates all watches.
+/// Whether any watch has seen its change. It does not short-circuit, because each watch must see each state.
 fn any_changed<const W: usize>(watches: &mut [Watch<W>], state: &State<W>) -> bool {
     watches
         .iter_mut()
         .fold(false, |any, watch| watch.has_changed(state) | any)
 }
 
-/// The watches of the systems that a service depends on.
+/// The watches of the systems that a service depends on. None if one of them declares no signals of failover.
+///
+/// A *coordinator* is a system such as etcd, which other systems use to elect their own primary. A new leader there
+/// is no failover of those systems, so it counts only for a service that uses nothing but coordinators.
 fn watches<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
@@ -149,12 +167,15 @@ struct FalseFailoverCounter<const W: usize> {
     per_run: Moments,
 }
 
+/// Simulates runs until there are enough episodes, and estimates the yearly failovers of each service. Each episode
+/// counts at most once for a service.
 fn count<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
     config: &RunConfig,
     stop: &AtomicBool,
 ) -> Result<Vec<Option<Estimate>>, SimulationError> {
+    // A node enters this signal when an episode begins on it.
     let onset =
         |fault: &GrayFault| Watch::new(model, &format!("gray.{}.begun", fault.name), Change::Entry);
     let mut onsets = Vec::from_iter(causes(scenario).filter_map(onset));
@@ -167,7 +188,8 @@ fn count<const W: usize>(
         })
     };
     let mut counters = Vec::from_iter((0..model.services().len()).map(counter));
-    let mut event_loop = EventLoop::new(model, true, scenario.run.max_events).cancellable(stop);
+    let mut event_loop =
+        event_loops::with_random_faults(model, scenario.run.max_events).cancellable(stop);
     let (mut episodes, mut events) = (0, 0);
     for run in 0..config.replications {
         if episodes > ENOUGH_EPISODES && run >= MIN_RUNS || events > MAX_EVENTS {
@@ -199,7 +221,8 @@ fn count<const W: usize>(
         }
     }
     let yearly = |counter: FalseFailoverCounter<W>| {
-        rare_total(&counter.per_run, 1.0, config.confidence).scaled(1.0 / config.horizon.years())
+        rare_total(&counter.per_run, ASSUMED_PER_RUN, config.confidence)
+            .scaled(1.0 / config.horizon.years())
     };
     Ok(counters
         .into_iter()

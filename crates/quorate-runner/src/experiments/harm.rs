@@ -1,5 +1,9 @@
-//! Replays a script on the model that `replay` would build, and measures the harm.
+//! Replays a fault script, and measures the harm that it does: lost writes, split brain and outages.
+//!
+//! The search for harmful faults calls this for many scripts, and charges the work to its budget (a `Meter`). It
+//! uses the model that the `replay` command builds, so that a user can reproduce each finding.
 
+use super::event_loops;
 use super::node_loss::is_in_time;
 use super::replay::{Timeline, is_selected, timeline_of};
 use super::trajectory::is_served;
@@ -15,11 +19,11 @@ use quorate_model::model::{Model, build, with_width};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The time of the first fault.
+/// The time of the first fault of every script. The cluster has settled by then.
 pub const START: Nanos = Nanos(5 * 60 * Nanos::SECOND.0);
-/// A failover has this long. Downtime after that is an outage.
+/// A failover may take this long after the last fault. Only a service that is down later has suffered an outage.
 pub const GRACE: Nanos = Nanos(15 * 60 * Nanos::SECOND.0);
-/// Events of one replay.
+/// A replay with more events is abandoned, so that a cluster that never settles cannot use up the budget.
 const MAX_EVENTS: u64 = 50_000;
 /// The work of starting a replay, and of building a model, in events.
 const START_EVENTS: u64 = 40;
@@ -44,6 +48,7 @@ pub type Harms = BTreeMap<Harm, f64>;
 
 /// What one replay shows.
 pub struct Observation {
+    /// Lost writes, split brains, and the outages that outlast the [`GRACE`].
     pub harms: Harms,
     /// The downtime of every service, however brief.
     pub downtimes: Harms,
@@ -51,23 +56,29 @@ pub struct Observation {
     pub late: Vec<String>,
 }
 
-/// A model of either node-set width. A replay gives `None` if it cannot be finished.
+/// Replays scripts on one model, whatever the width of its node sets. A replay gives `None` if it cannot be
+/// finished.
 pub trait Replayer {
     /// The scenario, with the gray failures that the model can replay.
     fn scenario(&self) -> &Scenario;
+    /// Replays a script for its harm alone. Each `replication` has its own offsets of the periodic timers.
     fn observe(
         &self,
         script: &FaultScript,
         replication: u64,
         meter: &mut Meter,
     ) -> Option<Observation>;
+    /// Repeats a replay with a full timeline, which is slower.
     fn timeline(&self, script: &FaultScript, replication: u64) -> Option<Timeline>;
-    /// For each node, the first node of its group that is in the same signals before any fault.
+    /// For each node, the first node with the same role. Nodes of one group have the same role if, before any
+    /// fault, they are members of the same signals (named sets of nodes, such as the primaries). Faults on such
+    /// nodes probably have the same effect.
     fn roles(&self) -> Vec<usize>;
     /// The parts that these services (empty: all) depend on, and whether each replicates writes.
     fn parts(&self, services: &[String]) -> Vec<(String, bool)>;
 }
 
+/// Builds the model of a scenario, and charges that work to the meter.
 pub fn replayer(
     scenario: Scenario,
     files: &dyn Files,
@@ -75,21 +86,24 @@ pub fn replayer(
     meter: &mut Meter,
 ) -> Result<Box<dyn Replayer>> {
     with_width!(&scenario, W => {
-        let model = build::model::<W>(&scenario, files)?;
-        let event_work = budget::of_transition(&model.registry().blank_state(), 0);
-        meter.charge(BUILD_EVENTS * event_work);
-        Ok(Box::new(Built { scenario, model, seed, event_work }))
-    })
+            let model = build::model::<W>(&scenario, files)?;
+            // An event is charged by the size of the state alone, as if no timer were armed.
+    let armed_timers = 0;
+    let event_work = budget::of_transition(&model.registry().blank_state(), armed_timers);
+            meter.charge(BUILD_EVENTS * event_work);
+            Ok(Box::new(ModelReplayer { scenario, model, seed, event_work }))
+        })
 }
 
-struct Built<const W: usize> {
+struct ModelReplayer<const W: usize> {
     scenario: Scenario,
     model: Model<W>,
     seed: u64,
+    /// The budget that one event costs.
     event_work: u64,
 }
 
-impl<const W: usize> Replayer for Built<W> {
+impl<const W: usize> Replayer for ModelReplayer<W> {
     fn scenario(&self) -> &Scenario {
         &self.scenario
     }
@@ -101,7 +115,7 @@ impl<const W: usize> Replayer for Built<W> {
         meter: &mut Meter,
     ) -> Option<Observation> {
         let plan = Plan::new(script, &self.model, &self.scenario).ok()?;
-        let mut event_loop = EventLoop::new(&self.model, false, MAX_EVENTS);
+        let mut event_loop = event_loops::without_random_faults(&self.model, MAX_EVENTS);
         let mut observer = Observer {
             chronicle: Chronicle::new(&self.model),
             services: vec![Downtime::default(); self.model.services().len()],
@@ -119,10 +133,13 @@ impl<const W: usize> Replayer for Built<W> {
         for (mut down, service) in observer.services.into_iter().zip(self.model.services()) {
             down.end(script.until);
             let outage = (HarmKind::Outage, service.name.clone());
-            if down.last > observer.last_fault + GRACE {
+            if down.last_end > observer.last_fault + GRACE {
                 harms.insert(outage.clone(), down.total.seconds());
             }
-            if !is_in_time(&self.scenario, Some(down.last.since(observer.last_fault))) {
+            if !is_in_time(
+                &self.scenario,
+                Some(down.last_end.since(observer.last_fault)),
+            ) {
                 late.push(service.name.clone());
             }
             downtimes.insert(outage, down.total.seconds());
@@ -141,8 +158,10 @@ impl<const W: usize> Replayer for Built<W> {
     }
 
     fn roles(&self) -> Vec<usize> {
-        let mut event_loop = EventLoop::new(&self.model, false, MAX_EVENTS);
-        if event_loop.begin(self.seed, 0).is_ok() {
+        let mut event_loop = event_loops::without_random_faults(&self.model, MAX_EVENTS);
+        // Let the cluster settle until the first fault would come.
+        let replication = 0;
+        if event_loop.begin(self.seed, replication).is_ok() {
             while event_loop.advance(START).is_some() {}
         }
         let mut first = BTreeMap::new();
@@ -159,6 +178,7 @@ impl<const W: usize> Replayer for Built<W> {
     fn parts(&self, services: &[String]) -> Vec<(String, bool)> {
         let all = self.model.services().iter().enumerate();
         let selected = all.filter(|(_, service)| is_selected(services, &service.name));
+        // A bit mask of the parts (automata) of the model, by index.
         let needed = selected.fold(0, |all, (index, _)| all | self.model.needed_by(index));
         let replicates = |index| {
             self.model
@@ -190,12 +210,15 @@ fn of_incidents(incidents: &[Incident], until_s: f64) -> Harms {
                 add(HarmKind::LostWrites, incident.lost_s.unwrap_or_default())
             }
             IncidentKind::SplitBrain => open.push(incident),
+            // A system can be split over several roles at once. `about` names the role.
             IncidentKind::SplitBrainEnd => open.retain(|other| {
                 other.part != incident.part
                     || other.sentence.values.get("about") != incident.sentence.values.get("about")
             }),
             IncidentKind::Fencing | IncidentKind::Routing => {}
         }
+        // A split is charged up to the end of the script when it opens, and the unused time is taken back when it
+        // closes. So overlapping splits count once, and one that never closes needs no special case.
         match (was_split, is_split(&open)) {
             (false, true) => add(HarmKind::SplitBrain, until_s - incident.t_s),
             (true, false) => add(HarmKind::SplitBrain, incident.t_s - until_s),
@@ -205,24 +228,28 @@ fn of_incidents(incidents: &[Incident], until_s: f64) -> Harms {
     harms
 }
 
+/// The outages of one service so far.
 #[derive(Clone, Default)]
 struct Downtime {
+    /// The start of the current outage.
     since: Option<Nanos>,
     total: Nanos,
     /// The end of the latest outage.
-    last: Nanos,
+    last_end: Nanos,
 }
 
 impl Downtime {
+    /// Ends the current outage, if there is one. One of zero length does not count.
     fn end(&mut self, now: Nanos) {
         if let Some(since) = self.since.take().filter(|since| *since < now) {
             self.total = self.total + now.since(since);
-            self.last = now;
+            self.last_end = now;
         }
     }
 }
 
-/// Records no timeline, which would take longer than the simulation.
+/// Follows a replay for its incidents (the `chronicle`) and downtimes. It records no timeline, which would take
+/// longer than the simulation.
 struct Observer<'m, const W: usize> {
     chronicle: Chronicle<'m, W>,
     services: Vec<Downtime>,

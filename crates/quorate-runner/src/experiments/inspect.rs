@@ -1,11 +1,11 @@
 //! What the model of a scenario shows without a full run.
 
+use super::event_loops;
 use crate::execution::RunConfig;
 use quorate_core::automaton::{Nanos, Timer};
 use quorate_core::scenario::error::Result;
 use quorate_core::scenario::faults::FaultScript;
 use quorate_core::scenario::{Files, Scenario};
-use quorate_engine::engine::event_loop::EventLoop;
 use quorate_engine::engine::replay::Plan;
 use quorate_model::model::{build, with_width};
 
@@ -34,8 +34,9 @@ pub fn slowest_repair(scenario: &Scenario, files: &dyn Files) -> Result<Nanos> {
     with_width!(scenario, W => Ok(build::model::<W>(scenario, files)?.slowest_repair()))
 }
 
-/// The signals of a model with their possible members, and its timers.
+/// The names that a model defines.
 pub struct ModelNames {
+    /// Each signal (a named set of nodes), with the nodes that can be in it.
     pub signals: Vec<(String, Vec<String>)>,
     pub timers: Vec<String>,
 }
@@ -57,7 +58,11 @@ pub fn names(scenario: &Scenario, files: &dyn Files) -> Result<ModelNames> {
     })
 }
 
-/// The cost of a run in units of work, not seconds, so that every machine finds the same value.
+/// Estimates the cost of a run, so that the points of a study can be divided evenly among shards. The unit is work,
+/// not seconds, so that every machine finds the same value.
+///
+/// A short pilot simulation gives the rate of events. A run that `is_scripted` replays a fault script and has no
+/// random events, so it needs no pilot and counts as one event per replication.
 pub fn run_cost(
     scenario: &Scenario,
     files: &dyn Files,
@@ -67,13 +72,17 @@ pub fn run_cost(
     let end = config.warm_up + config.horizon;
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let mut pilot = EventLoop::new(&model, true, config.max_events).without_memory();
-        // The run itself reports a simulation error.
-        if !is_scripted && pilot.begin(config.seed, 0).is_ok() {
+        // So few events would not repay the memoisation cache.
+        let mut pilot = event_loops::with_random_faults(&model, config.max_events).without_memory();
+        let replication = 0;
+        // An error of the pilot is ignored here, because the run itself will report it.
+        if !is_scripted && pilot.begin(config.seed, replication).is_ok() {
             while pilot.events() < PILOT_EVENTS && pilot.advance(end).is_some() {}
         }
         let events = match pilot.events() {
+            // The pilot was cut short, so extrapolate. The floor of a second avoids a division by zero.
             PILOT_EVENTS => PILOT_EVENTS as f64 * end.seconds() / pilot.now().seconds().max(1.0),
+            // The pilot has seen every event. One more stands for starting the replication.
             all => all as f64 + 1.0,
         };
         let per_event = EVENT_OVERHEAD + model.registry().timer_count() as f64;
@@ -81,14 +90,15 @@ pub fn run_cost(
     })
 }
 
-/// Whether any system of a design follows its writes, so that it can lose some.
+/// Whether any system of a design tracks which replicas hold its writes. Only then can lost writes be counted.
 pub fn follows_writes(scenario: &Scenario, files: &dyn Files) -> bool {
     with_width!(scenario, W => {
         build::model::<W>(scenario, files).is_ok_and(|model| !model.replicated().is_empty())
     })
 }
 
-/// The names of the parts, such as protocols, that the services whose names pass the test read.
+/// The names of the parts of the model, such as protocols, that the wanted services read. `is_wanted` gets the name
+/// of a service.
 pub fn parts_read_by(
     scenario: &Scenario,
     files: &dyn Files,
@@ -97,6 +107,7 @@ pub fn parts_read_by(
     let services =
         (0..scenario.services.len()).filter(|index| is_wanted(&scenario.services[*index].name));
     with_width!(scenario, W => build::model::<W>(scenario, files).map_or(Vec::new(), |model| {
+        // `read_by` gives a bit mask of parts.
         let read = services.fold(0, |all, service| all | model.read_by(service));
         model.names_in(read).map(str::to_owned).collect()
     }))

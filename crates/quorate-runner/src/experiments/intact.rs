@@ -1,7 +1,12 @@
-//! The load on a design while all its nodes are up.
+//! The load on a design while all its nodes are up: utilisation and latency in the busiest hour, and the facts from
+//! which advice on an overload is made.
+//!
+//! A *demand* is the stream of requests of one service. It passes through tiers (`Stage`s), and each tier sends its
+//! work to a *pool* of nodes. The state of the healthy cluster is found by simulating the loss of no node.
 
 use crate::estimators::incidents::demand_of;
 use crate::execution::RunError;
+use crate::experiments::error::as_run_error;
 use crate::record::NodesOutcome;
 use quorate_core::automaton::{Node, NodeSet};
 use quorate_core::scenario::advice::{OverloadedDemand, TierFacts};
@@ -10,12 +15,16 @@ use quorate_engine::engine::load::latency::Latency;
 use quorate_engine::engine::load::steady::Network;
 use quorate_engine::engine::loss::{self, Loss};
 use quorate_model::model::{Model, build, with_width};
-use quorate_model::world::load::{Load, Resource};
+use quorate_model::world::load::{Load, NodeUsage, Resource};
 use quorate_model::world::workload::Stage;
 use std::sync::atomic::AtomicBool;
 
 /// The share of the demand at which no request has to queue.
 const IDLE: f64 = 1e-9;
+/// The factor on the demand that gives its daily mean.
+const MEAN_DEMAND: f64 = 1.0;
+/// The utilisation at which a node is saturated.
+const SATURATED: f64 = 1.0;
 
 /// A design with all its nodes up.
 pub struct Healthy {
@@ -40,7 +49,7 @@ pub struct PeakDemand<'a> {
 }
 
 impl PeakDemand<'_> {
-    /// None if the design cannot be simulated.
+    /// The utilisation and latency of the healthy design under this demand. None if it cannot be simulated.
     pub fn on(&self, scenario: &Scenario, files: &dyn Files) -> Option<Healthy> {
         with_width!(scenario, W => self.on_with_width::<W>(scenario, files))
     }
@@ -52,14 +61,13 @@ impl PeakDemand<'_> {
     ) -> Option<Healthy> {
         let model: Model<W> = build::model(scenario, files).ok()?;
         let load = model.load()?;
-        let none = NodeSet::default();
-        let state = loss::after_unless(&model, none, Loss::AtOnce, self.seed, self.stop).ok()?;
-        let mut places = Vec::new();
-        load.places(&state, &mut places);
-        let (node_load, peak) = (
-            load.burden(&places),
-            scenario.load.peak_factor() * self.surge,
-        );
+        let no_nodes = NodeSet::default();
+        let state =
+            loss::after_unless(&model, no_nodes, Loss::AtOnce, self.seed, self.stop).ok()?;
+        let mut pools = Vec::new();
+        load.places(&state, &mut pools);
+        let node_load = load.burden(&pools);
+        let peak = scenario.load.peak_factor() * self.surge;
         let busiest = |nodes: &[usize]| {
             let of_node = |node: &usize| {
                 [Resource::Cpu, Resource::Memory]
@@ -81,7 +89,9 @@ impl PeakDemand<'_> {
                 .iter()
                 .map(|demand| &model.services()[demand.service]);
             let readings = Vec::from_iter(services.map(|service| service.read(&state)));
-            let (workload, members) = (load.workload(), Load::members(&places));
+            let (workload, members) = (load.workload(), Load::members(&pools));
+            // Solve the queueing network without a backlog and with warm caches. Solving it again almost without
+            // demand separates inherent slowness from queueing.
             let regime = workload.at_rest();
             let network = Network::new(workload, &members, &readings, &regime);
             let (busy, idle) = (network.solve(peak), network.solve(IDLE));
@@ -94,7 +104,8 @@ impl PeakDemand<'_> {
     }
 }
 
-/// Every demand with a tier on a node that was overloaded.
+/// Every demand with a tier on a node whose CPU was saturated in the run that gave `nodes`, with the facts that
+/// decide which remedies apply.
 pub fn overloaded_demands(
     scenario: &Scenario,
     files: &dyn Files,
@@ -114,11 +125,10 @@ fn overloaded<const W: usize>(
     let Some(load) = model.load() else {
         return Ok(Vec::new());
     };
-    let intact = loss::after(&model, NodeSet::EMPTY, Loss::AtOnce, seed)
-        .map_err(|error| RunError::of_replication(0, error))?;
-    let mut places = Vec::new();
-    load.places(&intact, &mut places);
-    let node_load = load.burden(&places);
+    let intact = loss::after(&model, NodeSet::EMPTY, Loss::AtOnce, seed).map_err(as_run_error)?;
+    let mut pools = Vec::new();
+    load.places(&intact, &mut pools);
+    let node_load = load.burden(&pools);
     let was_overloaded = |stage: &Stage| {
         let names = load.on(stage).domain(model.registry()).iter();
         let mut names = names.map(|node| model.registry().node_name(node));
@@ -126,28 +136,22 @@ fn overloaded<const W: usize>(
             nodes
                 .nodes
                 .iter()
-                .any(|(other, node)| other == name && node.cpu.peak >= 1.0)
+                .any(|(other, node)| other == name && node.cpu.peak >= SATURATED)
         })
     };
     let mut demands = Vec::new();
     for (demand, stream) in load.demands.iter().zip(&load.workload().streams) {
         let mut tiers = Vec::new();
         for (index, stage) in stream.stages.iter().enumerate() {
-            // A primary has idle replicas, and a single server behind the first tier holds data.
-            let all_serve = places[stage.on].len() == stage.pool && (index == 0 || stage.pool > 1);
-            // Autoscaling answers peaks and failures; a tier that is always short needs servers.
-            let is_short = |node: Node| node_load.is_above(node.index(), 1.0, 1.0);
-            let fits_mean = !places[stage.on].iter().any(is_short);
             let service_s = stage.service_s(stream);
             if was_overloaded(stage) {
                 tiers.push(TierFacts {
                     serving: &stage.serving,
                     servers: stage.pool,
-                    scales_out: all_serve
-                        && fits_mean
-                        && stage.serving.writes == 0.0
-                        && stage.each.is_none(),
+                    scales_out: suits_autoscaling(stage, index == 0, pools[stage.on], &node_load),
+                    // Requests per second that one server can finish.
                     per_server: (service_s > 0.0).then(|| stage.workers / service_s),
+                    // The number of places in a server's queue, if it is limited.
                     queue: stage.places,
                 });
             }
@@ -159,4 +163,23 @@ fn overloaded<const W: usize>(
         }
     }
     Ok(demands)
+}
+
+/// Whether adding servers on demand would relieve a tier. `serving` are its nodes in the healthy cluster.
+fn suits_autoscaling<const W: usize>(
+    tier: &Stage,
+    is_first_tier: bool,
+    serving: NodeSet<W>,
+    node_load: &NodeUsage,
+) -> bool {
+    // If some of the tier's possible nodes are idle, it is a primary with replicas, and new ones would idle too.
+    let all_serve = serving.len() == tier.pool;
+    // A single server behind the first tier is taken to hold data, so it cannot simply be cloned.
+    let may_be_stateless = is_first_tier || tier.pool > 1;
+    // Autoscaling answers peaks and failures. A tier that is short at the mean demand needs permanent servers.
+    let is_short = |node: Node| node_load.is_above(node.index(), MEAN_DEMAND, SATURATED);
+    let fits_mean = !serving.iter().any(is_short);
+    // More servers do not divide writes, nor the work that `each` server does for every request.
+    let is_work_divisible = tier.serving.writes == 0.0 && tier.each.is_none();
+    all_serve && may_be_stateless && fits_mean && is_work_divisible
 }

@@ -10,6 +10,7 @@ pub mod capacity_losses;
 pub mod choices;
 pub mod disaster;
 pub mod error;
+mod event_loops;
 pub mod explain;
 pub mod explore;
 pub mod failover;

@@ -1,6 +1,10 @@
-//! Replays fault scripts by discrete-event simulation and records the trajectory of one service or
-//! condition. Models and trajectories are memoised. See `docs/contributing/algorithms.md`.
+//! Replays fault scripts for the checking of claims, and records the trajectory (the states over time) of one
+//! service or condition. A claim is a statement about a design, such as that a service survives some fault.
+//!
+//! Each replay runs on a *sliced* model, which has only the parts that its subject depends on. Models and
+//! trajectories are cached.
 
+use super::event_loops;
 use super::trajectory;
 use crate::execution::pool::Pool;
 use crate::execution::{RunError, parallel};
@@ -20,6 +24,9 @@ use std::collections::hash_map::Entry;
 use std::sync::Arc;
 use std::sync::atomic::AtomicBool;
 
+/// The index of the subject among the services of a sliced model, which has no other.
+const SUBJECT: usize = 0;
+
 /// A design that claims refer to, ready to run.
 pub struct ReplayDesign<'a> {
     /// Its name in the claims.
@@ -31,7 +38,7 @@ pub struct ReplayDesign<'a> {
 }
 
 impl ReplayDesign<'_> {
-    /// The nodes that are no VMs, by name.
+    /// The names of the nodes that are not virtual machines. Those come first among the nodes.
     #[doc(hidden)]
     pub fn machines(&self) -> Vec<String> {
         self.nodes()[..self.scenario.machines()].to_vec()
@@ -45,7 +52,7 @@ impl ReplayDesign<'_> {
     }
 }
 
-/// The subject of a replay.
+/// What a replay observes.
 pub enum ReplaySubject<'a> {
     /// A service of the scenario, by its index.
     Service(usize),
@@ -66,21 +73,24 @@ impl ReplaySubject<'_> {
 /// A fault script with its text.
 pub type Script<'s> = (&'s str, &'s FaultScript);
 
-/// The design index, the subject, the script text and the number of replications.
+/// The design index, the subject, the script text and the number of replications. The seed is left out, because
+/// each design is always replayed with the same one.
 type Key = (usize, String, String, u64);
 
-/// The trajectories of a script, and the warnings about its gray failures.
+/// The trajectory of a script in each replication, and the warnings about its gray failures (faults that leave a
+/// node half working, such as pauses and packet loss).
 type Replayed = (Arc<Vec<ServiceTrajectory>>, Vec<Diagnostic>);
 
 /// Sliced models by design index and subject.
 type SlicedModels<const W: usize> = HashMap<(usize, String), SlicedModel<W>>;
 
-/// Cached trajectories and models. The claims of a book repeat many replays, and perturbations run
-/// other scripts on the same models.
+/// Cached trajectories and models. The claims of one file repeat many replays, and variations of a claim run other
+/// scripts on the same models.
 pub struct ReplayCache<'a> {
     /// The warnings about all scripts that were asked for since it was last cleared.
     pub warnings: Vec<Diagnostic>,
     replays: HashMap<Key, Replayed>,
+    /// The models whose node sets fit in one 64-bit word, and those of larger designs.
     small: SlicedModels<1>,
     large: SlicedModels<16>,
     pub stop: &'a AtomicBool,
@@ -143,6 +153,7 @@ struct SlicedModel<const W: usize> {
 }
 
 impl<const W: usize> SlicedModel<W> {
+    /// Builds the model for `observed`, with the gray failures that these scripts inject.
     fn new(
         design: &ReplayDesign<'_>,
         observed: &ReplaySubject<'_>,
@@ -153,7 +164,7 @@ impl<const W: usize> SlicedModel<W> {
             scenario.add_script(script)?;
         }
         let model = build::model(&scenario, design.files)?;
-        let needed = model.needed_by(0);
+        let needed = model.needed_by(SUBJECT);
         Ok(SlicedModel {
             model: model.restricted_to(needed),
             scenario,
@@ -173,6 +184,7 @@ impl<const W: usize> SlicedModel<W> {
     }
 }
 
+/// The cached model of a design and subject, which is built on first use.
 fn sliced_model<'s, const W: usize>(
     models: &'s mut SlicedModels<W>,
     index: usize,
@@ -193,6 +205,7 @@ struct ReplayTask<'t> {
 }
 
 impl ReplayTask<'_> {
+    /// Replays each script once per replication, in parallel.
     fn play<const W: usize>(
         &self,
         models: &mut SlicedModels<W>,
@@ -201,7 +214,8 @@ impl ReplayTask<'_> {
         observed: &ReplaySubject<'_>,
         scripts: &[&FaultScript],
     ) -> Result<Vec<Replayed>, RunError> {
-        // Gray failures are part of a model, so scripts with any get one of their own.
+        // Gray failures must be built into the model, so a batch with any gets a model of its own, which is not
+        // cached.
         let mut faults = scripts.iter().flat_map(|script| &script.faults);
         let sliced = if faults.any(|fault| fault.action.gray().is_some()) {
             &SlicedModel::new(design, observed, scripts)?
@@ -213,8 +227,10 @@ impl ReplayTask<'_> {
             .iter()
             .map(|script| Plan::new(script, model, scenario));
         let plans: Vec<Plan<W>> = plans.collect::<Result<_, _>>()?;
-        let pool =
-            Pool::new(|| EventLoop::new(model, false, scenario.run.max_events).remembering());
+        // `remembering` memoises the steps of the model, which pays when scripts are replayed many times.
+        let pool = Pool::new(|| {
+            event_loops::without_random_faults(model, scenario.run.max_events).remembering()
+        });
         let trajectories = parallel::try_map(&plans, |plan| {
             parallel::try_count(self.replications as usize, &|number| {
                 pool.with(|event_loop| self.replay_once(event_loop, plan, number as u64))
@@ -235,11 +251,12 @@ impl ReplayTask<'_> {
         replication: u64,
     ) -> Result<ServiceTrajectory, RunError> {
         check_cancelled(self.stop)?;
-        Ok(trajectory::play(event_loop, plan, self.seed, replication)?.swap_remove(0))
+        Ok(trajectory::play(event_loop, plan, self.seed, replication)?.swap_remove(SUBJECT))
     }
 }
 
-/// The scenario with `observed` as its only service.
+/// The scenario with `observed` as its only service. Tallies (further measures) and the demand (requests) are
+/// dropped, because only the state of that service is recorded.
 fn observing(scenario: &Scenario, observed: &ReplaySubject<'_>) -> Scenario {
     let mut changed = scenario.clone();
     changed.tallies.clear();

@@ -1,5 +1,4 @@
-//! The trajectory of a service in one replay of a fault script, and the times derived from it. See
-//! docs/contributing/algorithms.md for replay.
+//! The trajectory of a service in one replay of a fault script, and the times derived from it.
 
 use crate::execution::RunError;
 use quorate_core::automaton::Timer;

@@ -1,6 +1,8 @@
-//! The table of failures of a decision record: a few fault scripts, and what each does to one service.
+//! The table of failures in a decision record (a report on a chosen design): a few fault scripts, and what each
+//! does to one service.
 //!
-//! Each script is replayed once, exactly as `replay` does by default, so that command repeats its row.
+//! Each script is replayed once, exactly as the `replay` command does by default, so that a user can reproduce its
+//! row.
 
 mod script;
 
@@ -14,9 +16,10 @@ use quorate_model::model::measure::Condition;
 pub use script::DrilledFailure;
 use serde::{Deserialize, Serialize};
 
-/// Servers whose loss is tried. Every role gets an equal share of them.
+/// The most servers, or sites, whose loss is tried. Each costs a replay. Every role gets an equal share of the
+/// servers.
 const MAX_TRIED: usize = 64;
-/// Rows about the loss of one server.
+/// The most rows about the loss of one server, which keeps the table short.
 const MAX_SINGLE_LOSSES: usize = 4;
 /// A server counts as in use if its loss does this many times the harm of one with the same role.
 const IN_USE_FACTOR: f64 = 2.0;
@@ -37,7 +40,8 @@ pub struct FailureRow {
     /// None if no system of the design tracks its writes.
     pub lost_writes: Option<Vec<StoreLoss>>,
     pub has_split_brain: bool,
-    /// Of the busiest node at the daily peak. Only with a demand, after a permanent loss that the service survives.
+    /// The utilisation of the busiest node at the daily peak. It is given only if the design has a demand
+    /// (requests), and after a permanent loss that the service survives.
     pub utilisation: Option<f64>,
 }
 
@@ -63,8 +67,9 @@ impl FailureRow {
     }
 }
 
-/// The failures that apply to a design. Of the servers or sites that a failure can hit, each row has the
-/// one that does the most harm to `service`.
+/// The rows of the table: losses of single servers; the worst of those during the patching of another server, and
+/// as a partition; and the loss of a site, or else of all servers. Of the servers or sites that a failure can hit,
+/// each row has the one that does the most harm to `service`.
 pub fn of(
     scenario: &Scenario,
     files: &dyn Files,
@@ -72,6 +77,7 @@ pub fn of(
     progress: &dyn ProgressObserver,
 ) -> Result<Vec<FailureRow>, RunError> {
     let mut scenario = scenario.clone();
+    // Simulate the request queues through time, as `replay` does. That also gives the samples of utilisation.
     scenario.traffic.is_always_followed = true;
     let runner = DrillRunner {
         scenario: &scenario,
@@ -81,6 +87,7 @@ pub fn of(
     };
     let losses = runner.single_losses()?;
     let mut rows = representative(&losses);
+    // The other rows need a second server.
     let Some((worst, others)) = losses.split_first().filter(|(_, all)| !all.is_empty()) else {
         return Ok(rows);
     };
@@ -94,7 +101,9 @@ pub fn of(
         server: name(worst),
     })?);
     let sites = scenario.sites();
-    // A replay has no operators, so it would leave down what a script restarts at once.
+    // An "operator" who notices at once is really automation, such as a boot-time job that restarts the cluster.
+    // Replays disable all operators, so the row for all servers would show an outage that this design does not
+    // have.
     let has_automatic_operator = (scenario.operators.iter()).any(|it| it.notices.mean() == 0.0);
     if sites.len() > 1 {
         let tried = sites.into_iter().take(MAX_TRIED);
@@ -105,7 +114,7 @@ pub fn of(
     Ok(rows)
 }
 
-/// The systems and processes of a server, as indices.
+/// The systems and processes of a server, as indices. Servers that run the same ones have the same role.
 #[derive(Clone, PartialEq)]
 struct ServerRole {
     systems: Vec<usize>,
@@ -131,7 +140,8 @@ struct SingleLoss {
     row: FailureRow,
 }
 
-/// For each role, the worst loss of a server in use and of another. `losses` has the worst first.
+/// For each role, the worst loss of a server in use (such as a primary) and the worst loss of another (such as a
+/// standby). `losses` has the worst first.
 fn representative(losses: &[SingleLoss]) -> Vec<FailureRow> {
     let (mut seen, mut rows) = (Vec::new(), Vec::new());
     for loss in losses {
@@ -172,6 +182,7 @@ impl DrillRunner<'_> {
             for (node, role) in members.take(MAX_TRIED.div_ceil(roles.len())).cloned() {
                 let row = self.replay(DrilledFailure::Server {
                     server: scenario.nodes[node].name.clone(),
+                    // `representative` sets this, once it can compare the losses.
                     in_use: false,
                 })?;
                 losses.push(SingleLoss { node, role, row });
@@ -190,6 +201,7 @@ impl DrillRunner<'_> {
         Ok(rows.into_iter().min_by(worse_first))
     }
 
+    /// Replays the script of a failure once, and reads its row from the timeline.
     fn replay(&self, failure: DrilledFailure) -> Result<FailureRow, RunError> {
         let text = failure.script(self.scenario);
         let script = faults::script(failure.id(), &text)?;
@@ -224,6 +236,7 @@ impl DrillRunner<'_> {
     }
 }
 
+/// The highest utilisation once the failover has settled.
 fn peak_utilisation(timeline: &Timeline) -> Option<f64> {
     let samples = timeline.load().iter().flat_map(|(_, samples)| samples);
     let steady = samples.filter(|sample| sample.t_s >= STEADY_FROM_S);
@@ -235,6 +248,7 @@ fn worse_first(a: &FailureRow, b: &FailureRow) -> std::cmp::Ordering {
     by_outage.then(b.degraded_s.total_cmp(&a.degraded_s))
 }
 
+/// Sums the lost writes of each store. None if no system tracks its writes.
 fn lost_writes(timeline: &Timeline) -> Option<Vec<StoreLoss>> {
     let mut stores: Vec<StoreLoss> = Vec::new();
     for incident in timeline.incidents() {
@@ -249,5 +263,7 @@ fn lost_writes(timeline: &Timeline) -> Option<Vec<StoreLoss>> {
             }),
         }
     }
-    (!stores.is_empty() || !timeline.losses().is_empty()).then_some(stores)
+    // `losses` has an entry for every system that tracks its writes, even if it has lost none.
+    let tracks_writes = !timeline.losses().is_empty();
+    (!stores.is_empty() || tracks_writes).then_some(stores)
 }

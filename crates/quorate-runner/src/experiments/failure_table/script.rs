@@ -1,4 +1,5 @@
-//! The failures of the table, and their fault scripts.
+//! The failures in the table of a decision record (a report on a chosen design), and the fault scripts that inject
+//! them.
 
 use quorate_core::scenario::Scenario;
 use serde::{Deserialize, Serialize};
@@ -15,7 +16,8 @@ const UNTIL_S: f64 = 86_400.0;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "kind", rename_all = "snake_case")]
 pub enum DrilledFailure {
-    /// A server loses power for good.
+    /// A server loses power for good. It is `in_use` if its loss does much more harm than that of its peers, as
+    /// with a primary.
     Server { server: String, in_use: bool },
     /// The same while another is shut down, which then starts again.
     DuringPatching { server: String, patched: String },
@@ -49,7 +51,10 @@ impl DrilledFailure {
         )
     }
 
+    /// The fault script as TOML. It names physical machines only, because virtual machines share the fate of their
+    /// hosts.
     pub(super) fn script(&self, scenario: &Scenario) -> String {
+        // The physical machines come first among the nodes.
         let machines = scenario.nodes[..scenario.machines()].iter();
         let machines = Vec::from_iter(machines.map(|node| &node.name));
         let on = |at_s, action: &str, nodes: &[&String]| {
@@ -68,7 +73,9 @@ impl DrilledFailure {
                     let others = Vec::from_iter(machines.iter().filter(|name| **name != server));
                     json!({ "do": "partition", "groups": [[server], others] })
                 } else {
-                    // A partition would put the virtual machines on a side of their own.
+                    // A partition would put the virtual machines, which it does not list, on a side of their own. A
+                    // cut with `carrier` drops the server's packets but leaves its link up, so that it looks like a
+                    // partition and not like a pulled cable.
                     json!({ "do": "cut", "nodes": [server], "carrier": true })
                 };
                 fault(FIRST_S, cut) + &fault(FIRST_S + Self::LASTS_S, json!({ "do": "heal" }))

@@ -1,11 +1,14 @@
-//! N-k capacity analysis: the utilisation of the surviving nodes after the loss of k nodes, and the
-//! largest demand that stays below a utilisation limit.
+//! N-k capacity analysis: the utilisation of the surviving nodes after the loss of k nodes, and the largest demand
+//! that stays below a utilisation limit.
 //!
-//! Each set of lost nodes is simulated to a quiescent state. Utilisation then follows from the
-//! utilisation law, and waiting times from queueing formulas.
+//! A *demand* is the stream of requests of one service. It passes through tiers, and each tier sends its work to a
+//! *pool* of nodes. A *choice* is one set of k nodes to lose.
 //!
-//! Reference: E. D. Lazowska et al., *Quantitative System Performance*, 1984, chapter 3
-//! (operational laws).
+//! 1. Each choice is simulated until the cluster has finished reacting, which tells who is left in each pool.
+//! 2. Utilisation then follows from the utilisation law, and waiting times from queueing formulas.
+//! 3. The choices of one k are combined into a [`Row`].
+//!
+//! Reference: E. D. Lazowska et al., *Quantitative System Performance*, 1984, chapter 3 (operational laws).
 
 pub mod state;
 
@@ -13,6 +16,7 @@ use super::choices::{self, binomial};
 use super::load_latency::{LatencyAfterLoss, Worst};
 use super::loss_scope;
 use crate::execution::{RunError, parallel};
+use crate::experiments::error::as_run_error;
 use crate::serde_adapters::{self, Word};
 use quorate_core::automaton::{Node, NodeSet};
 use quorate_core::scenario::question::Lost;
@@ -33,6 +37,8 @@ use std::sync::atomic::AtomicBool;
 /// Maximum number of sets of lost nodes that are simulated for one row. Enough for any 2 of 45 nodes, or
 /// 3 of 19.
 pub const MAX_CHOICES: usize = 1000;
+/// The factor on the demand that gives its daily mean.
+const MEAN_DEMAND: f64 = 1.0;
 
 /// The parameters of a capacity analysis.
 #[derive(Clone, Copy, Debug)]
@@ -59,7 +65,7 @@ impl LoadQuery {
     }
 }
 
-/// What a survey covers beyond its [`LoadQuery`].
+/// What an analysis covers beyond its [`LoadQuery`].
 #[derive(Clone, Copy)]
 pub struct Reach {
     /// The most sets of lost nodes for one row.
@@ -71,6 +77,7 @@ pub struct Reach {
 }
 
 impl Reach {
+    /// Losses of single nodes, with the demand multiplied by `surge`.
     pub fn at(surge: f64) -> Reach {
         Reach {
             choices: MAX_CHOICES,
@@ -177,7 +184,7 @@ pub struct Capacity {
     pub not_up: Vec<String>,
 }
 
-/// The losses of one day.
+/// The result of the analysis, for one day of the demand's hourly profile.
 pub struct DayOfLosses {
     pub rows: Vec<Row>,
     /// The utilisation that should not be exceeded.
@@ -188,7 +195,7 @@ pub struct DayOfLosses {
     pub requests_per_s: f64,
 }
 
-/// Fails if no service has a demand.
+/// Computes a row for each number of lost nodes, or one for the loss of an area. Fails if no service has a demand.
 pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
@@ -196,10 +203,10 @@ pub fn run(
     reach: Reach,
     stop: &AtomicBool,
 ) -> Result<DayOfLosses, RunError> {
-    with_width!(scenario, W => survey_with_width::<W>(scenario, files, query, reach, stop))
+    with_width!(scenario, W => run_with_width::<W>(scenario, files, query, reach, stop))
 }
 
-fn survey_with_width<const W: usize>(
+fn run_with_width<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
     query: &LoadQuery,
@@ -215,8 +222,9 @@ fn survey_with_width<const W: usize>(
         )));
     };
     let serving = Vec::from_iter(loss_scope::machines_with_load(scenario, load));
+    // At least one node must be left to carry the load.
     let max_lost = query.most.min(serving.len().saturating_sub(1));
-    let context = Context {
+    let analyser = CapacityAnalyser {
         model: &model,
         load,
         query,
@@ -226,27 +234,28 @@ fn survey_with_width<const W: usize>(
         peak: scenario.load.peak_factor() * reach.surge,
     };
     let rows: Vec<Row> = match reach.area {
-        Some(Lost::Zone) => vec![context.row_of_areas(scenario, &scenario.zones())?],
-        Some(Lost::Region) => vec![context.row_of_areas(scenario, &scenario.regions())?],
+        Some(Lost::Zone) => vec![analyser.row_of_areas(scenario, &scenario.zones())?],
+        Some(Lost::Region) => vec![analyser.row_of_areas(scenario, &scenario.regions())?],
         _ => (0..=max_lost)
-            .map(|lost| context.row_of_nodes(scenario, &serving, lost))
+            .map(|lost| analyser.row_of_nodes(scenario, &serving, lost))
             .collect::<Result<_, _>>()?,
     };
     Ok(DayOfLosses {
         rows,
-        limit: context.limit,
-        peak_factor: context.peak,
+        limit: analyser.limit,
+        peak_factor: analyser.peak,
         requests_per_s: load.demands.iter().map(|demand| demand.rate_per_s).sum(),
     })
 }
 
-struct Context<'a, const W: usize> {
+struct CapacityAnalyser<'a, const W: usize> {
     model: &'a Model<W>,
     load: &'a Load<W>,
     query: &'a LoadQuery,
     max_choices: usize,
     stop: &'a AtomicBool,
     limit: f64,
+    /// The demand of the busiest hour as a multiple of the daily mean, including any surge.
     peak: f64,
 }
 
@@ -255,13 +264,20 @@ struct LossLoad {
     cpu: Busy,
     memory: Busy,
     services: Vec<DemandAfterLoss>,
-    /// For each demand: at the mean demand, and in the busiest hour.
-    routes: Vec<[Route; 2]>,
+    /// For each demand.
+    routes: Vec<DemandRoutes>,
     /// The factor on the demand at which the limit is first reached, with that node and resource.
     headroom: Option<(f64, usize, Resource)>,
+    /// The demand below which an overload ends by itself.
     recovery: Recovery,
     /// For each demand: whether any node serves it.
     is_served: Vec<bool>,
+}
+
+/// What the requests of one demand meet on their way through the tiers, from which their latency follows.
+struct DemandRoutes {
+    at_mean: Route,
+    at_peak: Route,
 }
 
 #[derive(Clone, Copy)]
@@ -272,7 +288,8 @@ struct DemandAfterLoss {
     failed_share: f64,
 }
 
-impl<const W: usize> Context<'_, W> {
+impl<const W: usize> CapacityAnalyser<'_, W> {
+    /// The row for the loss of `lost` of the `serving` nodes. Beyond `max_choices` sets, it tries a sample.
     fn row_of_nodes(
         &self,
         scenario: &Scenario,
@@ -305,6 +322,7 @@ impl<const W: usize> Context<'_, W> {
         )
     }
 
+    /// Combines the losses of these `sets`, out of `of_choices` possible ones.
     fn row(
         &self,
         scenario: &Scenario,
@@ -347,70 +365,82 @@ impl<const W: usize> Context<'_, W> {
 
     /// The load after one choice, and the work that it took.
     fn after(&self, lost: NodeSet<W>) -> Result<(LossLoad, u64), RunError> {
-        // One loss takes fewer events than the event loop's polling interval, so check here.
+        // The event loop checks for cancellation only after more events than one loss takes.
         check_cancelled(self.stop)?;
         let (how, seed) = (self.query.how, self.query.seed);
-        let (state, work) = loss::after_with_work(self.model, lost, how, seed, self.stop)
-            .map_err(|error| RunError::of_replication(0, error))?;
-        let mut places = Vec::new();
-        self.load.places(&state, &mut places);
-        let node_load = self.load.burden(&places);
-        let running = state.set(self.model.node_up()) & self.load.bearers();
-        let (workload, members) = (self.load.workload(), Load::members(&places));
+        let (state, work) =
+            loss::after_with_work(self.model, lost, how, seed, self.stop).map_err(as_run_error)?;
+
+        // Find the nodes that are left in each pool, and the use of each node's resources that follows.
+        let mut pools = Vec::new();
+        self.load.places(&state, &mut pools);
+        let node_load = self.load.burden(&pools);
+        let (workload, members) = (self.load.workload(), Load::members(&pools));
+        // Nodes that can never take work, such as witnesses, would only dilute the mean utilisation.
+        let can_take_work = self.load.bearers();
+        let running = state.set(self.model.node_up()) & can_take_work;
+
+        // A reading is the condition of a demand's service, such as up or down.
         let services = self.model.services();
         let demands = self.load.demands.iter();
         let readings: Vec<Reading> = demands
             .map(|demand| services[demand.service].read(&state))
             .collect();
+        // Solve the queueing network as it is long after the failover: without a backlog, and with warm caches.
         let regime = workload.at_rest();
         let network = Network::new(workload, &members, &readings, &regime);
-        let (mean, peak) = (network.solve(1.0), network.solve(self.peak));
-        let (factors, hours) = self.load.settings.distinct_factors();
-        let levels: Vec<Steady<'_>> = factors
-            .iter()
-            .map(|factor| network.solve(*factor))
-            .collect();
-        let services = readings.iter().enumerate().map(|(index, reading)| {
-            // Busy hours have more requests, and fail a larger share of them.
-            let served = hours.iter().map(|level| {
-                let demand = &levels[*level].demands[index];
-                factors[*level] * demand.success * (1.0 - demand.flow.unserved())
-            });
-            let failed = 1.0 - served.sum::<f64>() / self.load.settings.day.iter().sum::<f64>();
-            let [wait_s, peak_wait_s] =
-                [&mean, &peak].map(|steady| steady.demands[index].flow.wait());
-            DemandAfterLoss {
-                is_up: !reading.is_down(),
-                wait_s,
-                peak_wait_s,
-                failed_share: failed.max(0.0),
-            }
-        });
-        let services = services.collect();
-        let is_served = workload.streams.iter().map(|stream| {
-            let mut stages = stream.stages.iter();
-            stream.rate_per_s == 0.0 || stages.all(|stage| !members[stage.on].is_empty())
-        });
-        let is_served = is_served.collect();
-        let routes = |index: usize| {
-            let mut routes = [&mean, &peak].map(|steady| Route::of(steady, index));
-            if readings[index].is_down() {
-                routes.iter_mut().for_each(|route| route.failed = 1.0);
-            }
-            routes
+        let (mean, peak) = (network.solve(MEAN_DEMAND), network.solve(self.peak));
+        let failed_shares = self.daily_failed_shares(&network);
+
+        let service = |(index, reading): (usize, &Reading)| DemandAfterLoss {
+            is_up: !reading.is_down(),
+            wait_s: mean.demands[index].flow.wait(),
+            peak_wait_s: peak.demands[index].flow.wait(),
+            failed_share: failed_shares[index],
         };
+        let routes = |(index, reading): (usize, &Reading)| DemandRoutes {
+            at_mean: route(&mean, index, reading),
+            at_peak: route(&peak, index, reading),
+        };
+        let is_served = workload.streams.iter().map(|stream| {
+            let mut tiers = stream.stages.iter();
+            stream.rate_per_s == 0.0 || tiers.all(|tier| !members[tier.on].is_empty())
+        });
         let load = LossLoad {
             cpu: self.utilisations(&node_load, running, Resource::Cpu),
             memory: self.utilisations(&node_load, running, Resource::Memory),
-            services,
-            routes: (0..readings.len()).map(routes).collect(),
+            services: readings.iter().enumerate().map(service).collect(),
+            routes: readings.iter().enumerate().map(routes).collect(),
             headroom: node_load.room(self.limit),
             recovery: recovery::recovers_below(workload, &members, &readings),
-            is_served,
+            is_served: is_served.collect(),
         };
         Ok((load, work))
     }
 
+    /// For each demand, the share of a day's requests that fail. Each hour is weighted by its demand, because
+    /// busy hours have more requests and fail a larger share of them.
+    fn daily_failed_shares(&self, network: &Network<'_>) -> Vec<f64> {
+        // Hours with the same factor on the demand share one solution of the network.
+        let (factors, level_of_hour) = self.load.settings.distinct_factors();
+        let levels: Vec<Steady<'_>> = factors
+            .iter()
+            .map(|factor| network.solve(*factor))
+            .collect();
+        let offered: f64 = self.load.settings.day.iter().sum();
+        let failed_share = |index: usize| {
+            let served = level_of_hour.iter().map(|level| {
+                // A request must pass the service, which may be degraded (`success`), and also the queues,
+                // which may overflow or time out (`unserved`).
+                let demand = &levels[*level].demands[index];
+                factors[*level] * demand.success * (1.0 - demand.flow.unserved())
+            });
+            (1.0 - served.sum::<f64>() / offered).max(0.0)
+        };
+        (0..self.load.demands.len()).map(failed_share).collect()
+    }
+
+    /// The mean and the highest utilisation of one resource among the `running` nodes, after one loss.
     fn utilisations(&self, node_load: &NodeUsage, running: NodeSet<W>, resource: Resource) -> Busy {
         let at = |factor: f64| {
             let nodes = running.iter();
@@ -420,7 +450,7 @@ impl<const W: usize> Context<'_, W> {
             let mean = each.iter().sum::<f64>() / each.len().max(1) as f64;
             (mean, each.into_iter().fold(0.0, f64::max))
         };
-        let ((mean, worst), (peak_mean, peak_worst)) = (at(1.0), at(self.peak));
+        let ((mean, worst), (peak_mean, peak_worst)) = (at(MEAN_DEMAND), at(self.peak));
         Busy {
             mean,
             worst,
@@ -430,6 +460,7 @@ impl<const W: usize> Context<'_, W> {
         }
     }
 
+    /// Combines the figures of each demand over all losses. Waits count only where the service is up.
     fn services(&self, losses: &[LossLoad]) -> Vec<ServiceRow> {
         let demands = self.load.demands.iter().enumerate();
         demands
@@ -438,12 +469,9 @@ impl<const W: usize> Context<'_, W> {
                 let up = all().filter(|row| row.is_up).count();
                 let waits = all().filter(|row| row.is_up);
                 let objective = self.load.workload().streams[index].clients.latency;
-                let [mean, peak] = [0, 1].map(|level| {
-                    Worst::of(
-                        losses.iter().map(|loss| &loss.routes[index][level]),
-                        objective,
-                    )
-                });
+                let routes = || losses.iter().map(|loss| &loss.routes[index]);
+                let mean = Worst::of(routes().map(|routes| &routes.at_mean), objective);
+                let peak = Worst::of(routes().map(|routes| &routes.at_peak), objective);
                 ServiceRow {
                     latency_s: mean.percentiles,
                     peak_latency_s: peak.percentiles,
@@ -462,6 +490,7 @@ impl<const W: usize> Context<'_, W> {
             .collect()
     }
 
+    /// The lowest demand, over all losses, below which an overload ends by itself.
     fn recovery_limit(&self, losses: &[LossLoad]) -> Option<RecoveryLimit> {
         let serves_all = |loss: &LossLoad| {
             !loss.is_served.contains(&false) && loss.services.iter().all(|row| row.is_up)
@@ -481,6 +510,7 @@ impl<const W: usize> Context<'_, W> {
         })
     }
 
+    /// The services that some loss leaves without a node in one of their tiers.
     fn unserved(&self, losses: &[LossLoad]) -> Vec<String> {
         let demands = self.load.demands.iter().enumerate();
         demands
@@ -489,6 +519,7 @@ impl<const W: usize> Context<'_, W> {
             .collect()
     }
 
+    /// The largest demand that keeps every node below the limit, in the busiest hour after the tightest loss.
     fn capacity(&self, losses: &[LossLoad], services: &[ServiceRow]) -> Capacity {
         let tightest = losses
             .iter()
@@ -517,6 +548,15 @@ impl<const W: usize> Context<'_, W> {
             not_up,
         }
     }
+}
+
+/// The route of the demand with this index. All its requests fail if its service is down.
+fn route(steady: &Steady<'_>, index: usize, reading: &Reading) -> Route {
+    let mut route = Route::of(steady, index);
+    if reading.is_down() {
+        route.failed = 1.0;
+    }
+    route
 }
 
 /// Combines the utilisations of one resource over all losses.

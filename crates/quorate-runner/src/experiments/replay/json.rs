@@ -1,4 +1,7 @@
-//! The JSON form of timelines, as docs/reference/output.md describes it. See docs/contributing/algorithms.md for replay.
+//! The JSON form of timelines. Field names are the keys of the output format.
+//!
+//! A timeline lists the faults of one replay, and the changes of its services and signals (named sets of nodes).
+//! Its *incidents* are notable events, such as fencing, a split brain or lost writes.
 
 use super::timeline::{Event, RuleLine, Timeline, is_selected};
 use crate::record::SCHEMA;
@@ -9,6 +12,9 @@ use quorate_engine::engine::chronicle::{Incident, IncidentKind};
 use quorate_engine::engine::replication_lag::DataLoss;
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
+
+/// An empty selection of services stands for all.
+const ALL_SERVICES: &[String] = &[];
 
 /// Serialises a single timeline as one object, and several as `{"replications": [...]}`.
 pub fn one_or_many<S: Serializer>(timelines: &[Timeline], to: S) -> Result<S::Ok, S::Error> {
@@ -53,16 +59,21 @@ struct JsonTimeline<'a> {
     schema: u32,
     replication: u64,
     until_s: f64,
+    /// All changes, in the order of time.
     timeline: Vec<JsonLine<'a>>,
+    /// The same changes again, as one series for each service and for each signal.
     services: BTreeMap<&'a str, Vec<JsonState<'a>>>,
     signals: BTreeMap<&'a str, Vec<JsonNodes<'a>>>,
+    /// The rules of the software that keep services down.
     reasons: Vec<&'a RuleLine>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     events: Vec<JsonIncident<'a>>,
     #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "in_order")]
     data_loss: Vec<(String, JsonLoss)>,
+    /// For each service, its load over time.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     load: BTreeMap<&'a str, &'a [super::Sample]>,
+    /// For each service, the total and the failed requests.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     requests: BTreeMap<&'a str, super::requests::Requests>,
 }
@@ -76,8 +87,10 @@ pub fn incidents<S: Serializer>(timeline: &Timeline, to: S) -> Result<S::Ok, S::
 struct JsonIncident<'a> {
     t_s: f64,
     kind: &'static str,
+    /// The system in which it happened.
     part: &'a str,
     nodes: &'a [String],
+    /// The nodes that acted, such as those that fenced `nodes`.
     by: &'a [String],
     #[serde(skip_serializing_if = "Option::is_none")]
     lost_seconds: Option<f64>,
@@ -177,6 +190,8 @@ impl<'a> JsonTimeline<'a> {
                 .iter()
                 .map(|(name, losses)| (name.clone(), total(losses)))
                 .collect(),
+            // The series of samples are long, so only replication 0 has them. The others keep their totals, in
+            // `requests`.
             load: timeline
                 .load()
                 .iter()
@@ -194,7 +209,7 @@ impl<'a> JsonTimeline<'a> {
             timeline: Vec::new(),
             services: BTreeMap::new(),
             signals: BTreeMap::new(),
-            reasons: timeline.rules(&[]).collect(),
+            reasons: timeline.rules(ALL_SERVICES).collect(),
             events: timeline.incidents().iter().map(JsonIncident::new).collect(),
         };
         for (t_s, event) in timeline.events() {
@@ -204,6 +219,7 @@ impl<'a> JsonTimeline<'a> {
         json
     }
 
+    /// Appends a change to the series of its signal or service.
     fn add(&mut self, t_s: f64, event: &'a Event) {
         match event {
             Event::Fault(_) => {}

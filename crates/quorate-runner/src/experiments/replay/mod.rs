@@ -1,6 +1,5 @@
-//! Scripted fault injection: simulates a design with the faults of a script in place of random
-//! ones, and records every change. Replications differ in the timer offsets of heartbeats and
-//! checks. See docs/contributing/algorithms.md.
+//! Scripted fault injection: simulates a design with the faults of a script in place of random ones, and records
+//! every change. Replications differ in the timer offsets of heartbeats and checks.
 
 mod course;
 mod json;

@@ -1,4 +1,8 @@
-//! A timeline as lines of text. It stands beside [`Timeline`] because `lines` is a released method.
+//! A timeline as lines of text. This is here, and not among the reports, because `lines` is a public method of
+//! [`Timeline`].
+//!
+//! A mark tells the kind of each line: `**` a fault, `=>` the state of a service, `!!` an incident such as fencing,
+//! and `--` the reason why a service is down. Lines without a mark show a signal, which is a named set of nodes.
 
 use super::timeline::{Event, RuleLine, Timeline, is_selected};
 use quorate_core::diagnostic::wrap::{display_width, wrapped};
@@ -8,6 +12,12 @@ use quorate_core::sort::Sort;
 use quorate_engine::engine::chronicle::{Incident, IncidentKind};
 use std::fmt::Write;
 
+/// The width of a mark and its space. A wrapped sentence continues below its text, past the mark.
+const MARK_WIDTH: usize = 3;
+/// The parts of every model that simulate the machines and their processes. Unlike protocols, they have no name
+/// in the user's scenario.
+const BUILT_IN_PARTS: [&str; 2] = ["node", "proc"];
+
 impl Timeline {
     /// A line for each change, and one for the end. It shows the given services (empty: all) and
     /// signals (`None`: all).
@@ -15,7 +25,8 @@ impl Timeline {
         self.lines_in(services, signals, Language::English)
     }
 
-    /// [`Timeline::lines`](Self::lines) in a language.
+    /// [`Timeline::lines`](Self::lines) in a language. After the end it lists the lost writes, and why services are
+    /// still down.
     pub fn lines_in(
         &self,
         services: &[String],
@@ -68,13 +79,23 @@ impl Timeline {
 /// The lines of a full timeline. Those of one instant keep the order in which they were added.
 #[derive(Default)]
 pub struct Lines {
-    /// The time, the text, and whether it is a sentence that may be wrapped.
-    lines: Vec<(f64, String, bool)>,
+    lines: Vec<TimedLine>,
+}
+
+struct TimedLine {
+    t_s: f64,
+    words: String,
+    /// Only sentences are wrapped.
+    is_sentence: bool,
 }
 
 impl Lines {
     pub fn add(&mut self, t_s: f64, words: String) {
-        self.lines.push((t_s, words, false));
+        self.lines.push(TimedLine {
+            t_s,
+            words,
+            is_sentence: false,
+        });
     }
 
     /// Adds incidents and reasons, after the changes of their instants.
@@ -87,23 +108,40 @@ impl Lines {
         for event in incidents {
             let kind = localised(&incident_kind(event), language);
             let words = format!("!! {kind} - {}", incident(event, language));
-            self.lines.push((event.t_s, words, true));
+            self.lines.push(TimedLine {
+                t_s: event.t_s,
+                words,
+                is_sentence: true,
+            });
         }
         for rule in rules {
             let words = format!("-- {}", full_reason(rule, language));
-            self.lines.push((rule.t_s, words, true));
+            self.lines.push(TimedLine {
+                t_s: rule.t_s,
+                words,
+                is_sentence: true,
+            });
         }
     }
 
     /// All lines in the order of time, each after its `time`.
     pub fn text(mut self, time: impl Fn(f64) -> String) -> String {
-        self.lines.order_by(|a, b| a.0.total_cmp(&b.0));
+        self.lines.order_by(|a, b| a.t_s.total_cmp(&b.t_s));
         let mut text = String::new();
-        for (t_s, words, is_sentence) in self.lines {
+        for TimedLine {
+            t_s,
+            words,
+            is_sentence,
+        } in self.lines
+        {
             let lead = format!("{}  ", time(t_s));
-            let begun = display_width(&lead);
+            let column = display_width(&lead);
             let _ = if is_sentence {
-                writeln!(text, "{lead}{}", wrapped(&words, begun, begun + 3))
+                writeln!(
+                    text,
+                    "{lead}{}",
+                    wrapped(&words, column, column + MARK_WIDTH)
+                )
             } else {
                 writeln!(text, "{lead}{words}")
             };
@@ -112,7 +150,8 @@ impl Lines {
     }
 }
 
-/// The text of a message that names no option.
+/// The text of a message. The wording is neutral: front ends spell the names of options differently, but these
+/// messages name none.
 pub fn localised(message: &Diagnostic, language: Language) -> String {
     message.text(Wording::neutral(language))
 }
@@ -135,7 +174,8 @@ pub fn node_list(nodes: &[String], language: Language) -> String {
     }
 }
 
-/// The members of a signal, or for a dependency whether it is up.
+/// The members of a signal. The signal of an external dependency has no real nodes, and is empty while that is
+/// down, so it is shown as up or down.
 pub fn signal_value(name: &str, nodes: &[String], language: Language) -> String {
     match dependency::of_signal(name) {
         Some(_) => {
@@ -162,9 +202,11 @@ pub fn incident(incident: &Incident, language: Language) -> String {
     )
 }
 
-/// A reason after the name of its protocol, if it has one, and with the nodes that it does not name.
+/// Why a service is down, with the nodes concerned. The rule of a protocol begins with the protocol's name.
 pub fn reason(rule: &RuleLine, language: Language) -> String {
-    let has_protocol = !["node", "proc"].contains(&rule.part.as_str()) && !rule.is_condition;
+    // Where no rule explains an outage, the reason `is_condition`: it only describes the false part of the
+    // service's own expression, which is not the statement of a protocol.
+    let has_protocol = !BUILT_IN_PARTS.contains(&rule.part.as_str()) && !rule.is_condition;
     if has_protocol {
         format!("{}: {}", rule.part, rule.with_nodes(language))
     } else {
@@ -172,7 +214,8 @@ pub fn reason(rule: &RuleLine, language: Language) -> String {
     }
 }
 
-/// English timelines also name the parts of the environment, as JSON does.
+/// The reason for a full timeline. In English it always begins with its part, even one of the [`BUILT_IN_PARTS`],
+/// to match the JSON output. That output is English, so other languages use the shorter [`reason`].
 fn full_reason(rule: &RuleLine, language: Language) -> String {
     match language {
         Language::English => rule.to_string(),

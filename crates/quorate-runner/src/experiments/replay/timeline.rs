@@ -1,5 +1,8 @@
-//! The timeline of one replication: the engine's changes with names in place of indices. See
-//! docs/contributing/algorithms.md for replay.
+//! The timeline of one replication: the engine's changes with names in place of indices, so that it can be read
+//! without the model.
+//!
+//! A *signal* is a named set of nodes, such as the primaries of a database. A *rule* is a behaviour of the software
+//! that keeps a service down, such as the need for a quorum.
 
 use crate::design::conditions;
 use quorate_core::automaton::{Node, NodeSet, SetId};
@@ -70,7 +73,8 @@ pub struct RuleLine {
 const MAX_LISTED: usize = 16;
 
 impl RuleLine {
-    /// The sentence, followed by its nodes unless it names them all.
+    /// The sentence, followed by its nodes in brackets. The brackets are left out if the sentence already lists
+    /// several nodes and they would repeat that list. A single name is short, and is always appended.
     #[doc(hidden)]
     pub fn with_nodes(&self, language: Language) -> String {
         let says = match language {
@@ -78,7 +82,8 @@ impl RuleLine {
             _ => &self.says,
         };
         let is_named = |node: &String| says.split([' ', ',', ':']).any(|word| word == node);
-        if self.nodes.len() > 1 && self.nodes.iter().all(is_named) || self.nodes.is_empty() {
+        let repeats_list = self.nodes.len() > 1 && self.nodes.iter().all(is_named);
+        if repeats_list || self.nodes.is_empty() {
             says.clone()
         } else {
             match &self.nodes[..] {
@@ -117,14 +122,8 @@ impl Timeline {
         replication: u64,
         changes: &[Change<W>],
     ) -> Timeline {
-        Timeline::named(
-            model,
-            None,
-            Some(plan),
-            replication,
-            changes,
-            (0.0, plan.until().seconds()),
-        )
+        let (scenario, span) = (None, (0.0, plan.until().seconds()));
+        Timeline::named(model, scenario, Some(plan), replication, changes, span)
     }
 
     /// Builds the timeline of an interval of a random simulation. Times are relative to `from_s`.
@@ -136,10 +135,19 @@ impl Timeline {
         from_s: f64,
         until_s: f64,
     ) -> Timeline {
-        Timeline::named(model, None, None, replication, changes, (from_s, until_s))
+        let (scenario, plan) = (None, None);
+        Timeline::named(
+            model,
+            scenario,
+            plan,
+            replication,
+            changes,
+            (from_s, until_s),
+        )
     }
 
-    /// Builds a timeline with its incidents and losses, of a script or else of a random simulation.
+    /// Builds a timeline with its incidents, losses and load. `plan` is the fault script, or None for a random
+    /// simulation. `span` has the start and the end in seconds, and times become relative to the start.
     pub(crate) fn of_recording<const W: usize>(
         model: &Model<W>,
         scenario: &Scenario,
@@ -148,24 +156,21 @@ impl Timeline {
         mut recording: Recording<W>,
         span: (f64, f64),
     ) -> Timeline {
+        let (from_s, _) = span;
         for incident in &mut recording.incidents {
-            incident.t_s -= span.0;
+            incident.t_s -= from_s;
         }
-        // Omit the initial value of an overload signal if it is empty.
-        let outputs = model
-            .followed()
-            .into_iter()
-            .flat_map(|load| &load.feedback.outputs);
-        let failing = outputs.filter(|output| matches!(output.meaning, Meaning::Failing(_)));
-        let failing: Vec<SetId> = failing.map(|output| output.signal).collect();
+        // Every demand has an overload signal, although most replays have no overload. So such a signal is
+        // left out until it says something: its empty value at time 0 is dropped.
+        let overload_signals = overload_signals(model);
         recording.changes.retain(|change| match change.what {
-            Happening::Signal(id, nodes) if failing.contains(&id) => {
+            Happening::Signal(id, nodes) if overload_signals.contains(&id) => {
                 change.at.0 > 0 || !nodes.is_empty() || !change.rules.is_empty()
             }
             _ => true,
         });
         let has_overload = recording.changes.iter().any(|change| match change.what {
-            Happening::Signal(id, nodes) => failing.contains(&id) && !nodes.is_empty(),
+            Happening::Signal(id, nodes) => overload_signals.contains(&id) && !nodes.is_empty(),
             _ => false,
         });
         let demands = model.load().into_iter().flat_map(|load| &load.demands);
@@ -181,6 +186,8 @@ impl Timeline {
         }
     }
 
+    /// Builds a timeline of the changes alone, replacing indices by names. With a `scenario`, a false part of a
+    /// service's expression is described in words. With a `plan`, faults get their texts.
     fn named<const W: usize>(
         model: &Model<W>,
         scenario: Option<&Scenario>,
@@ -328,6 +335,15 @@ impl Timeline {
     }
 }
 
+/// For each demand (the requests of a service), the signal of the nodes on which overload fails most requests.
+fn overload_signals<const W: usize>(model: &Model<W>) -> Vec<SetId> {
+    // Only a model that simulates its queues through time has them.
+    let queues = model.followed().into_iter();
+    let outputs = queues.flat_map(|load| &load.feedback.outputs);
+    let failing = outputs.filter(|output| matches!(output.meaning, Meaning::Failing(_)));
+    failing.map(|output| output.signal).collect()
+}
+
 /// Whether `services` selects the service `name`. An empty list selects all.
 pub fn is_selected(services: &[String], name: &str) -> bool {
     services.is_empty() || services.iter().any(|service| service == name)
@@ -340,6 +356,7 @@ pub fn signals_of_services<const W: usize>(model: &Model<W>, services: &[String]
     for service in model.services() {
         if is_selected(services, &service.name) {
             service.signals(&mut ids);
+            // The signal of the running nodes, against which downtime is attributed to causes.
             ids.push(service.blame.alive());
         }
     }
