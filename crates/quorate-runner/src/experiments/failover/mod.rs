@@ -1,10 +1,15 @@
-//! What the crash of the active node of a healthy cluster does to each service. Crashes are injected, so
-//! the result does not depend on the engine or on failure rates. A power loss could also take the fence
-//! device, which is why nodes crash instead.
+//! Measures what the crash of the *active* node of a healthy cluster does to each service. That is the node whose
+//! loss interrupts the service longest, such as a primary.
 //!
-//! 1. A pilot crashes every node, and finds the `active` ones of each service.
-//! 2. `trials` crash those at the central values, which gives the times and phases of automatic failovers.
-//! 3. With ranges, further trials draw their inputs. Verdicts and tables use these.
+//! Crashes are injected, so the result does not depend on the engine or on failure rates. A power loss could also
+//! take the fence device, which is why nodes crash instead.
+//!
+//! 1. A pilot crashes every node, and finds the *victims* of each service: its active nodes, or without a failover
+//!    the nodes that stop it.
+//! 2. Trials crash the victims with every uncertain input at its central value. That gives the times and phases of
+//!    automatic failovers.
+//! 3. If the scenario gives inputs as ranges, further trials draw them from those. Verdicts and tables use these
+//!    trials.
 //!
 //! See docs/contributing/algorithms.md#failover.
 
@@ -17,6 +22,7 @@ use crate::design::Design;
 use crate::design::inventory::Inventory;
 use crate::estimators::forecaster::PlausibleInputs;
 use crate::execution::{ProgressObserver, RunError};
+use crate::experiments::error::as_run_error;
 use crate::record::assembly::FailoverResult;
 use crate::record::crash_outages::CrashOutages;
 use crate::record::failover::{Crashes, FailoverTime};
@@ -35,7 +41,7 @@ use std::collections::BTreeMap;
 use std::sync::atomic::AtomicBool;
 use trials::CrashTrials;
 
-/// Larger designs get no failover time.
+/// Designs with more machines get no failover time, because the pilot crashes each of them several times.
 const MAX_NODES: usize = 400;
 
 /// The failover time of each service, for the record.
@@ -82,10 +88,6 @@ struct Experiment<'a> {
     stop: &'a AtomicBool,
 }
 
-fn failed(error: SimulationError) -> RunError {
-    RunError::of_replication(0, error)
-}
-
 impl<'a> Experiment<'a> {
     fn new(scenario: &'a Scenario, files: &'a dyn Files, seed: u64, stop: &'a AtomicBool) -> Self {
         let inputs = PlausibleInputs {
@@ -96,13 +98,16 @@ impl<'a> Experiment<'a> {
         Experiment { inputs, stop }
     }
 
+    /// Takes the three steps of the module header for all services.
     fn of_services<const W: usize>(&self) -> Result<BTreeMap<String, Crashes>, RunError> {
         let scenario = self.inputs.scenario;
         let Some(model) = self.model::<W>()? else {
             return Ok(BTreeMap::new());
         };
         let trials = CrashTrials::new(self.inputs, &model, self.stop);
-        let mut reliable = trials.cached();
+        // In this injector no failover fails by chance, so that luck does not choose the victims. The trials at
+        // the central values use the same model, and take it over with the steps that it has memoised.
+        let mut reliable = trials.reliable_injector();
         let Some(victims) = self.victims(&model, &mut reliable)? else {
             return Ok(BTreeMap::new());
         };
@@ -119,6 +124,8 @@ impl<'a> Experiment<'a> {
         Ok(names.zip(crashes).collect())
     }
 
+    /// Runs the pilot, and then only the trials that a verdict uses: step 3 if there are ranges, and step 2
+    /// otherwise.
     fn against_limit<const W: usize>(
         &self,
         service: &str,
@@ -129,7 +136,7 @@ impl<'a> Experiment<'a> {
             return Ok(None);
         };
         let trials = CrashTrials::new(self.inputs, &model, self.stop);
-        let mut reliable = trials.cached();
+        let mut reliable = trials.reliable_injector();
         let Some(victims) = self.victims(&model, &mut reliable)? else {
             return Ok(None);
         };
@@ -153,7 +160,7 @@ impl<'a> Experiment<'a> {
         Ok(Some(build::model(scenario, files)?))
     }
 
-    /// For each service the nodes to crash. None if finding them is too much work.
+    /// The victims of each service. None if the pilot is too much work.
     fn victims<const W: usize>(
         &self,
         model: &Model<W>,
@@ -162,7 +169,8 @@ impl<'a> Experiment<'a> {
         let scenario = self.inputs.scenario;
         let machines = &scenario.nodes[..scenario.machines()];
         let groups = Vec::from_iter(machines.iter().map(|node| node.group));
-        let pilots = pilots(reliable, groups.len(), model.services().len()).map_err(failed)?;
+        let pilots =
+            pilots(reliable, groups.len(), model.services().len()).map_err(as_run_error)?;
         let clustered = clustered_groups(scenario, model);
         let of_service = |pilots: &Vec<Pilot>| Victims::of(pilots, &groups, &clustered);
         Ok(pilots.map(|pilots| pilots.iter().map(of_service).collect()))
@@ -186,7 +194,8 @@ fn clustered_groups<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Ve
         .collect()
 }
 
-/// The pilot of each service and node; none if that is too much work.
+/// Crashes each node [`PILOT`] times. The result is indexed by service and then by node, or None if the work
+/// exceeds [`MAX_WORK`].
 fn pilots<const W: usize>(
     injector: &mut Injector<'_, W>,
     nodes: usize,
@@ -207,7 +216,8 @@ fn pilots<const W: usize>(
     Ok(Some(pilots))
 }
 
-/// The record of one service, from its samples at the `central` values and over the ranges.
+/// The record of one service. Times of failovers come from the `central` sample, and the clients' outages from the
+/// `expected` one, which is the sample over the ranges if there are any.
 fn summary<const W: usize>(
     central: &ServiceSample<'_>,
     expected: &ServiceSample<'_>,
@@ -217,21 +227,26 @@ fn summary<const W: usize>(
     let mut times_s = central.outages.automatic_s.clone();
     sort_numbers(&mut times_s);
     let count = times_s.len() as u64;
+    // The record counts crashes of an active node. A service without a failover has none, and its trials only
+    // measure the outage.
     let crashes = if central.victims.can_fail_over {
         central.crashes
     } else {
         0
     };
+    // Only the point estimate is used, so the confidence level (0.95) has no effect.
     let quantile = |rank| sample_quantile(&times_s, rank, 0.95).estimate;
     let failover = (count > 0).then(|| FailoverTime {
         p50: Some(quantile(0.5)),
+        // A small sample says nothing about its 99th percentile.
         p99: supports(count, 0.99).then(|| quantile(0.99)),
         count,
         mean: Some(times_s.iter().sum::<f64>() / count as f64),
         phases: Some(phases::mean(&central.recoveries, model, scenario)),
         success_rate: Some(count as f64 / crashes as f64),
     });
-    // Where no loss interrupts the service, no tier stands out.
+    // A design with several tiers (groups of servers, such as web and database) names the victims' tier, unless no
+    // crash interrupts the service at all.
     let has_tier = times_s.last() != Some(&0.0) && Inventory::of(scenario).has_tiers();
     let group = central.victims.group.filter(|_| has_tier);
     let outages = expected.outages();

@@ -1,9 +1,19 @@
-//! Crashes the victims of each service again and again, until every sample is complete.
+//! Crashes the *victims* of each service (the nodes chosen by the pilot) again and again, until every sample is
+//! complete.
+//!
+//! A *trial* is one crash in a healthy cluster, and its number selects the offsets of the periodic timers. A *case*
+//! is one draw of the scenario's uncertain inputs from their ranges, and needs a model of its own. The *central*
+//! model has each input at its central value.
+//!
+//! A trial first runs without repairs or operators. It may then be repeated for one of two further figures:
+//! - after a failover, the *cluster's own time*, which leaves out the time that clients and proxies take to follow;
+//! - without a failover, the length of the outage once repairs and operators are allowed.
 
+use super::phases;
 use super::sample::{MAX_WORK, ServiceSample};
-use super::{failed, phases};
 use crate::estimators::forecaster::PlausibleInputs;
 use crate::execution::RunError;
+use crate::experiments::error::as_run_error;
 use quorate_core::automaton::{Command, Nanos, Node, NodeSet, Timer};
 use quorate_core::data::operations;
 use quorate_core::scenario::{NodeSpec, Scenario};
@@ -18,15 +28,23 @@ use std::sync::atomic::AtomicBool;
 const TRIALS_PER_CASE: u64 = 16;
 /// The outage without a failover depends mostly on the inputs, so its sample takes only this many of each case.
 const TRIALS_PER_CASE_WITHOUT_FAILOVER: u64 = 2;
-/// The cases in which a trial is repeated, to see whether the inputs move its time.
+/// The cases in which a trial is repeated, to see whether the inputs move its time. Each case draws all inputs, so
+/// few suffice.
 const PROBES: usize = 2;
 /// The work of reading and building a case, for each timer of its model, in the units of [`Injector::work`].
 const CASE_WORK_PER_TIMER: u64 = 400;
-/// The cluster's own time takes several more simulations, so it is measured in every this many trials.
+/// The cluster's own time takes several more simulations, so it is measured in only one of this many trials.
 const CLUSTER_TIME_EVERY: u64 = 7;
+/// The independent Sobol sequences from which the cases of the sample, and those of the probes, are drawn.
+const SAMPLE_SEQUENCE: usize = 0;
+const PROBE_SEQUENCE: usize = 1;
 
-/// For each role whose failover depends on another system, the commands that put it on each of its nodes.
-fn independent_roles<const W: usize>(scenario: &Scenario) -> Vec<Vec<Command<W>>> {
+/// For each role that is placed independently of other systems, the commands that move it to each of its nodes.
+///
+/// A database's failover time depends on whether its primary shares a node with the leader of another system, such
+/// as etcd. Every trial would start with both on the first node, so the injector rotates through these commands.
+/// With a single system, the place makes no difference.
+fn role_placements<const W: usize>(scenario: &Scenario) -> Vec<Vec<Command<W>>> {
     let systems = scenario
         .systems()
         .filter(|_| scenario.systems().count() > 1);
@@ -60,13 +78,15 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
         }
     }
 
-    /// An injector for many trials at the central values, in which no failover fails by chance.
-    pub fn cached(&self) -> Injector<'a, W> {
+    /// An injector for the central model in which no failover fails by chance. It memoises steps, which pays over
+    /// many trials.
+    pub fn reliable_injector(&self) -> Injector<'a, W> {
         Injector::new(self.central, self.inputs.seed, self.stop)
-            .placing(independent_roles(self.inputs.scenario))
+            .placing(role_placements(self.inputs.scenario))
     }
 
-    /// `reliable` is the injector of the pilot, whose cache is already filled.
+    /// Completes the samples on the central model. `reliable` is the injector of the pilot, whose cache is already
+    /// filled.
     pub fn at_central_values<'s>(
         &self,
         reliable: Injector<'a, W>,
@@ -74,9 +94,9 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
     ) -> Result<Vec<ServiceSample<'s>>, RunError> {
         let scenario = self.inputs.scenario;
         let mut case = CaseTrials {
-            plain: self.cached().with_failed_failovers(),
+            plain: self.reliable_injector().with_failed_failovers(),
             reliable: Some(reliable),
-            // Otherwise the trials over the ranges give these figures.
+            // With ranges, the trials over them give the further figures, so nothing is repeated here.
             repeater: (scenario.ranges().is_empty()).then(|| self.repeater(scenario, self.central)),
             earlier_work: 0,
         };
@@ -87,10 +107,11 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
             TrialsWithoutFailover::None
         };
         case.run(0.., without_failover, &mut samples)
-            .map_err(failed)?;
+            .map_err(as_run_error)?;
         Ok(samples)
     }
 
+    /// Completes the samples on one case after another, or stops when the work is spent.
     pub fn over_ranges<'s>(
         &self,
         mut samples: Vec<ServiceSample<'s>>,
@@ -103,7 +124,7 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
         let (mut work, mut index) = (0, 0);
         while work <= MAX_WORK && samples.iter().any(|sample| !sample.is_complete) {
             work += CASE_WORK_PER_TIMER * self.central.registry().timer_count() as u64;
-            if let Some((scenario, model)) = self.plausible(&self.inputs.scores(0, index)) {
+            if let Some((scenario, model)) = self.draw_case(SAMPLE_SEQUENCE, index) {
                 let mut case = CaseTrials {
                     plain: self.uncached(&scenario, &model).with_failed_failovers(),
                     reliable: None,
@@ -118,7 +139,7 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
                     without_failover,
                     &mut samples,
                 ))
-                .map_err(failed)?;
+                .map_err(as_run_error)?;
                 work = case.work();
             }
             index += 1;
@@ -130,10 +151,13 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
     fn inputs_move_times(&self, samples: &[ServiceSample<'_>]) -> Result<bool, RunError> {
         let times = |scenario: &Scenario, model: &Model<W>| {
             let mut injector = self.uncached(scenario, model);
-            let mut times = Vec::new();
+            // All models get the same trial, so only the inputs can make a difference.
+            let (trial, mut times) = (0, Vec::new());
             for sample in samples.iter().filter(|sample| sample.victims.can_fail_over) {
                 for node in &sample.victims.nodes {
-                    let mut recoveries = injector.crash(Node(*node as u16), 0).map_err(failed)?;
+                    let mut recoveries = injector
+                        .crash(Node(*node as u16), trial)
+                        .map_err(as_run_error)?;
                     times.push(recoveries[sample.service].take().map(|back| back.time));
                 }
             }
@@ -141,7 +165,7 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
         };
         let central = times(self.inputs.scenario, self.central)?;
         for probe in 0..PROBES {
-            if let Some((scenario, model)) = self.plausible(&self.inputs.scores(1, probe))
+            if let Some((scenario, model)) = self.draw_case(PROBE_SEQUENCE, probe)
                 && times(&scenario, &model)? != central
             {
                 return Ok(true);
@@ -150,19 +174,21 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
         Ok(false)
     }
 
-    /// None if the inputs contradict each other. A forecast leaves such cases out too, and warns of them.
-    fn plausible(&self, scores: &[f64]) -> Option<(Scenario, Model<W>)> {
-        let scenario = self.inputs.at(scores).ok()?;
+    /// Builds the case with this index in a Sobol sequence. None if its inputs contradict each other. A forecast
+    /// leaves such cases out too, and warns of them.
+    fn draw_case(&self, sequence: usize, index: usize) -> Option<(Scenario, Model<W>)> {
+        let scenario = self.inputs.at(&self.inputs.scores(sequence, index)).ok()?;
         let model = build::model(&scenario, self.inputs.files).ok()?;
         Some((scenario, model))
     }
 
+    /// An injector without memoisation, which a few trials would not repay.
     fn uncached<'m>(&self, scenario: &Scenario, model: &'m Model<W>) -> Injector<'m, W>
     where
         'a: 'm,
     {
         Injector::for_few_trials(model, self.inputs.seed, self.stop)
-            .placing(independent_roles(scenario))
+            .placing(role_placements(scenario))
     }
 
     fn repeater<'m>(&self, scenario: &'m Scenario, model: &'m Model<W>) -> Repeater<'m, W>
@@ -184,6 +210,7 @@ impl<'a, const W: usize> CrashTrials<'a, W> {
 enum TrialsWithoutFailover {
     All,
     None,
+    /// Those with a lower number.
     Before(u64),
 }
 
@@ -199,11 +226,13 @@ impl TrialsWithoutFailover {
 
 /// The trials at one set of inputs.
 struct CaseTrials<'m, const W: usize> {
-    /// The crashed node stays down, and no operator acts.
+    /// Runs each trial first: the crashed node stays down, no operator acts, and a failover may fail by chance.
     plain: Injector<'m, W>,
-    /// The same without failovers that fail by chance, if the caller asks whether others fail.
+    /// The same, but no failover fails by chance. It tells a flaw of the design from bad luck, at the central
+    /// values only.
     reliable: Option<Injector<'m, W>>,
     repeater: Option<Repeater<'m, W>>,
+    /// The work of the earlier cases, which counts towards the same limit.
     earlier_work: u64,
 }
 
@@ -214,11 +243,12 @@ struct Repeater<'m, const W: usize> {
     model: &'m Model<W>,
     /// Found at the first timed failover, which many cases never have.
     cluster_timers: Option<Vec<Timer>>,
-    /// For each node.
+    /// The [`mean_repair_s`] of each node.
     mean_repairs_s: Vec<Option<f64>>,
 }
 
-/// None if working hours or the state of the cluster change how long a repair takes.
+/// A node's mean repair time. None if working hours or the state of the cluster change how long a repair takes,
+/// because the mean is then not known.
 fn mean_repair_s(node: &NodeSpec) -> Option<f64> {
     (node.repair_hours.is_none() && node.repair_pace.is_empty()).then(|| node.repair.mean())
 }
@@ -227,6 +257,7 @@ fn mean_repair_s(node: &NodeSpec) -> Option<f64> {
 type Crashed = BTreeMap<usize, Vec<Option<Recovery>>>;
 
 impl<const W: usize> CaseTrials<'_, W> {
+    /// The work so far, without the occasional checks by `reliable`.
     fn work(&self) -> u64 {
         let repeated = self
             .repeater
@@ -235,7 +266,8 @@ impl<const W: usize> CaseTrials<'_, W> {
         self.earlier_work + self.plain.work() + repeated.unwrap_or(0)
     }
 
-    /// Stops early when all samples are complete, or the work is spent.
+    /// Adds each of these trials to every open sample. Stops early when all samples are complete, or the work is
+    /// spent.
     fn run(
         &mut self,
         trials: impl Iterator<Item = u64>,
@@ -259,6 +291,7 @@ impl<const W: usize> CaseTrials<'_, W> {
                     None => self.add_failure(crash, sample)?,
                 }
                 sample.crashes += 1;
+                // Apply the sample's stopping rule, which may mark it complete.
                 sample.look(self.work());
             }
         }
@@ -294,6 +327,7 @@ impl<const W: usize> CaseTrials<'_, W> {
         Ok((crash, Some(recovery)))
     }
 
+    /// Records a failover, and in some trials the cluster's own time.
     fn add_failover(
         &mut self,
         crash: Crash,
@@ -304,6 +338,7 @@ impl<const W: usize> CaseTrials<'_, W> {
         if let Some(repeater) = self.repeater.as_mut().filter(|_| is_timed) {
             let find = || phases::cluster_timers(repeater.model, repeater.scenario);
             let timers = repeater.cluster_timers.get_or_insert_with(find);
+            // If the recovery only waited for the cluster's timers, all of it is the cluster's own time.
             let own = if recovery
                 .waits
                 .iter()
@@ -323,11 +358,13 @@ impl<const W: usize> CaseTrials<'_, W> {
         Ok(())
     }
 
+    /// Records a crash from which the service does not recover by itself.
     fn add_failure(
         &mut self,
         crash: Crash,
         sample: &mut ServiceSample<'_>,
     ) -> Result<(), SimulationError> {
+        // Find out whether it also stays down without bad luck. One such crash settles the question.
         if let Some(reliable) = self.reliable.as_mut().filter(|_| !sample.is_any_fatal) {
             sample.is_any_fatal = reliable.crash(crash.node, crash.trial)?[crash.service].is_none();
         }
@@ -335,6 +372,9 @@ impl<const W: usize> CaseTrials<'_, W> {
             let outage = repeater.injector.attended_outage(crash)?;
             let length_s = outage.length.map_or(f64::INFINITY, Nanos::seconds);
             sample.outages.manual_s.push(length_s);
+            // Without a failover, most of the variance is that of the repair time. Where the outage includes the
+            // whole repair, replace the drawn time by its known mean (a control variate). The record uses these
+            // values only if every outage has one, so they are not kept for services that can fail over.
             let repair_s = outage
                 .repair
                 .map(Nanos::seconds)
