@@ -1,4 +1,8 @@
-//! What a verdict on an RPO rests on, and what it leaves out.
+//! Warnings that say what a verdict on an RPO rests on, and what it leaves out.
+//!
+//! A *recovery* is the result for one data set: its RPO and RTO, and the causes of loss behind them. Its `judged`
+//! figures are those that targets are compared with: the means over the ranges of uncertain inputs, if there are
+//! any.
 
 use super::services_without_data;
 use crate::estimators::loss_sizes::LAG_FACTOR;
@@ -8,7 +12,8 @@ use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::data_set::DataSet;
 use quorate_core::scenario::{ProtocolSpec, Scenario, units};
 
-/// For a verdict that does not show the recovery itself: why a store misses its RPO, and what the others rest on.
+/// The warnings for a report that shows only verdicts: why each data set with a target misses it, and the
+/// [`limits`] of all figures.
 pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
     let judged = all
         .iter()
@@ -43,17 +48,21 @@ pub fn scope_warning(scenario: &Scenario) -> Option<Diagnostic> {
         let names = lacking.into_iter().map(|(name, _)| name);
         return Some(Diagnostic::warning("recovery-without-disasters").services(names));
     }
-    let is_open = |data: &&DataSet| {
+    let has_target_but_no_disasters = |data: &&DataSet| {
         let mut services = data.services.iter();
         !data.has_disasters()
             && (data.rpo_target_s.is_some()
                 || services.any(|name| scenario.rpo_targets_s.contains_key(name)))
     };
-    let data = scenario.data_sets.iter().find(is_open)?;
+    let data = scenario
+        .data_sets
+        .iter()
+        .find(has_target_but_no_disasters)?;
     Some(Diagnostic::warning("recovery-only-servers").value("data", &data.name))
 }
 
-/// Warns if the failovers could not be simulated, or if a figure rests on what the scenario does not state.
+/// Warns if the failovers could not be simulated. Otherwise it warns of figures that rest on what the scenario does
+/// not state: a default replication lag, or inputs beyond the ends of their ranges.
 pub(super) fn limits(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
     let mut failures = all
         .iter()
@@ -74,8 +83,9 @@ pub(super) fn limits(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagn
     lags.chain(beyond_ranges).collect()
 }
 
-/// Whether another lag could change the verdict on the RPO. It cannot where a far longer loss misses the target.
+/// Whether the verdict on the RPO could change if the replication lag were not the assumed `lag_s`.
 fn rests_on(lag_s: f64, recovery: &DisasterRecovery) -> bool {
+    // Only failovers and destroyed servers lose the writes that a replica lags behind.
     let causes = recovery.judged().causes.iter();
     let of_lag = causes.filter(|cause| {
         matches!(
@@ -85,6 +95,14 @@ fn rests_on(lag_s: f64, recovery: &DisasterRecovery) -> bool {
     });
     let rpo_s = of_lag.filter_map(|cause| cause.rpo_s).fold(0.0, f64::max);
     recovery.rpo_target_s.is_some_and(|target_s| {
-        rpo_s > 0.0 && (rpo_s <= target_s.max(LAG_FACTOR * lag_s) || target_s < lag_s)
+        // A longer lag could miss a target that is met.
+        let is_met = rpo_s <= target_s;
+        // A shorter lag could cure a loss of a few lags. A far longer one comes from something else, such as
+        // a partition.
+        let is_due_to_lag = rpo_s <= LAG_FACTOR * lag_s;
+        // The assumed lag alone misses the target, so the user must check it, whatever else is lost.
+        let lag_misses_target = target_s < lag_s;
+        // Without any loss, replication is synchronous and the lag plays no part.
+        rpo_s > 0.0 && (is_met || is_due_to_lag || lag_misses_target)
     })
 }

@@ -1,5 +1,9 @@
-//! The RPO of failures that leave the replicas intact: the loss of writes that is exceeded once in a
-//! century. A percentile of all losses would let many small ones hide those of a partition.
+//! The RPO of failures that leave the replicas intact: the loss of writes that is exceeded once in a century. A
+//! percentile of all losses would let many small ones hide those of a partition.
+//!
+//! The losses are sampled either with each uncertain input at its *central value*, or *over the ranges* of the
+//! inputs. The sampling has fixed settings instead of the user's, so that every command gives the same verdict on
+//! an RPO. A system *follows writes* if its model tracks which replicas hold them.
 //!
 //! See docs/contributing/algorithms.md#disaster-recovery.
 
@@ -19,16 +23,20 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 use std::sync::atomic::AtomicBool;
 
-/// The effort of a template's run.
+/// The size of the sample at an effort of 1, which is that of a normal run of the built-in designs: 3,000 years, or
+/// 30 centuries.
 const REPLICATIONS: u64 = 300;
 const YEARS_PER_RUN: f64 = 10.0;
-/// The plain replications that tell which services follow writes, and which are too often down for incidents.
+/// A short plain simulation of this many replications tells which services follow writes, and which are down too
+/// often for incident sampling.
 const TRIAL_REPLICATIONS: u64 = 4;
 
-/// The losses of the systems that one service depends on.
+/// The losses of the systems that one service depends on. The default value stands for unknown losses.
 #[derive(Clone, Copy, Default)]
 pub(super) struct FailoverLosses {
+    /// How often writes are lost.
     pub per_year: f64,
+    /// The mean loss, in seconds of writes.
     pub mean_s: Option<f64>,
     pub century: CenturyLoss,
 }
@@ -51,11 +59,11 @@ pub(super) type ByService = BTreeMap<String, FailoverLosses>;
 pub(super) type Sampled = Result<ByService, String>;
 
 pub(super) struct LossSampler<'a> {
-    /// It must count lost writes.
+    /// Its scenario must have `counts_data_loss` set.
     design: Design<'a>,
     seed: u64,
     stop: &'a AtomicBool,
-    /// What the services depend on.
+    /// The part of the scenario that the services depend on, without requests.
     part: Scenario,
     /// Simulated when it is first needed.
     trial: OnceLock<Result<RunOutcome, String>>,
@@ -89,7 +97,10 @@ impl<'a> LossSampler<'a> {
         }
     }
 
-    /// `effort` is a factor on the size of the sample.
+    /// The losses at the central values. `effort` is a factor on the size of the sample.
+    ///
+    /// It prefers incident sampling, which simulates only the periods from a fault to the recovery and so sees many
+    /// more rare faults. That needs services that are mostly up. Otherwise it uses plain simulation.
     pub fn at_central_values(&self, effort: u64) -> Sampled {
         let (trial, config) = (self.trial()?, self.config(effort * REPLICATIONS));
         if of_run(trial).is_empty() {
@@ -101,9 +112,12 @@ impl<'a> LossSampler<'a> {
             config: &config,
             observer: self,
         };
+        // Without the plan of another design, the sampler allocates its work by a pilot of its own. It returns an
+        // inner error if the method does not apply, and plain simulation then takes over.
+        let shared_plan = None;
         let mut services = trial.services.iter();
         if services.all(|(_, service)| service.unavailability.estimate < MOSTLY_UP)
-            && let Ok(estimates) = incidents.estimate(None).map_err(reason)?
+            && let Ok(estimates) = incidents.estimate(shared_plan).map_err(reason)?
         {
             let all = estimates.services.into_iter().filter_map(|(name, means)| {
                 let found = means.breakdown;
@@ -117,6 +131,7 @@ impl<'a> LossSampler<'a> {
         Ok(of_run(&self.simulate(config.replications)?))
     }
 
+    /// The losses averaged over the ranges, from a forecast. `effort` is a factor on the size of the sample.
     pub fn over_ranges(&self, effort: u64) -> Sampled {
         let trial = self.trial()?;
         let services = Vec::from_iter(of_run(trial).into_keys());
@@ -145,6 +160,8 @@ impl<'a> LossSampler<'a> {
         trial.as_ref().map_err(String::clone)
     }
 
+    /// Replaces the user's horizon, warm-up and confidence by fixed ones, so that the verdict does not depend on
+    /// them.
     fn config(&self, replications: u64) -> RunConfig {
         RunConfig {
             horizon: Nanos::from_seconds(YEARS_PER_RUN * Nanos::SECONDS_PER_YEAR),
@@ -155,6 +172,7 @@ impl<'a> LossSampler<'a> {
         }
     }
 
+    /// A plain simulation. An interrupted one is an error, because a partial sample could give another verdict.
     fn simulate(&self, replications: u64) -> Result<RunOutcome, String> {
         let config = self.config(replications);
         let run = simulation::run(&self.part, self.design.files, &config, self).map_err(reason)?;
@@ -169,6 +187,7 @@ fn reason(error: RunError) -> String {
     error.to_string()
 }
 
+/// The losses at the central values of each service that follows writes.
 fn of_run(run: &RunOutcome) -> ByService {
     let all = run.services.iter().filter_map(|(name, service)| {
         let losses = FailoverLosses::new(service.lost_writes, &service.loss_sizes)?;
@@ -177,12 +196,14 @@ fn of_run(run: &RunOutcome) -> ByService {
     all.collect()
 }
 
-/// The losses that a record has at the central values. None if its sample cannot tell them.
+/// The losses at the central values in the result of an earlier run, which saves a sample. None if that run cannot
+/// tell them.
 pub(super) fn at_central_values_of(record: &RunOutcome) -> Option<ByService> {
     Some(of_run(record)).filter(is_complete)
 }
 
-/// The same over the ranges. None also if it has no forecast of them.
+/// The losses over the ranges in the result of an earlier run. None if that run cannot tell them, or has no
+/// forecast.
 pub(super) fn over_ranges_of(record: &RunOutcome) -> Option<ByService> {
     let services = record.services.iter();
     let with_writes = services.filter(|(_, service)| service.lost_writes.is_some());
@@ -194,7 +215,8 @@ pub(super) fn over_ranges_of(record: &RunOutcome) -> Option<ByService> {
     all.collect::<Option<ByService>>().filter(is_complete)
 }
 
-/// A record that was solved exactly follows no writes, so an empty one proves nothing.
+/// Whether each service has its century's loss. A run that was solved as a Markov chain follows no writes, so an
+/// empty result does not prove that none are lost.
 fn is_complete(all: &ByService) -> bool {
     !all.is_empty()
         && all

@@ -1,8 +1,14 @@
-//! The rates of a data set's disasters, as means over the ranges, and the restores at the same draws.
+//! The rates of a data set's hazards (kinds of disaster), as means over the ranges of the uncertain inputs, and the
+//! restores at the same draws.
 //!
-//! The loss of three copies grows with the cube of the failure rate, so most of its mean lies at inputs that
-//! plain draws seldom reach. Each rate is nearly a power law in a few inputs. Shifting the draws by its
-//! slopes, and weighting them back, leaves little variance and no bias.
+//! Each input is drawn as a standard normal *score*, where 0 is its central value. The loss of three copies grows
+//! with the cube of the failure rate, so most of its mean lies at scores that plain draws seldom reach. The method
+//! is therefore importance sampling:
+//!
+//! 1. Measure the slope of the logarithm of the rates in each score. A rate is nearly a power law in a few inputs,
+//!    and for a power law the best shift of the draws equals these slopes.
+//! 2. Draw around the central values and around two such shifts.
+//! 3. Weight each draw by its likelihood ratio, which undoes the shifts.
 
 use super::restores::{self, RestoreObjectives, RestoreSample};
 use crate::estimators::forecaster::PlausibleInputs;
@@ -14,10 +20,13 @@ use quorate_engine::estimate::{Estimate, Moments, mean};
 
 /// Independent Sobol sequences, whose spread gives the interval.
 const SEQUENCES: usize = 8;
-/// The draws of one sequence, for each shift.
+/// The draws of one sequence around each shift. Each reads the scenario again, and the shifts leave little
+/// variance, so few suffice.
 const DRAWS: usize = 4;
 /// The change of a score by which a slope is measured.
 const STEP: f64 = 0.5;
+/// The level of all intervals.
+const CONFIDENCE: f64 = 0.95;
 
 pub(super) struct MeanRates {
     /// In the order of the data set's hazards.
@@ -42,7 +51,7 @@ pub(super) fn of_each(inputs: PlausibleInputs<'_>) -> Vec<Option<MeanRates>> {
     if count == 0 || data_sets.is_empty() {
         return data_sets.iter().map(|_| None).collect();
     }
-    // One reading for each input serves all data sets.
+    // Each probe reads the scenario with one input a step above its central value. It serves all data sets.
     let probe = |input| inputs.at(&stepped(&vec![0.0; count], input)).ok();
     let probes = Vec::from_iter((0..count).map(|input| Some(probe(input)?.data_sets)));
     let means = |(index, central): (usize, &DataSet)| {
@@ -68,6 +77,7 @@ struct DataSampler<'a> {
 }
 
 impl DataSampler<'_> {
+    /// The data set with the inputs at these scores. None if they give an invalid scenario.
     fn at(&self, scores: &[f64]) -> Option<DataSet> {
         Some(
             self.inputs
@@ -78,18 +88,21 @@ impl DataSampler<'_> {
         )
     }
 
-    /// The centres of the draws: the central values, and where the rates of the hazards carry their mean.
-    /// Overlapping and correlated failures depend on different inputs, so the slopes are measured again
-    /// at the `first` ones.
-    fn shifts(&self, first: Vec<f64>) -> Vec<Vec<f64>> {
-        let there = self.at(&first);
-        let again = |(input, before): (usize, &f64)| match &there {
-            Some(there) if *before != 0.0 => {
-                slope(there, self.at(&stepped(&first, input)).as_ref())
+    /// The scores around which draws are made: zero, `central_slopes` taken as a shift, and a second shift.
+    ///
+    /// Copies are lost by overlapping failures or by one correlated failure, which depend on different inputs.
+    /// At the first shift the other mechanism may dominate, so the slopes there give the second shift.
+    fn shifts(&self, central_slopes: Vec<f64>) -> Vec<Vec<f64>> {
+        let first = central_slopes;
+        let at_first = self.at(&first);
+        let slope_at_first = |(input, central_slope): (usize, &f64)| match &at_first {
+            // An input with a slope of exactly zero enters no rate at all, which saves reading the scenario.
+            Some(at_first) if *central_slope != 0.0 => {
+                slope(at_first, self.at(&stepped(&first, input)).as_ref())
             }
-            _ => *before,
+            _ => *central_slope,
         };
-        let second = first.iter().enumerate().map(again).collect();
+        let second = first.iter().enumerate().map(slope_at_first).collect();
         vec![vec![0.0; first.len()], first, second]
     }
 
@@ -97,6 +110,7 @@ impl DataSampler<'_> {
     fn draws(&self, sequence: usize, shifts: &[Vec<f64>]) -> Vec<Draw> {
         let draw = |number: usize| {
             let (shift, case) = (number / DRAWS, number % DRAWS);
+            // Each pair of a sequence and a shift has its own independent Sobol points.
             let unshifted = self.inputs.scores(sequence * shifts.len() + shift, case);
             let scores = Vec::from_iter(
                 unshifted
@@ -104,7 +118,8 @@ impl DataSampler<'_> {
                     .zip(&shifts[shift])
                     .map(|(score, by)| score + by),
             );
-            // Inputs far beyond their ends can round a rate to zero, which removes its hazard.
+            // Inputs far beyond their ends can round a rate to zero, which removes its hazard and moves the indices
+            // of the others. Such a draw is dropped, like an invalid one, and counts as zero in the means.
             let hazards = self.inputs.scenario.data_sets[self.index].hazards.len();
             Some(Draw {
                 data: self
@@ -117,47 +132,18 @@ impl DataSampler<'_> {
         (0..shifts.len() * DRAWS).filter_map(draw).collect()
     }
 
+    /// Draws all sequences around these shifts, and averages each figure over them.
     fn means(&self, shifts: &[Vec<f64>]) -> MeanRates {
         let sequences = Vec::from_iter((0..SEQUENCES).map(|sequence| self.draws(sequence, shifts)));
         let mean_of = |figure: &dyn Fn(&DataSet) -> f64| {
-            let sum = |draws: &Vec<Draw>| {
-                draws
-                    .iter()
-                    .map(|draw| draw.weight * figure(&draw.data))
-                    .sum::<f64>()
-            };
-            let first = sequences
-                .iter()
-                .flatten()
-                .next()
-                .map_or(f64::NAN, |draw| figure(&draw.data));
-            // The weights would only add noise to a figure that no input affects.
-            if sequences
-                .iter()
-                .flatten()
-                .all(|draw| figure(&draw.data) == first)
-            {
-                return Estimate::exact(first, 0.95);
-            }
-            let means = sequences
-                .iter()
-                .map(|draws| sum(draws) / (DRAWS * shifts.len()) as f64);
-            mean(&Moments::from_iter(means), 0.95).clamped(0.0, f64::INFINITY)
+            weighted_mean(&sequences, DRAWS * shifts.len(), figure)
         };
-        let hazard = |index: usize| {
-            let restores = sequences.iter().map(|draws| {
-                let mut sample = RestoreSample::default();
-                for draw in draws {
-                    sample.add(&draw.data.hazards[index], draw.weight);
-                }
-                sample
-            });
-            MeanHazard {
-                per_year: mean_of(&|data| data.hazards[index].rate_per_s * Nanos::SECONDS_PER_YEAR),
-                restore: restores::objectives(&Vec::from_iter(restores)),
-            }
+        let hazard = |index: usize| MeanHazard {
+            per_year: mean_of(&|data| data.hazards[index].rate_per_s * Nanos::SECONDS_PER_YEAR),
+            restore: restore_objectives(&sequences, index),
         };
         let central = &self.inputs.scenario.data_sets[self.index];
+        // What each draw adds to the permanent loss shows whether that comes from beyond the stated ranges.
         let losses = Vec::from_iter(sequences.iter().flatten().map(|draw| {
             Contribution::new(
                 draw.scores.iter().copied(),
@@ -174,6 +160,38 @@ impl DataSampler<'_> {
     }
 }
 
+/// The mean of a figure, with an interval from the spread of the sequences. `attempted` is the number of draws
+/// in each, including the dropped ones.
+fn weighted_mean(
+    sequences: &[Vec<Draw>],
+    attempted: usize,
+    figure: &dyn Fn(&DataSet) -> f64,
+) -> Estimate {
+    let values = || sequences.iter().flatten().map(|draw| figure(&draw.data));
+    let first = values().next().unwrap_or(f64::NAN);
+    // The weights would only add noise to a figure that no input affects.
+    if values().all(|value| value == first) {
+        return Estimate::exact(first, CONFIDENCE);
+    }
+    let means = sequences.iter().map(|draws| {
+        let weighted = draws.iter().map(|draw| draw.weight * figure(&draw.data));
+        weighted.sum::<f64>() / attempted as f64
+    });
+    mean(&Moments::from_iter(means), CONFIDENCE).clamped(0.0, f64::INFINITY)
+}
+
+/// The RPO and RTO of the restore after the hazard with this index, over all draws.
+fn restore_objectives(sequences: &[Vec<Draw>], hazard: usize) -> Option<RestoreObjectives> {
+    let samples = sequences.iter().map(|draws| {
+        let mut sample = RestoreSample::default();
+        for draw in draws {
+            sample.add(&draw.data.hazards[hazard], draw.weight);
+        }
+        sample
+    });
+    restores::objectives(&Vec::from_iter(samples))
+}
+
 /// These scores, with that of one input a step higher.
 fn stepped(scores: &[f64], input: usize) -> Vec<f64> {
     let mut scores = scores.to_vec();
@@ -181,7 +199,8 @@ fn stepped(scores: &[f64], input: usize) -> Vec<f64> {
     scores
 }
 
-/// The steepest slope of the logarithm of any figure, from `here` to a step further.
+/// The steepest slope of the logarithm of any figure, from `here` to one [`STEP`] further. One shift serves all
+/// figures, and the steepest needs it most.
 fn slope(here: &DataSet, there: Option<&DataSet>) -> f64 {
     let figures = |data: &DataSet| {
         let rates = data.hazards.iter().map(|hazard| hazard.rate_per_s);

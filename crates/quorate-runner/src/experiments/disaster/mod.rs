@@ -1,9 +1,11 @@
-//! Disaster recovery: for each data set, what is lost and for how long when replicas fail or are destroyed.
+//! Disaster recovery: for each data set, how many seconds of writes are lost (RPO) and how long the recovery takes
+//! (RTO) when replicas fail or are destroyed.
 //!
-//! 1. `hazards` gives the outcome of each disaster, `server_loss` that of one destroyed server, and
-//!    `failover_loss` the writes that failovers lose.
-//! 2. With ranges, all are taken again over them. Targets are judged by these figures.
-//! 3. While an RPO is undecided, the sample of failovers grows.
+//! 1. With each uncertain input at its central value, `hazards` gives the outcome of each disaster, `server_loss`
+//!    that of one destroyed server, and `failover_loss` samples the writes that failovers lose.
+//! 2. If the scenario gives inputs as ranges, all are computed again as means over those. Targets are then judged
+//!    by these figures.
+//! 3. While an RPO target lies inside the confidence interval (is undecided), the sample of failovers grows.
 //!
 //! See docs/contributing/algorithms.md#disaster-recovery.
 
@@ -33,7 +35,7 @@ use quorate_engine::estimate::Estimate;
 use quorate_model::model::{build, with_width};
 use std::sync::atomic::AtomicBool;
 
-/// The effort of the sample of failovers, at each look. It quarters the variance each time.
+/// The successive sizes of the sample of failovers, as multiples of the first. Each step halves the standard error.
 const EFFORTS: [u64; 3] = [1, 4, 16];
 
 /// Whether the work may depend on the targets.
@@ -51,18 +53,19 @@ pub fn of(
     seed: u64,
     stop: &AtomicBool,
 ) -> Vec<DisasterRecovery> {
-    // The threads of a forecast cannot share all kinds of files.
-    let files = Snapshot::of(files, &|files| {
-        drop(read::drawn(scenario, files, &|_| 0.0));
+    let files = snapshot(scenario, files);
+    let (design, earlier_run) = (Design::new(scenario, &files), None);
+    recoveries(design, seed, SampleGrowth::UntilDecided, earlier_run, stop)
+}
+
+/// Copies the files of a design into memory, because threads cannot share every kind of [`Files`]. A snapshot
+/// keeps what a dry run reads, so the results of that run are dropped.
+fn snapshot(scenario: &Scenario, files: &dyn Files) -> Snapshot {
+    Snapshot::of(files, &|files| {
+        // Each draw of the inputs reads the scenario again. A normal score of 0 is an input's central value.
+        drop(read::drawn(scenario, files, &|_input| 0.0));
         with_width!(scenario, W => drop(build::model::<W>(scenario, files)));
-    });
-    recoveries(
-        Design::new(scenario, &files),
-        seed,
-        SampleGrowth::UntilDecided,
-        None,
-        stop,
-    )
+    })
 }
 
 /// Like [`of`], but empty if the design has no recovery targets.
@@ -87,8 +90,10 @@ pub fn shares_destroyed(scenario: &Scenario, files: &dyn Files, seed: u64) -> Ve
         seed,
     };
     let share = |(data, means): (&DataSet, Option<MeanRates>)| {
-        let central = Estimate::exact(data.permanent_loss_per_year(), 0.95);
+        let confidence = 0.95;
+        let central = Estimate::exact(data.permanent_loss_per_year(), confidence);
         let probability = means.map_or(central, |means| means.permanent_loss);
+        // A permanent loss may destroy only one shard of the data.
         probability.scaled(data.share_of_permanent_loss())
     };
     let all = scenario.data_sets.iter().zip(mean_rates::of_each(inputs));
@@ -107,21 +112,24 @@ pub(crate) fn examine(
         return RecoveryResult::default();
     }
     observer.about("disaster recovery");
-    // A target gets a sample of its own, so that every command gives the same verdict on it.
-    let known = (scenario.counts_data_loss && !scenario.has_recovery_targets()).then_some(record);
-    let data_sets = recoveries(design, record.seed, growth, known, observer.stop());
+    // Without targets, the losses of failovers are taken from the record if it has counted them. A target gets a
+    // sample of its own, so that every command gives the same verdict on it.
+    let earlier_run =
+        (scenario.counts_data_loss && !scenario.has_recovery_targets()).then_some(record);
+    let data_sets = recoveries(design, record.seed, growth, earlier_run, observer.stop());
     RecoveryResult {
         cautions: cautions::limits(scenario, &data_sets),
         data_sets,
     }
 }
 
-/// The losses of failovers come from the record that is `known`, as far as it has them.
+/// Takes the three steps of the module header. The losses of failovers come from the `earlier_run`, as far as it
+/// has them.
 fn recoveries(
     design: Design<'_>,
     seed: u64,
     growth: SampleGrowth,
-    known: Option<&RunOutcome>,
+    earlier_run: Option<&RunOutcome>,
     stop: &AtomicBool,
 ) -> Vec<DisasterRecovery> {
     let scenario = &Scenario {
@@ -142,13 +150,14 @@ fn recoveries(
     }
     let services = Vec::from_iter(protected.iter().flat_map(|data| data.services.clone()));
     let sampler = LossSampler::new(design.with_scenario(scenario), &services, seed, stop);
-    let central = match known.and_then(failover_loss::at_central_values_of) {
+    let central = match earlier_run.and_then(failover_loss::at_central_values_of) {
         Some(losses) => Ok(losses),
         None => sampler.at_central_values(EFFORTS[0]),
     };
     let at_effort = |effort: u64| -> Vec<DisasterRecovery> {
+        // With ranges, verdicts use only the means over them, so only that sample grows.
         if !scenario.ranges().is_empty() {
-            let expected = match known.and_then(failover_loss::over_ranges_of) {
+            let expected = match earlier_run.and_then(failover_loss::over_ranges_of) {
                 Some(losses) => Ok(losses),
                 None => sampler.over_ranges(effort),
             };
@@ -158,9 +167,9 @@ fn recoveries(
             };
             return protected.iter().map(with_means).collect();
         }
-        let sharper = (effort > EFFORTS[0]).then(|| sampler.at_central_values(effort));
+        let larger_sample = (effort > EFFORTS[0]).then(|| sampler.at_central_values(effort));
         let recovery = |data: &ProtectedData| {
-            data.recovery(&data.central, sharper.as_ref().unwrap_or(&central))
+            data.recovery(&data.central, larger_sample.as_ref().unwrap_or(&central))
         };
         protected.iter().map(recovery).collect()
     };
@@ -174,9 +183,9 @@ fn recoveries(
     all
 }
 
-/// Whether only the sampling error of the failovers keeps an RPO undecided.
+/// Whether an RPO is undecided, and a larger sample of failovers could help to decide it.
 fn needs_more_failovers(recovery: &DisasterRecovery) -> bool {
-    let is_open = |target_s: f64| {
+    let is_undecided = |target_s: f64| {
         let mut causes = recovery.judged().causes.iter();
         recovery.status(Objective::Rpo, target_s) == TargetStatus::Undecided
             && causes.any(|cause| {
@@ -185,10 +194,11 @@ fn needs_more_failovers(recovery: &DisasterRecovery) -> bool {
                     && cause.status(Objective::Rpo, target_s) == TargetStatus::Undecided
             })
     };
-    recovery.rpo_target_s.is_some_and(is_open)
+    recovery.rpo_target_s.is_some_and(is_undecided)
 }
 
-/// The RPO that applies to all data of a scenario, if that is its only recovery target.
+/// The one RPO target that applies to all data of a scenario, if there is no other recovery target. A report can
+/// then state a single number.
 pub fn common_rpo_s(scenario: &Scenario) -> Option<f64> {
     let targets_s = &scenario.rpo_targets_s;
     let first = targets_s.values().next()?;

@@ -1,4 +1,11 @@
-//! The causes of lost writes of one data set, or of a service that has an RPO and no data set.
+//! Assembles the recovery figures of one data set, or of a service that has an RPO and no data set.
+//!
+//! Writes are lost by three kinds of cause: hazards (disasters such as the loss of a site), one destroyed server,
+//! and failovers. The first two are computed once, here. Failovers are sampled by the caller, perhaps repeatedly,
+//! and their RPO is the *century loss*: the loss that is exceeded once in a hundred years.
+//!
+//! A *fallback* data set is one that a built-in template supplies because the user has described none. Figures
+//! exist at the central values of the uncertain inputs, and as means over their ranges.
 
 use super::failover_loss::{FailoverLosses, Sampled};
 use super::mean_rates::{self, MeanRates};
@@ -14,17 +21,20 @@ use quorate_core::scenario::data_set::DataSet;
 use quorate_engine::estimate::Estimate;
 use std::sync::atomic::AtomicBool;
 
-/// All but the losses of failovers, which are sampled.
+/// The level of the intervals of recovery figures.
+const CONFIDENCE: f64 = 0.95;
+
+/// A data set or service, with its targets and all its figures except the losses of failovers.
 pub(super) struct ProtectedData {
     name: String,
     pub services: Vec<String>,
     rpo_target_s: Option<f64>,
     rto_target_s: Option<f64>,
-    /// None for a service.
+    /// What reports say about the data set. None for a service without one.
     facts: Option<DataFacts>,
     is_fallback: bool,
     pub central: Calculated,
-    /// The same without ranges.
+    /// Equal to `central` if the scenario has no ranges.
     pub over_ranges: Calculated,
 }
 
@@ -33,13 +43,14 @@ pub(super) struct ProtectedData {
 pub(super) struct Calculated {
     hazards: Vec<DisasterCause>,
     server_loss: Option<DisasterCause>,
-    /// Its yearly probability; none for a service.
+    /// The yearly probability that the data is lost for good. None for a service.
     permanent_loss: Option<Estimate>,
+    /// A warning if most of that probability comes from inputs beyond the stated ends of their ranges.
     beyond_ranges: Option<Diagnostic>,
 }
 
 impl ProtectedData {
-    /// The scenario must count lost writes.
+    /// Each data set, and then each service that has an RPO and no data set. The scenario must count lost writes.
     pub fn all(inputs: PlausibleInputs<'_>, stop: &AtomicBool) -> Vec<ProtectedData> {
         let scenario = inputs.scenario;
         let means = mean_rates::of_each(inputs).into_iter().enumerate();
@@ -51,6 +62,7 @@ impl ProtectedData {
         of_data.chain(of_services).collect()
     }
 
+    /// The data set with this index. `means` has its rates over the ranges, if there are any.
     fn of_data(
         index: usize,
         means: Option<MeanRates>,
@@ -69,16 +81,19 @@ impl ProtectedData {
             data_set: Some(index),
         };
         let cause = |hazard| hazards::cause(scenario, files, data, hazard, seed, stop);
-        // The loss of an only copy is among the hazards.
+        // `destroyed` is the share of node failures that destroy the replica. The loss of an only copy is already
+        // among the hazards.
         let of_server =
             (data.copies > 1 && data.destroyed > 0.0).then(|| server_loss.at_central_values());
         let central = Calculated {
             hazards: data.hazards.iter().map(cause).collect(),
             server_loss: of_server
                 .flatten()
-                // A user's data set says itself how many copies there are. That of a template covers only one store.
+                // The cause is `ServerLoss` if a lagging replica survives, and `OnlyCopy` if some store of the
+                // services has no replica. A user's data set states its copies, which overrules the latter. A
+                // fallback covers only one store, so an only copy in another must still be reported.
                 .filter(|cause| cause.cause == DisasterKind::ServerLoss || data.is_fallback),
-            permanent_loss: Some(Estimate::exact(data.permanent_loss_per_year(), 0.95)),
+            permanent_loss: Some(Estimate::exact(data.permanent_loss_per_year(), CONFIDENCE)),
             beyond_ranges: None,
         };
         let of_services = data
@@ -88,6 +103,7 @@ impl ProtectedData {
         ProtectedData {
             name: data.name.clone(),
             services: data.services.clone(),
+            // The strictest target of the data set and of its services applies.
             rpo_target_s: of_services
                 .copied()
                 .chain(data.rpo_target_s)
@@ -107,6 +123,7 @@ impl ProtectedData {
         }
     }
 
+    /// A service without a data set has no hazards or backups, so only a destroyed server is calculated.
     fn of_service(name: &str, rpo_target_s: f64, inputs: PlausibleInputs<'_>) -> ProtectedData {
         let services = vec![name.to_owned()];
         let server_loss = ServerLoss {
@@ -132,18 +149,21 @@ impl ProtectedData {
         }
     }
 
-    /// Its recovery, from some of its own `figures` and the `sampled` losses at the same inputs.
+    /// Joins its calculated `figures` and the `sampled` losses of failovers, both at the central values or both
+    /// over the ranges. The worst cause gives the RPO and the RTO.
     pub fn recovery(&self, figures: &Calculated, sampled: &Sampled) -> DisasterRecovery {
+        // The default has no century loss, which means unknown and leaves every target undecided.
+        let unknown = FailoverLosses::default();
         let worst = match sampled {
             Ok(all) => worst_of(self.services.iter().filter_map(|name| all.get(name))),
-            // Unknown losses leave every target undecided.
-            Err(_) => Some(FailoverLosses::default()),
+            Err(_) => Some(unknown),
         };
-        // So does a service whose writes nothing follows.
+        // The sample lacks a service if none of its systems tracks lost writes. Without a data set either, nothing
+        // is known about its RPO.
         let is_of_service = self.facts.is_none();
-        let losses = worst.or(is_of_service.then(FailoverLosses::default));
+        let losses = worst.or(is_of_service.then_some(unknown));
         let mut causes = figures.hazards.clone();
-        // Programs that read a template's result expect its failovers first, as for a service.
+        // Programs that read a template's result expect its failovers first, as they are for a service.
         let at = if self.is_fallback { 0 } else { causes.len() };
         causes.splice(at..at, losses.map(cause_of_failovers));
         causes.extend(figures.server_loss.clone());
@@ -165,11 +185,13 @@ impl ProtectedData {
             failure: sampled.as_ref().err().cloned(),
             beyond_ranges: figures.beyond_ranges.clone(),
         };
+        // Without any cause that counts, nothing is lost and no time is needed.
         let [rpo_s, rto_s] = Objective::BOTH.map(|objective| {
             let worst = recovery.worst(objective);
             worst.map_or(Some(0.0), |cause| objective.of(cause))
         });
-        // Where no disaster is described, a time of zero would promise too much.
+        // A service or a fallback may describe no disaster at all. An RTO of zero would then promise too much, so
+        // none is given unless a target asks for it.
         let has_rto = recovery.worst(Objective::Rto).is_some()
             || self.rto_target_s.is_some()
             || !(is_of_service || self.is_fallback);
@@ -179,6 +201,7 @@ impl ProtectedData {
 }
 
 impl Calculated {
+    /// These central figures, with each replaced by its mean over the ranges, where that exists.
     fn over_ranges(&self, means: Option<MeanRates>, server_loss: &ServerLoss<'_>) -> Calculated {
         let mut figures = self.clone();
         if !server_loss.inputs.scenario.ranges().is_empty() {
@@ -203,8 +226,11 @@ impl Calculated {
     }
 }
 
-/// A template's replicas are held to the century of failovers until the user describes disasters. By the
-/// rule for those, two copies would be as often unprotected as not.
+/// The yearly rate below which a cause does not decide the RPO and the RTO.
+///
+/// For disasters it is once in 10,000 years ([`NEGLIGIBLE_PER_YEAR`]). Two copies are both lost at about that rate,
+/// so similar templates would get different verdicts by accident. Until the user describes disasters, a replicated
+/// fallback therefore has the limit of failovers: once in a century ([`RARE_PER_YEAR`]).
 fn negligible_per_year(data: &DataSet) -> f64 {
     if data.is_fallback && data.copies > 1 && !data.has_disasters() {
         RARE_PER_YEAR
@@ -213,7 +239,8 @@ fn negligible_per_year(data: &DataSet) -> f64 {
     }
 }
 
-/// The losses of the service whose RPO may be the longest.
+/// The losses of the service whose century loss may be the longest: by its upper bound, and then by its estimate.
+/// An unknown value counts as the longest.
 fn worst_of<'a>(all: impl Iterator<Item = &'a FailoverLosses>) -> Option<FailoverLosses> {
     let rank = |losses: &FailoverLosses| {
         let (high_s, estimate_s) = (losses.century.high_s, losses.century.estimate_s);
@@ -228,6 +255,7 @@ fn worst_of<'a>(all: impl Iterator<Item = &'a FailoverLosses>) -> Option<Failove
     })
 }
 
+/// Failovers as a cause of loss, whose RPO is the century loss.
 fn cause_of_failovers(losses: FailoverLosses) -> DisasterCause {
     let century = losses.century;
     DisasterCause {

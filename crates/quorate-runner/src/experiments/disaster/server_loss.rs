@@ -1,7 +1,7 @@
 //! What one destroyed server costs a healthy cluster: the writes that no other copy has yet.
 //!
-//! This follows from the flows of writes, and not from a failover. So it also holds for a design that
-//! never fails over, and would lose nothing if the server came back.
+//! This follows from the replication flows of each *store* (a system that holds data), and not from a simulated
+//! failover. So it also holds for a design that never fails over, and would lose nothing if the server came back.
 
 use crate::estimators::forecaster::PlausibleInputs;
 use crate::estimators::simulation::loss_sum::stores_of;
@@ -16,6 +16,10 @@ use quorate_model::model::{Model, build, with_width};
 
 /// The draws of the inputs. About a dozen lie beyond the 90th percentile of an uncertain lag.
 const DRAWS: usize = 128;
+/// The draws are the points of one Sobol sequence. Any of the independent sequences would do.
+const SOBOL_SEQUENCE: usize = 0;
+/// The level of all intervals.
+const CONFIDENCE: f64 = 0.95;
 
 /// What is lost with the server that matters most. The order is by severity.
 #[derive(Clone, Copy, PartialEq, PartialOrd)]
@@ -25,7 +29,7 @@ enum Destroyed {
     OnlyCopy,
 }
 
-/// The worst store of some services.
+/// The store that would lose most, among those of some services.
 struct Exposure {
     store: String,
     lost: Destroyed,
@@ -41,7 +45,8 @@ pub(super) struct ServerLoss<'a> {
 }
 
 impl ServerLoss<'_> {
-    /// None if no system of the services follows writes.
+    /// The loss with each uncertain input at its central value. None if no system of the services tracks its
+    /// writes.
     pub fn at_central_values(&self) -> Option<DisasterCause> {
         let scenario = self.inputs.scenario;
         let exposure = self.exposure(scenario)?;
@@ -60,8 +65,8 @@ impl ServerLoss<'_> {
         })
     }
 
-    /// The `central` cause with its mean rate, which may be `known`, and with the lag that holds in nine of
-    /// ten cases.
+    /// The `central` cause over the ranges of the inputs: with its mean rate, and with the 90th percentile of the
+    /// lag. `known` is that rate if the caller has it already.
     pub fn over_ranges(&self, central: &DisasterCause, known: Option<Estimate>) -> DisasterCause {
         let mut cause = central.clone();
         if let Some(per_year) = known.or_else(|| self.mean_per_year()) {
@@ -75,7 +80,7 @@ impl ServerLoss<'_> {
         if central.rpo_s.is_some_and(|rpo_s| rpo_s > 0.0) && lag_s(0) != central.rpo_s {
             let mut lags_s = Vec::from_iter((0..DRAWS).filter_map(lag_s));
             sort_numbers(&mut lags_s);
-            let rpo_s = sample_quantile(&lags_s, COVERED, 0.95);
+            let rpo_s = sample_quantile(&lags_s, COVERED, CONFIDENCE);
             let [low_s, estimate_s, high_s] = [rpo_s.low, rpo_s.estimate, rpo_s.high]
                 .map(|seconds| seconds.is_finite().then_some(seconds));
             (cause.rpo_s, cause.rpo_interval_s) = (estimate_s, Some([low_s, high_s]));
@@ -83,11 +88,15 @@ impl ServerLoss<'_> {
         cause
     }
 
+    /// The scenario at the draw of its inputs with this number. None if that is invalid.
     fn drawn(&self, case: usize) -> Option<Scenario> {
-        self.inputs.at(&self.inputs.scores(0, case)).ok()
+        self.inputs
+            .at(&self.inputs.scores(SOBOL_SEQUENCE, case))
+            .ok()
     }
 
-    /// How often the least reliable server is destroyed.
+    /// How often the least reliable server is destroyed. Without a data set that states it, a default share of its
+    /// failures is taken to destroy it.
     fn per_year(&self, scenario: &Scenario, exposure: &Exposure) -> f64 {
         if let Some(index) = self.data_set {
             return scenario.data_sets[index].destroyed_per_year;
@@ -100,7 +109,7 @@ impl ServerLoss<'_> {
         let exposure = self.exposure(self.inputs.scenario)?;
         let rates =
             (0..DRAWS).filter_map(|case| Some(self.per_year(&self.drawn(case)?, &exposure)));
-        Some(mean(&Moments::from_iter(rates), 0.95).clamped(0.0, f64::INFINITY))
+        Some(mean(&Moments::from_iter(rates), CONFIDENCE).clamped(0.0, f64::INFINITY))
     }
 
     fn exposure(&self, scenario: &Scenario) -> Option<Exposure> {
@@ -109,6 +118,7 @@ impl ServerLoss<'_> {
 
     fn exposure_with_width<const W: usize>(&self, scenario: &Scenario) -> Option<Exposure> {
         let model: Model<W> = build::model(scenario, self.inputs.files).ok()?;
+        // Simulating the loss of no node gives the settled, healthy cluster.
         let healthy = loss::after(&model, NodeSet::EMPTY, Loss::AtOnce, self.inputs.seed).ok()?;
         let services = self
             .services
@@ -123,7 +133,9 @@ impl ServerLoss<'_> {
             let written = flows.iter().filter(|flow| !flow.writers.is_empty());
             let nodes = nodes_of(&store.name, scenario);
             let of_flows = written.map(|flow| lost_of(flow, system)).reduce(worse);
+            // A store on one node has no flows, but is an only copy. A larger one without written flows is skipped.
             let lost = of_flows.or((nodes.len() == 1).then_some(Destroyed::OnlyCopy))?;
+            // The disk of a virtual machine on shared storage outlives its server.
             let is_safe = lost == Destroyed::OnlyCopy && is_on_shared_storage(&nodes, scenario);
             let machines = nodes
                 .iter()
@@ -143,10 +155,14 @@ fn worse(first: Destroyed, second: Destroyed) -> Destroyed {
     if second > first { second } else { first }
 }
 
+/// What a flow of writes loses with the server that takes them.
 fn lost_of<const W: usize>(flow: &Flow<W>, system: &dyn Replication<W>) -> Destroyed {
+    // The synchronous copies have each write when it is acknowledged. They include that server, so it takes two to
+    // lose nothing.
     if flow.synchronous.len() > 1 {
         return Destroyed::Lag(0.0);
     }
+    // A system that copies at intervals, instead of streaming, is up to one `period` behind.
     let lag = |copy| system.period().unwrap_or_else(|| system.lag(copy));
     // The replica that is least behind has the most writes.
     let least = (flow.to - flow.synchronous).iter().map(lag).min();
