@@ -1,11 +1,18 @@
-//! Paired simulation of a design and its variants with common random numbers, and sequential
+//! Paired simulation of a design (the *baseline*) and its variants with common random numbers, and sequential
 //! screening of the variants.
 //!
-//! A variant is first simulated on the baseline's worst replications. If it changes nothing there,
-//! the others are skipped; if it shifts all of them by a similar amount, a sample is extrapolated.
+//! The *shift* of a replication is its downtime in the variant minus that in the baseline. An effect shows first
+//! where there is most downtime, so a variant is simulated in this order, until its result is clear:
 //!
-//! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015, chapter 11 (common
-//! random numbers).
+//! 1. Prefixes of the very worst replications. If nothing shifts, the variant has no effect.
+//! 2. The worst replications in full, in up to two screens, with the same test after each.
+//! 3. A sample of the others. If only the worst shift, the rest is taken as unchanged. If all shift alike, the
+//!    sample's mean shift is applied to the rest.
+//! 4. Otherwise the rest.
+//!
+//! Only a large run has prefixes and a sample. A small one simulates all the others after one screen.
+//!
+//! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015, chapter 11 (common random numbers).
 
 use crate::execution::pool::Pool;
 use crate::execution::{ProgressObserver, RunConfig, RunError, parallel};
@@ -25,6 +32,9 @@ use std::sync::Arc;
 const WORST: usize = 5;
 /// The minimum number of replications in that screen.
 const MIN_WORST: usize = 5;
+/// In a large run, 1/`VERY_WORST` of those form a first screen. It is a heuristic with the same trade: most
+/// variants have no effect and end here, but one that acts only in milder replications is missed.
+const VERY_WORST: usize = 4;
 /// Runs with at least this many events screen each variant on prefixes of their very worst
 /// replications first, and may extrapolate from a sample. Smaller runs are too cheap to trade accuracy
 /// for time.
@@ -56,9 +66,18 @@ struct Prefix {
 struct ReplicationSummary {
     down_s: f64,
     events: u64,
+    /// The time at which its longest outage had ended.
     after_longest_outage: Nanos,
 }
 
+/// The numbers of the replications with most downtime, the worst first.
+struct Screens {
+    first: Vec<u64>,
+    /// Empty unless the run is large.
+    second: Vec<u64>,
+}
+
+/// The downtimes of the baseline, and the order in which variants repeat its replications.
 pub struct BaselineSample<'a> {
     config: &'a RunConfig,
     progress: &'a dyn ProgressObserver,
@@ -67,9 +86,7 @@ pub struct BaselineSample<'a> {
     pub negligible_s: f64,
     /// The first screen of a large run, shortest prefix first. Empty for a small run.
     prefixes: Vec<Prefix>,
-    /// The replications with most downtime in two groups, the worst first. A variant is screened
-    /// after each group.
-    screens: [Vec<u64>; 2],
+    screens: Screens,
     /// The remaining replications by number, which is a random order with respect to downtime.
     others: Vec<u64>,
     /// How many of `others` form the sample.
@@ -77,6 +94,7 @@ pub struct BaselineSample<'a> {
 }
 
 impl<'a> BaselineSample<'a> {
+    /// Simulates all replications of the baseline, and in a large run also the prefixes of the very worst.
     pub fn simulate<const W: usize>(
         part: &ServiceModel<W>,
         config: &'a RunConfig,
@@ -91,10 +109,10 @@ impl<'a> BaselineSample<'a> {
         let is_large = simulated.iter().map(|run| run.events).sum::<u64>() >= MANY_EVENTS;
         let down_s: Vec<f64> = simulated.iter().map(|run| run.down_s).collect();
         let mut base = Self::of(down_s, is_large, config, progress);
-        if base.screens[1].is_empty() {
+        if base.screens.second.is_empty() {
             return Ok(base);
         }
-        for (rank, &replication) in base.screens[0].iter().enumerate() {
+        for (rank, &replication) in base.screens.first.iter().enumerate() {
             // Keep one at full length: a setting may matter only once the machines have aged.
             let horizon = match rank {
                 0 => config.horizon,
@@ -168,6 +186,7 @@ impl<'a> BaselineSample<'a> {
             .iter()
             .map(|prefix| prefix.horizon.years())
             .sum();
+        // The tolerated shift is in proportion to the prefixes' length. The search ends as soon as it is used up.
         let mut left_s = self.negligible_s * years / self.config.horizon.years();
         for prefix in &self.prefixes {
             left_s -= (downtime(prefix.replication, prefix.horizon)? - prefix.down_s).abs();
@@ -178,6 +197,7 @@ impl<'a> BaselineSample<'a> {
         Ok(!self.prefixes.is_empty())
     }
 
+    /// Steps 2 to 4 of the module header. `downtime` simulates one replication of the variant.
     fn screen_and_sample(
         &self,
         downtime: &mut dyn FnMut(u64) -> Result<f64, RunError>,
@@ -193,7 +213,7 @@ impl<'a> BaselineSample<'a> {
             Ok::<(), RunError>(())
         };
         let all = self.down.each_s.len();
-        for screen in &self.screens {
+        for screen in [&self.screens.first, &self.screens.second] {
             simulate(screen, &mut shifts_s)?;
             let shifted_s: f64 = shifts_s.iter().map(|shift| shift.abs()).sum();
             if shifts_s.len() < all && shifted_s <= self.negligible_s * shifts_s.len() as f64 {
@@ -202,8 +222,10 @@ impl<'a> BaselineSample<'a> {
         }
         let (sample, rest) = self.others.split_at(self.sample);
         simulate(sample, &mut shifts_s)?;
-        // A change that only affects rare outages shifts only the worst replications.
-        let milder_s = &shifts_s[(shifts_s.len() - sample.len()) / 2..];
+        let screened = shifts_s.len() - sample.len();
+        // A change that only affects rare outages shifts only the worst replications, and so none of the rest. The
+        // small sample could miss a shift by luck, so the milder half of the screened ones must be unchanged too.
+        let milder_s = &shifts_s[screened / 2..];
         if milder_s.iter().all(|shift| *shift == 0.0) {
             return Ok(variant);
         }
@@ -213,13 +235,15 @@ impl<'a> BaselineSample<'a> {
         }
         // Estimate the mean shift from the sample alone: the worst replications are biased.
         let mut sampled = Moments::new();
-        shifts_s[shifts_s.len() - sample.len()..]
+        shifts_s[screened..]
             .iter()
             .for_each(|shift| sampled.push(*shift));
         let shift = mean(&sampled, self.config.confidence);
         for &replication in rest {
             variant.each_s[replication as usize] += shift.estimate;
         }
+        // The sample's mean stands for all the `others`, itself included, so its error enters the overall mean with
+        // their share of the replications.
         variant.margin_s = shift.half_width() * self.others.len() as f64 / all as f64;
         Ok(variant)
     }
@@ -236,7 +260,7 @@ fn is_steady(shifts_s: &[f64]) -> bool {
 
 /// Splits the replications into the two screening groups and the remainder. Without any downtime,
 /// all of them are used for screening.
-fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
+fn worst_first(base: &[f64], is_large: bool) -> (Screens, Vec<u64>) {
     let mut order: Vec<u64> = (0..base.len() as u64).collect();
     order.order_by(|a, b| base[*b as usize].total_cmp(&base[*a as usize]));
     let screened = if base.iter().any(|time| *time > 0.0) {
@@ -246,28 +270,38 @@ fn worst_first(base: &[f64], is_large: bool) -> ([Vec<u64>; 2], Vec<u64>) {
     };
     let mut others = order.split_off(screened);
     others.order();
-    let worse = if is_large && !others.is_empty() {
-        order.split_off((screened / 4).max(MIN_WORST))
+    let second = if is_large && !others.is_empty() {
+        order.split_off((screened / VERY_WORST).max(MIN_WORST))
     } else {
         Vec::new()
     };
-    ([order, worse], others)
+    (
+        Screens {
+            first: order,
+            second,
+        },
+        others,
+    )
 }
 
 /// A model restricted to the automata that one service depends on.
 pub struct ServiceModel<const W: usize> {
     pub scenario: Scenario,
     pub model: Model<W>,
+    /// The table that maps timers to causes, which incident sampling needs.
     pub sources: Arc<Sources<W>>,
     service: usize,
 }
 
 impl<const W: usize> ServiceModel<W> {
-    /// Builds the model of a sliced scenario. `service` is the index in the unsliced scenario.
+    /// Builds the model of `part`, a scenario that has been cut down (sliced) to what one service needs. `service`
+    /// is the index in the whole scenario.
     pub fn of(part: &Scenario, files: &dyn Files, service: usize) -> ScenarioResult<Self> {
         let model = build::model::<W>(part, files)?;
+        // A slice keeps either this service alone, or all services at their old indices.
         let service = if part.services.len() == 1 { 0 } else { service };
         let needed = model.needed_by(service);
+        // Drop the automata and stop maintaining the signals that the service does not read, which saves work.
         let model = model.restricted_to(needed).for_measures();
         let sources = Arc::new(Sources::new(&model, part));
         Ok(ServiceModel {

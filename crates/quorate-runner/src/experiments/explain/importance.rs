@@ -8,15 +8,16 @@
 use crate::design::waits::TimerRule;
 use crate::execution::pool::Pool;
 use crate::execution::{ProgressObserver, RunConfig, RunError, parallel};
+use crate::experiments::event_loops;
 use crate::serde_adapters::{self, Word};
 use quorate_core::automaton::Timer;
 use quorate_core::scenario::waits::WaitWords;
 use quorate_core::scenario::{Files, Scenario};
 use quorate_core::sort::Sort;
+use quorate_engine::engine::SimulationError;
 use quorate_engine::engine::components::Components;
 use quorate_engine::engine::importance::{self, ComponentTimes};
 use quorate_engine::engine::outage_timeline::Replication;
-use quorate_engine::engine::{EventLoop, SimulationError};
 use quorate_engine::estimate::{Estimate, Moments, mean};
 use quorate_model::model::{Model, build, with_width};
 use serde::{Deserialize, Serialize};
@@ -38,7 +39,7 @@ pub struct Importance {
     pub birnbaum: Estimate,
 }
 
-/// A minimal cut sequence and its share of the downtime.
+/// A minimal cut sequence (a shortest order of faults that stops the service), and its share of the downtime.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Cut {
     /// The faults, in successive stages. The faults of one stage are simultaneous.
@@ -48,7 +49,7 @@ pub struct Cut {
     pub share: Estimate,
 }
 
-/// The share of the downtime spent waiting for one kind of timer.
+/// The share of the downtime spent waiting for one kind of timer, such as a timeout or a repair.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Waited {
     /// The rule whose timer ran; none where the replication ended first.
@@ -69,7 +70,8 @@ pub struct ServiceImportance {
     pub waited: Vec<Waited>,
 }
 
-/// Estimates the importance of all components and of the given cut sequences.
+/// Estimates the importance of all components, and the share of each of the cut `sequences`. A sequence is a list
+/// of stages, each with the names of simultaneous faults.
 pub fn run(
     scenario: &Scenario,
     files: &dyn Files,
@@ -98,8 +100,9 @@ fn run_with_width<const W: usize>(
     let Some(index) = position else {
         return Err(RunError::Effort(format!("there is no service `{service}`")));
     };
-    let pool =
-        Pool::new(|| EventLoop::new(&model, true, config.max_events).cancellable(progress.stop()));
+    let pool = Pool::new(|| {
+        event_loops::with_random_faults(&model, config.max_events).cancellable(progress.stop())
+    });
     let simulate = |number: u64| {
         if progress.stop().load(Ordering::Relaxed) {
             return Ok(None);
@@ -156,7 +159,7 @@ fn same_faults(a: &[Vec<String>], b: &[Vec<String>]) -> bool {
     faults(a) == faults(b)
 }
 
-/// Whether the failure order `order` contains the stages of `cut` in sequence.
+/// Whether the failure order `order` contains the stages of `cut` in sequence. Both hold indices of components.
 fn in_order(cut: &[Vec<u16>], order: &[u16]) -> bool {
     let mut from = 0;
     cut.iter().all(|stage| {
@@ -203,6 +206,8 @@ fn cuts(
             // A fault that is not a component, such as a shock, has no down time to measure.
             let cut: Vec<Vec<u16>> = stages.iter().map(stage).collect::<Option<_>>()?;
             let together = |times: &ComponentTimes| {
+                // `down_with_ns` divides the downtime by the components that were down, in the order of their
+                // failure.
                 let with = times
                     .down_with_ns
                     .iter()

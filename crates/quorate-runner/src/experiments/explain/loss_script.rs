@@ -36,6 +36,8 @@ pub(super) fn find(
     wanted: &WantedLoss<'_>,
     progress: &dyn ProgressObserver,
 ) -> Result<Option<LossScript>, RunError> {
+    // The search simulates many incidents, so it leaves out the requests. `calm` is a script without faults, which
+    // prepares the scenario as for any replay.
     let scenario = &without_requests(design.scenario).for_script(&faults::calm())?;
     let scripts = with_width!(scenario, W => {
         let model = build::model::<W>(scenario, design.files)?;
@@ -49,7 +51,8 @@ pub(super) fn find(
     Ok(None)
 }
 
-/// Reads the text of a script again, and replays it on the whole design.
+/// Writes a script as text, reads it again and replays it on the whole design, exactly as a user would. None unless
+/// the wanted store (replicated system) then loses more than the wanted amount.
 fn checked(
     design: Design<'_>,
     script: FaultScript,
@@ -59,6 +62,7 @@ fn checked(
     let text = written::script(&script);
     let script = faults::script(&script.name, &text)?;
     let mut scenario = design.scenario.for_script(&script)?;
+    // The `replay` command always simulates the request queues through time, so the check does too.
     scenario.traffic.is_always_followed = true;
     let query = ReplayQuery {
         seed: scenario.run.seed,
@@ -67,7 +71,8 @@ fn checked(
         all_signals: false,
         data_loss: true,
     };
-    // Requests can take the replay beyond its limit of events.
+    // A script whose replay fails is of no use to the user, whatever the error. That can happen although the search
+    // succeeded, because requests can take the replay beyond its limit of events.
     let Ok((timelines, _)) = replay::play(&scenario, design.files, &script, &query, progress)
     else {
         return Ok(None);
@@ -98,6 +103,7 @@ fn in_words(script: &FaultScript, loss_at_s: f64) -> Text {
             en: words.to_string(),
             ko: words.in_korean(),
         };
+        // A fault that comes later than the one before it says by how much.
         parts.push(match before.replace(at).filter(|before| *before < at) {
             None => words,
             Some(before) => {

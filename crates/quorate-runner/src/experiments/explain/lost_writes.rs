@@ -1,5 +1,8 @@
-//! Explains the lost writes in the record of a run: what causes the usual loss and the large one, and
-//! a fault script for the latter. Frequencies and sizes stay those of the record. Field names are JSON keys.
+//! Explains the lost writes in the record (result) of a run. Field names are JSON keys.
+//!
+//! The losses of a store (a replicated system) fall into two classes: the *usual* ones, and the rarer *large* ones.
+//! This module gives the causes of each class, and a fault script for the large one. Frequencies and sizes stay
+//! those of the record.
 //!
 //! See docs/reference/systems.md#lost-writes.
 
@@ -20,8 +23,9 @@ use serde::{Deserialize, Serialize};
 
 /// Causes are sampled separately if the record lacks those of more than this share of a kind of loss.
 const MAX_UNKNOWN: f64 = 0.25;
-/// The replications of that sample, and the incidents of each stratum in one.
+/// The replications of that sample. More would narrow the intervals of the shares, and take longer.
 const REPLICATIONS: u64 = 16;
+/// The incidents (periods from a fault to the recovery) of each kind in one replication.
 const INCIDENTS: u32 = 32;
 
 /// Why one replicated system loses acknowledged writes.
@@ -64,7 +68,7 @@ pub fn explain(
         let LossCauses { usual, large } = sample_causes(design, &losses, config, progress)?;
         for ((class, causes), sampled) in classes.into_iter().zip([usual, large]) {
             if are_unknown(causes) && !sampled.is_empty() {
-                *causes = Vec::from_iter(sampled.into_iter().map(|one| one.scaled_to(&class)));
+                *causes = Vec::from_iter(sampled.into_iter().map(|cause| cause.scaled_to(&class)));
                 is_resampled = true;
             } else if causes.is_empty() {
                 causes.push(LossCause::unknown(&class));
@@ -92,23 +96,28 @@ pub fn explain(
     })
 }
 
-/// Plain simulation counts losses without their causes.
+/// Whether too many causes are missing. That happens after plain simulation, which counts losses without their
+/// causes.
 fn are_unknown(causes: &[LossCause]) -> bool {
     let is_mostly = |cause: &LossCause| cause.kind == UNKNOWN && cause.share.estimate > MAX_UNKNOWN;
     causes.is_empty() || causes.iter().any(is_mostly)
 }
 
-/// The causes in incidents at the central values. Empty if incident sampling does not apply.
+/// Finds the causes by incident sampling, with each uncertain input at its central value. Empty if that method does
+/// not apply.
 fn sample_causes(
     design: Design<'_>,
     losses: &StoreLosses,
     config: &RunConfig,
     progress: &dyn ProgressObserver,
 ) -> Result<LossCauses, RunError> {
+    // Only lost writes are measured, so the costly simulation of requests is left out.
     let scenario = &without_requests(design.scenario);
     with_width!(scenario, W => {
         let (model, sources) = incidents::model::<W>(scenario, design.files)?;
-        let mut sampler = incidents::sampler(scenario, &model, &sources, config, false)
+        // The cause of a loss is the fault that began its incident, which is known without tracing each event.
+        let traces_events = false;
+        let mut sampler = incidents::sampler(scenario, &model, &sources, config, traces_events)
             .cancellable(progress.stop());
         let allocation = Allocation::even(INCIDENTS);
         let replicate = |number| sampler.replicate(number, &allocation).ok().flatten();
@@ -121,7 +130,8 @@ fn sample_causes(
 }
 
 impl LossCause {
-    /// With its share of the frequency of a class from another sample. The interval covers both errors.
+    /// Sets the frequency of this cause to its share of the class's frequency. The two come from different samples,
+    /// and the interval covers both errors.
     fn scaled_to(self, class: &LossClass) -> LossCause {
         LossCause {
             per_year: Estimate {
@@ -134,8 +144,10 @@ impl LossCause {
         }
     }
 
+    /// A placeholder that stands for all losses of a class without any known cause.
     fn unknown(class: &LossClass) -> LossCause {
         let all = Estimate::exact(1.0, class.per_year.confidence);
-        LossCause::new((UNKNOWN, String::new()), false, *class, all)
+        let (subject, with_second_fault) = (String::new(), false);
+        LossCause::new((UNKNOWN, subject), with_second_fault, *class, all)
     }
 }

@@ -1,12 +1,16 @@
-//! The timeline of one outage, by deterministic re-execution: a replication is simulated once to
-//! find its outages, and again from the same seed to record the root cause, the state changes and
-//! the critical path of one of them. See docs/contributing/algorithms.md for cause attribution.
+//! The timeline of one outage, by deterministic re-execution. A replication is simulated once to find its outages,
+//! and again from the same seed to record three things about one of them:
+//!
+//! - its *root cause*, the last external event before it began;
+//! - the changes of services and *signals* (named sets of nodes) around it;
+//! - its *critical path*, the chain of timers that led from its start to its end.
 
 use super::Subject;
 use crate::design::waits::TimerRule;
 use crate::estimators::cause_names::Names;
 use crate::execution::{ProgressObserver, RunError};
 use crate::experiments::error::AnalysisError;
+use crate::experiments::event_loops;
 use crate::experiments::replay::{Timeline, signals_of_services};
 use crate::record::causes;
 use quorate_core::automaton::Nanos;
@@ -55,7 +59,7 @@ pub fn trace(
 ) -> Result<Reconstruction, AnalysisError> {
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let event_loop = &mut EventLoop::new(&model, true, scenario.run.max_events);
+        let event_loop = &mut event_loops::with_random_faults(&model, scenario.run.max_events);
         let (replication, outage) = find(event_loop, scenario, query, progress)?;
         Ok(reconstruct(event_loop, scenario, query, &replication, &outage)?)
     })
@@ -101,6 +105,7 @@ fn find<const W: usize>(
     ))
 }
 
+/// Simulates the replication again for the root cause, the timeline and the critical path of the outage.
 fn reconstruct<const W: usize>(
     event_loop: &mut EventLoop<'_, W>,
     scenario: &Scenario,
@@ -118,7 +123,8 @@ fn reconstruct<const W: usize>(
             .map_err(failed)?;
     let root = Names::new(model, scenario, &sources).root(root);
 
-    // Start one second before the first related event, to show the state that it changed.
+    // Start one second before the first related event, to show the state that it changed. That event is the root
+    // cause, or the earlier start of the `trouble`, when the cluster ceased to be healthy.
     let earliest = Nanos(outage.began.0.saturating_sub(MAX_BEFORE.0));
     let first_event = outage.trouble.min(root_at).max(earliest);
     let from = Nanos(first_event.0.saturating_sub(Nanos::SECOND.0));
@@ -126,10 +132,11 @@ fn reconstruct<const W: usize>(
     let recording =
         outage_timeline::record(event_loop, replication, from, until).map_err(failed)?;
     let (from_s, until_s) = (from.seconds(), until.seconds());
+    let fault_script = None;
     let timeline = Timeline::of_recording(
         model,
         scenario,
-        None,
+        fault_script,
         replication.number,
         recording,
         (from_s, until_s),
@@ -148,13 +155,16 @@ fn reconstruct<const W: usize>(
         lasted_s: outage.ended.since(outage.began).seconds(),
         is_over: outage.is_over,
         waited_for: waits(event_loop, scenario, service, replication, outage, from)?,
+        // The caller fills this in from the `Timeline`, when it builds the JSON.
         timeline: Value::Null,
     };
+    let cause = causes::words(&root);
+    let (kind, subject) = root;
     let root_cause = RootEvent {
         t_s: root_at.seconds() - from_s,
-        cause: causes::words(&root),
-        kind: root.0,
-        subject: root.1,
+        cause,
+        kind,
+        subject,
     };
     Ok(Reconstruction {
         details,

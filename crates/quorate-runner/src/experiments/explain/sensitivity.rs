@@ -1,15 +1,20 @@
 //! One-at-a-time sensitivity analysis of a service's downtime.
 //!
-//! Each continuous parameter is scaled up and down, which gives its elasticity by a central finite
-//! difference. Each count is changed by one, and each option is set to its other values. All
-//! variants use common random numbers, and only statistically significant effects are reported.
+//! Each continuous parameter is scaled up and down, which gives its elasticity by a central finite difference. Each
+//! count is changed by one, and each option is set to its other values (a *flip*). Only statistically significant
+//! effects are reported.
 //!
-//! Reference: S. Asmussen and P. W. Glynn, *Stochastic Simulation: Algorithms and Analysis*, 2007,
-//! chapter VII (derivative estimation).
+//! A *variant* is the design with one such change, and the *baseline* is the unchanged design. Both are cut down to
+//! the *slice* that the service depends on, and use common random numbers. Where a variant shifts all replications
+//! alike, only a sample of them is simulated and the others are extrapolated. The `margin_s` of its downtimes is
+//! the error of that, which their variance does not show. The baseline's is zero.
+//!
+//! Reference: S. Asmussen and P. W. Glynn, *Stochastic Simulation: Algorithms and Analysis*, 2007, chapter VII
+//! (derivative estimation).
 
 use super::baseline::{BaselineSample, ReplicationDowntimes, ServiceModel};
 use super::incident_baseline::IncidentBaseline;
-use crate::design::part::{Read, told};
+use crate::design::part::{Read, told as canonical_form};
 use crate::execution::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::record::incident_sample::IncidentSample;
 use quorate_core::diagnostic::{Diagnosed, Diagnostic, diagnosed};
@@ -23,9 +28,11 @@ use quorate_model::model::{Model, build, with_width};
 use serde::{Deserialize, Serialize};
 use std::sync::atomic::Ordering;
 
-/// Factors by which a continuous parameter is scaled up and down. The second is used if the first
-/// gives no valid value, as with whole seconds.
-const FACTORS: [f64; 2] = [1.25, 2.0];
+/// The factor by which a continuous parameter is scaled up and down. A smaller one would hide effects in the
+/// sampling error, and a larger one would blur the derivative.
+const FACTOR: f64 = 1.25;
+/// The factor for a parameter to which [`FACTOR`] gives no valid value, as with whole seconds.
+const COARSE_FACTOR: f64 = 2.0;
 /// Maximum number of variants. Further settings are skipped. Enough for 300 continuous ones.
 const MAX_RUNS: usize = 600;
 /// Settings per thread whose models are in memory at the same time. With fewer, threads would wait more
@@ -142,7 +149,8 @@ pub fn run(
     run_from(None, scenario, source, service, config, progress)
 }
 
-/// [`run`] on paired incidents, if the service's estimate has this sample of them.
+/// [`run`] by incident sampling, if the service's downtime was estimated from this `sample` of incidents (periods
+/// from a fault to the recovery). Without one it uses plain simulation.
 pub fn run_from(
     sample: Option<&IncidentSample>,
     scenario: &Scenario,
@@ -185,6 +193,7 @@ impl Reference<'_> {
     /// The code of the note on the method.
     fn method(&self) -> &'static str {
         match self {
+            // Only a large run tolerates a negligible shift, and only such a run may extrapolate from a sample.
             Reference::Plain(base) if base.negligible_s > 0.0 => "sensitivity-method-sampled",
             Reference::Plain(_) => "sensitivity-method",
             Reference::Incidents(_) => "sensitivity-method-incidents",
@@ -192,6 +201,7 @@ impl Reference<'_> {
     }
 }
 
+/// Lists the settings, simulates the baseline, and then compares the variants with it, batch by batch.
 fn perturb<const W: usize>(
     sample: Option<&IncidentSample>,
     scenario: &Scenario,
@@ -206,8 +216,8 @@ fn perturb<const W: usize>(
     let mut runner = VariantRunner {
         source,
         service,
-        read: Read::downtime_of(&scenario.services[service].name),
-        part: String::new(),
+        slicer: Read::downtime_of(&scenario.services[service].name),
+        baseline_form: String::new(),
         config,
         progress,
         unobserved_s: model
@@ -217,12 +227,13 @@ fn perturb<const W: usize>(
         invalid: Vec::new(),
         effects: ServiceSensitivity::default(),
     };
-    let (candidates, others) = runner.choose(&model, &settings);
+    let (candidates, unrelated_protocols) = runner.choose(&model, &settings);
     let candidates = runner.within_limit(candidates);
-    let part = runner.read.of(scenario, files);
-    runner.part = told(&part);
-    let sample = sample.filter(|_| part.services.len() == 1);
-    let part = ServiceModel::<W>::of(&part, files, service)?;
+    let slice = runner.slicer.of(scenario, files);
+    runner.baseline_form = canonical_form(&slice);
+    // The incident baseline measures the first service of the slice, so it needs a slice without others.
+    let sample = sample.filter(|_| slice.services.len() == 1);
+    let part = ServiceModel::<W>::of(&slice, files, service)?;
     let base = match sample {
         Some(sample) => {
             runner.unobserved_s = sample.unobserved_s();
@@ -241,34 +252,9 @@ fn perturb<const W: usize>(
     let size = BATCH * parallel::current_num_threads();
     for (number, batch) in candidates.chunks(size).enumerate() {
         progress.progress((number * size) as u64, candidates.len() as u64);
-        let trials: Vec<SettingTrial<'_, W>> = batch
-            .iter()
-            .flat_map(|candidate| runner.trials(candidate))
-            .collect();
-        // One thread per variant, not per replication, so that each variant fills its memoisation
-        // cache once.
-        let simulated = parallel::map(&trials, |trial| {
-            let downtimes = parallel::map(&trial.variants, |variant| match variant {
-                Variant::Invalid => None,
-                Variant::Same => Some(base.down().clone()),
-                Variant::Other(part) => base.of_variant(part).ok(),
-            });
-            // After an interruption a missing value does not mean that the variant is invalid.
-            (!progress.stop().load(Ordering::Relaxed)).then_some(downtimes)
-        });
-        for (trial, downtimes) in trials.iter().zip(simulated) {
-            match (trial.perturbation, downtimes) {
-                (_, None) => {}
-                (Perturbation::By(factor), Some(downtimes)) => {
-                    runner.record_elasticity(trial.setting, factor, &downtimes, base.down())
-                }
-                (Perturbation::To(to), Some(downtimes)) => {
-                    runner.record_flip(trial.setting, to, downtimes[0].as_ref(), base.down())
-                }
-            }
-        }
+        runner.run_batch::<W>(batch, &base);
     }
-    Ok(runner.finish(&settings, &others, &base))
+    Ok(runner.finish(&settings, &unrelated_protocols, &base))
 }
 
 /// A setting to perturb, with its alternative values if it is discrete.
@@ -291,6 +277,7 @@ impl PerturbedSetting<'_> {
 struct SettingTrial<'s, const W: usize> {
     setting: &'s Setting,
     perturbation: Perturbation<'s>,
+    /// For a continuous setting, the larger value and then the smaller one.
     variants: Vec<Variant<W>>,
 }
 
@@ -304,6 +291,7 @@ enum Perturbation<'s> {
 enum Variant<const W: usize> {
     /// The value is invalid.
     Invalid,
+    /// The change lies outside the slice, so the downtimes are those of the baseline.
     Same,
     Other(Box<ServiceModel<W>>),
 }
@@ -311,14 +299,16 @@ enum Variant<const W: usize> {
 struct VariantRunner<'a> {
     source: &'a ScenarioSource<'a>,
     service: usize,
-    /// The slicing criterion, and the canonical form of the baseline's slice.
-    read: Read,
-    part: String,
+    /// Cuts a scenario down to the slice of the service.
+    slicer: Read,
+    /// The canonical form of the baseline's slice. A variant with the same form needs no simulation.
+    baseline_form: String,
     config: &'a RunConfig,
     progress: &'a dyn ProgressObserver,
     /// Assumed length of an unobserved outage in seconds, which widens the interval of a
     /// difference.
     unobserved_s: f64,
+    /// The settings whose variants could not be built or simulated.
     invalid: Vec<String>,
     effects: ServiceSensitivity,
 }
@@ -387,6 +377,39 @@ impl VariantRunner<'_> {
         within
     }
 
+    /// Simulates the variants of these settings in parallel, and records their effects.
+    fn run_batch<const W: usize>(&mut self, batch: &[PerturbedSetting<'_>], base: &Reference<'_>) {
+        let trials: Vec<SettingTrial<'_, W>> = batch
+            .iter()
+            .flat_map(|candidate| self.trials(candidate))
+            .collect();
+        let stop = self.progress.stop();
+        // One thread per variant, not per replication, so that each variant fills its memoisation
+        // cache once.
+        let simulated = parallel::map(&trials, |trial| {
+            let downtimes = parallel::map(&trial.variants, |variant| match variant {
+                Variant::Invalid => None,
+                Variant::Same => Some(base.down().clone()),
+                // A variant that cannot be simulated is reported with the invalid ones.
+                Variant::Other(part) => base.of_variant(part).ok(),
+            });
+            // After an interruption a missing value does not mean that the variant is invalid.
+            (!stop.load(Ordering::Relaxed)).then_some(downtimes)
+        });
+        for (trial, downtimes) in trials.iter().zip(simulated) {
+            match (trial.perturbation, downtimes) {
+                (_, None) => {}
+                (Perturbation::By(factor), Some(downtimes)) => {
+                    self.record_elasticity(trial.setting, factor, &downtimes, base.down())
+                }
+                (Perturbation::To(to), Some(downtimes)) => {
+                    self.record_flip(trial.setting, to, downtimes[0].as_ref(), base.down())
+                }
+            }
+        }
+    }
+
+    /// Builds the variants of one setting: a pair if it is continuous, and one for each other value.
     fn trials<'s, const W: usize>(
         &self,
         candidate: &'s PerturbedSetting<'_>,
@@ -406,10 +429,11 @@ impl VariantRunner<'_> {
         };
         let mut trials = Vec::new();
         if setting.is_continuous() {
-            let near = by(setting.step(FACTORS[0]));
+            // `step` keeps a probability below 1, by scaling the complement of a high one.
+            let near = by(setting.step(FACTOR));
             let is_invalid = |variant: &Variant<W>| matches!(variant, Variant::Invalid);
             trials.push(if near.variants.iter().all(is_invalid) {
-                by(FACTORS[1])
+                by(COARSE_FACTOR)
             } else {
                 near
             });
@@ -424,15 +448,17 @@ impl VariantRunner<'_> {
         trials
     }
 
+    /// The variant with this value. None if it is invalid, or the analysis was stopped.
     fn with<const W: usize>(&self, setting: &Setting, value: &str) -> Option<Variant<W>> {
         if self.is_stopped() {
             return None;
         }
         let scenario = self.source.read(&setting.path, value).ok()?;
         let files = self.source.around.files;
+        // The whole model is built only to validate the value, which the slice might not check.
         build::model::<W>(&scenario, files).ok()?;
-        let part = self.read.of(&scenario, files);
-        if told(&part) == self.part {
+        let part = self.slicer.of(&scenario, files);
+        if canonical_form(&part) == self.baseline_form {
             return Some(Variant::Same);
         }
         Some(Variant::Other(Box::new(
@@ -440,6 +466,7 @@ impl VariantRunner<'_> {
         )))
     }
 
+    /// Records the elasticity, if it is significant. `downtimes` are those at the larger and at the smaller value.
     fn record_elasticity(
         &mut self,
         setting: &Setting,
@@ -459,6 +486,7 @@ impl VariantRunner<'_> {
             joint.push([*larger, *smaller]);
         }
         let [longer, shorter] = joint.means();
+        // Carry the extrapolation errors of both means over to the logarithm of their ratio.
         let margin = (larger.margin_s / longer + smaller.margin_s / shorter) / ratio.ln();
         let elasticity = widened(elasticity(&joint, ratio, self.config.confidence), margin);
         if !excludes_zero(&elasticity) {
@@ -472,6 +500,7 @@ impl VariantRunner<'_> {
         });
     }
 
+    /// Records the paired difference to the baseline, if it is significant.
     fn record_flip(
         &mut self,
         setting: &Setting,
@@ -488,6 +517,7 @@ impl VariantRunner<'_> {
             .zip(&base.each_s)
             .map(|(other, base)| other - base);
         let years = self.config.horizon.years();
+        // The interval allows for one more outage that the sample lacks.
         let seconds = open_difference(paired, self.unobserved_s, self.config.confidence);
         let minutes = widened(seconds, other.margin_s).scaled(1.0 / 60.0 / years);
         if !excludes_zero(&minutes) {
@@ -502,10 +532,11 @@ impl VariantRunner<'_> {
         });
     }
 
+    /// Sorts the effects by strength, and adds notes on what was skipped and on the method.
     fn finish(
         mut self,
         settings: &Settings,
-        others: &[String],
+        unrelated_protocols: &[String],
         base: &Reference<'_>,
     ) -> ServiceSensitivity {
         let strength = |estimate: &Estimate| estimate.estimate.abs();
@@ -516,9 +547,10 @@ impl VariantRunner<'_> {
             strength(&b.minutes_per_year).total_cmp(&strength(&a.minutes_per_year))
         });
         let mut notes = Vec::new();
-        if !others.is_empty() {
+        if !unrelated_protocols.is_empty() {
             notes.push(
-                Diagnostic::note("sensitivity-unrelated-protocols").value("protocols", others),
+                Diagnostic::note("sensitivity-unrelated-protocols")
+                    .value("protocols", unrelated_protocols),
             );
         }
         if !settings.left_out.is_empty() {
@@ -531,7 +563,7 @@ impl VariantRunner<'_> {
         }
         let method =
             Diagnostic::note(base.method()).value("replications", self.config.replications);
-        notes.push(method.value("factor", FACTORS[0]));
+        notes.push(method.value("factor", FACTOR));
         self.effects.diagnose(notes);
         self.effects
     }
