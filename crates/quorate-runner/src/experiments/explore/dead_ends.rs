@@ -1,9 +1,13 @@
-//! Search for absorbing failure states ("dead ends"): states from which neither repairs nor the
-//! scenario's operators bring a service back.
+//! Search for absorbing failure states ("dead ends"): states from which neither repairs nor the scenario's
+//! operators bring a service back.
 //!
-//! This is a bounded check of the recoverability property AG EF up. It tries the losses after which
-//! clusters typically cannot restart, with each timer offset at its midpoint, and confirms a
-//! finding with random offsets.
+//! This is a bounded check of the recoverability property AG EF up. It tries the losses after which clusters
+//! typically cannot restart. The outcome can depend on the *timer offsets*, which say where a fault falls between
+//! two heartbeats. Each trial runs with every offset at its midpoint, and a finding is confirmed with random
+//! offsets.
+//!
+//! A *quiescent* state is one in which the software has finished reacting. A service's `position` is its index
+//! within its group, which has the services that depend on the same parts.
 //!
 //! Reference: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999, chapter 3.
 
@@ -22,17 +26,22 @@ use quorate_engine::engine::explore::survive::LossOrder;
 use quorate_engine::engine::explore::{Act, ExploreError, Explorer, Limits, QuiescentStates};
 use quorate_model::model::with_width;
 
-/// The largest protocol whose members are all lost.
+/// The largest protocol whose members are all lost. Larger ones would take too long for a check that accompanies
+/// other commands.
 const MAX_NODES: usize = 9;
 /// The largest cluster in which each node is lost alone. Every node adds three trials.
 const MAX_ALONE: usize = 16;
 /// One path with every timer offset at its midpoint, enough to tell whether anything restores the
 /// service.
 const MIDPOINTS: Limits = Limits {
+    // The values that are tried for each offset.
     points: 1,
+    // Beyond this many states after one event, offsets are drawn at random instead, `draws` times.
     situations: 5_000,
     draws: 1,
+    // A cluster that passes through more states after one event counts as never quiescent.
     restless: 10_000,
+    // The quiescent states from which the next event is tried.
     rests: 1,
     seed: 1,
 };
@@ -40,10 +49,15 @@ const MIDPOINTS: Limits = Limits {
 /// A few random timer offsets. They break the ties between members that return at the same instant.
 const SAMPLED: Limits = Limits {
     points: 16,
+    // Nothing is enumerated, so offsets are always drawn.
     situations: 0,
     draws: 4,
     ..MIDPOINTS
 };
+
+/// Each of the two explorers of a group may spend 1/`BUDGET_DIVISOR` of the budget of a search. It is a heuristic
+/// that keeps this check cheaper than the main search. A larger divisor would leave more trials out.
+const BUDGET_DIVISOR: u64 = 4;
 
 /// The dead ends of a scenario, one for each service at most. Takes a fraction of a second for
 /// clusters of ten nodes.
@@ -69,12 +83,13 @@ pub fn search_dead_ends(
 ) -> Result<DeadEnds, RunError> {
     let budget = budget::of_search(scenario.nodes.len());
     with_width!(scenario, W => {
-        let groups = super::groups::<W>(scenario, files, &[])?;
+        let all_services = &[];
+        let groups = super::groups::<W>(scenario, files, all_services)?;
         of_groups(&groups, scenario, progress, budget)
     })
 }
 
-/// Searches groups that are already built. Each gets a share of `budget`.
+/// Searches groups that are already built. Each has an allowance of its own, in proportion to `budget`.
 pub(super) fn of_groups<const W: usize>(
     groups: &[ServiceGroup<W>],
     scenario: &Scenario,
@@ -88,10 +103,11 @@ pub(super) fn of_groups<const W: usize>(
             [MIDPOINTS, SAMPLED].map(|limits| Explorer::new(&group.model, &group.services, limits));
         for explorer in [&mut explorer, &mut sampled] {
             explorer.set_cancellation(progress.stop());
-            explorer.allow(budget / 4);
+            explorer.allow(budget / BUDGET_DIVISOR);
         }
         match of_group(&mut explorer, &mut sampled, scenario, &mut ends) {
             Ok(()) => {}
+            // The budget is spent, or the user has cancelled. What was found so far is kept.
             Err(ExploreError::Interrupted) => {
                 over_budget |= explorer.is_exhausted() || sampled.is_exhausted()
             }
@@ -138,9 +154,12 @@ fn skipped_trials(scenario: &Scenario) -> Option<Diagnostic> {
 struct FaultSequence<const W: usize> {
     /// Each command, with its step of a fault script. The duration of a step is not yet known.
     steps: Vec<(Command<W>, FaultStep)>,
+    /// The steps in words, for the report.
     history: Diagnostic,
 }
 
+/// Runs the trials on one group, and adds the first dead end of each service to `ends`, with the index of the
+/// service.
 fn of_group<const W: usize>(
     explorer: &mut Explorer<'_, W>,
     sampled: &mut Explorer<'_, W>,
@@ -162,6 +181,7 @@ fn of_group<const W: usize>(
             states = explorer.after(&states, &[Act::Order(command.clone())])?;
             steps.push(step_of_script.lasting(states.after));
         }
+        // A service that works in some outcome is not stuck, so the costly search for repairs can be skipped.
         if still_recovering
             .iter()
             .all(|position| rescue::may_work(&states, *position))
@@ -169,6 +189,8 @@ fn of_group<const W: usize>(
             continue;
         }
         let mut recovers = rescue::recovers(explorer, &healthy, &states)?;
+        // With equal offsets, members can tie as they never would in reality. So a dead end must also hold with
+        // random ones.
         if still_recovering.iter().any(|position| !recovers[*position]) {
             for (position, may_recover) in recovers_with_random_offsets(sampled, &trial)?
                 .into_iter()
@@ -209,23 +231,26 @@ fn recovers_with_random_offsets<const W: usize>(
     rescue::recovers(sampled, &healthy, &states)
 }
 
+/// Builds the finding. `remedy` is the operator action that would restore the service, on a protocol or on a
+/// process.
 fn dead_end(
     service: &str,
     history: &Diagnostic,
     remedy: Option<Remedy>,
     script: String,
 ) -> DeadEnd {
-    let of = |process: bool| {
-        let part = remedy.as_ref().filter(|remedy| remedy.process == process);
-        part.map(|remedy| remedy.part.clone())
+    let (protocol, process) = match &remedy {
+        Some(remedy) if remedy.process => (None, Some(remedy.part.clone())),
+        Some(remedy) => (Some(remedy.part.clone()), None),
+        None => (None, None),
     };
     DeadEnd {
         service: service.to_owned(),
         after: history.to_string(),
         history: history.clone(),
         script,
-        protocol: of(false),
-        process: of(true),
+        protocol,
+        process,
         action: remedy.map(|remedy| remedy.action),
     }
 }
@@ -239,8 +264,10 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<FaultSequence<W>> {
         nodes.collect()
     };
     let all: NodeSet<W> = NodeSet::first_n(scenario.machines());
-    // A VM that a partition names stays on that side, instead of following its host.
+    // The partitions of scripts list only the physical machines, which come first among the nodes. A virtual
+    // machine that was listed would stay on that side, instead of following its host.
     let all_names = names(&Vec::from_iter(0..scenario.machines()));
+    // Loses the nodes in batches of `at_a_time`, and then brings all of them back.
     let lose = |how: LossOrder, nodes: &[usize], at_a_time: usize| {
         let batches = nodes.chunks(at_a_time);
         let mut steps = Vec::from_iter(batches.map(|batch| {
@@ -257,7 +284,7 @@ fn trials<const W: usize>(scenario: &Scenario) -> Vec<FaultSequence<W>> {
         (LossOrder::Stopped, "after-node-stopped"),
         (LossOrder::CutOff, "after-node-cut-off"),
     ];
-    // A single node cannot be partitioned.
+    // A single machine cannot be cut off from others, so it skips the last way.
     let alone = &alone[..if scenario.machines() > 1 { 3 } else { 2 }];
     if scenario.machines() <= MAX_ALONE {
         for (node, spec) in scenario.nodes[..scenario.machines()].iter().enumerate() {

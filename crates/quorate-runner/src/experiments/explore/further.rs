@@ -1,10 +1,16 @@
-//! Exploration from non-initial states: the quiescent states after the loss and return of one node,
-//! and after the kill of a process without a failure rate.
+//! Exploration from non-initial states. A cluster that has lost a node and has it back may be weaker than before,
+//! for example because a role has moved. The main search also never kills a process that has no failure rate.
 //!
-//! The work is limited to a fraction of that spent on the initial state; omissions are reported.
-//! See docs/contributing/algorithms.md for the exploration.
+//! 1. Collect the *origins*: the quiescent states (in which the software has finished reacting) after the loss and
+//!    return of one node, and after such a kill. Keep those that differ from the initial state.
+//! 2. Find the losses of nodes that end worse in these states than in the initial one.
+//! 3. Find the cut sequences (orders of faults that stop a service) that exist only in these states.
+//!
+//! *Signals* are the named sets of nodes that a user can see, unlike internal variables. Work is counted in
+//! transitions of the model. It is limited to a fraction of that spent on the initial state, and omissions are
+//! reported.
 
-use super::losses::{self, GroupLosses, MaxLost, Returned};
+use super::losses::{self, GroupLosses, MaxLost, Returned, SEQUENTIAL_KINDS, SIMULTANEOUS_KINDS};
 use super::outcome::{AfterReturn, FurtherCut, Return, ReturnedState};
 use super::sequences::{self, End, FaultStep, Naming};
 use super::{FailureSearch, GroupCuts, unless_stopped};
@@ -19,11 +25,14 @@ use quorate_engine::engine::explore::survive::{self, Left, LossOrder};
 use quorate_engine::engine::explore::{Act, Explorer, QuiescentStates};
 use quorate_model::model::Model;
 
-/// Work for losses and for cut sequences, as fractions of the work spent on the initial state.
+/// The work for losses and for cut sequences, as fractions of the work spent on the initial state. They are
+/// heuristics: larger ones cover more origins, and slow down every exploration.
 const SHARE_OF_LOSSES: f64 = 0.12;
 const SHARE_OF_CUTS: f64 = 0.16;
 /// Minimum work in transitions, however cheap the initial state was, if the budget allows it.
 const MIN_WORK: u64 = 150_000;
+/// That minimum takes at most 1/`BUDGET_DIVISOR` of the budget, since the transitions of a large model are costly.
+const BUDGET_DIVISOR: u64 = 8;
 /// Maximum number of differing signals reported for a state.
 const MAX_DIFFERENCES: usize = 8;
 
@@ -44,9 +53,11 @@ enum History {
 
 /// A quiescent state that differs from the initial one, and the histories that lead to it.
 struct Origin<'m, const W: usize> {
-    /// Only the first is reported.
+    /// All are listed with the state. Scripts and findings use the first.
     histories: Vec<History>,
+    /// The first history as steps of a fault script.
     steps: Vec<FaultStep>,
+    /// The quiescent states that it can end in, depending on timer offsets and random outcomes.
     rests: QuiescentStates<W>,
     explorer: Explorer<'m, W>,
     /// The signals that differ from the initial state; empty if only internal variables differ.
@@ -60,7 +71,7 @@ impl<const W: usize> Origin<'_, W> {
 }
 
 impl<'a, const W: usize> FailureSearch<'a, W> {
-    /// Explores the groups in turn; each uses all threads.
+    /// Explores the groups of services in turn, and sorts the findings by service. Each group uses all threads.
     pub(super) fn explore_non_initial(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
@@ -81,10 +92,12 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
                 cuts: &cuts.cuts,
                 naming: Naming::new(&cuts.cuts, explorer.model(), self.scenario, initial.after),
             };
-            let spent = (losses.work + cuts.work) as f64;
-            let transition_cost = explorer.spent() / explorer.work().max(1);
-            let min_work = MIN_WORK.min(self.budget / 8 / transition_cost.max(1));
-            let share = |share: f64| ((spent * share) as u64).max(min_work);
+            let initial_work = (losses.work + cuts.work) as f64;
+            // The budget, like `spent`, counts words of state handled, while `work` counts transitions.
+            let budget_per_transition = explorer.spent() / explorer.work().max(1);
+            let min_work =
+                MIN_WORK.min(self.budget / BUDGET_DIVISOR / budget_per_transition.max(1));
+            let share = |share: f64| ((initial_work * share) as u64).max(min_work);
             part.explore(
                 returned,
                 share(SHARE_OF_LOSSES),
@@ -118,6 +131,8 @@ struct GroupSearch<'p, 'a, 'm, const W: usize> {
 }
 
 impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
+    /// Takes the three steps of the module header. The kills and the search for cuts each get half of the work
+    /// `for_cuts`.
     fn explore(
         &self,
         returned: Vec<Returned<'m, W>>,
@@ -126,6 +141,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         findings: &mut NonInitialFindings,
         notes: &mut Vec<Diagnostic>,
     ) -> Result<(), RunError> {
+        // The main search keeps no such states of a large cluster, because of their memory.
         if returned.is_empty() {
             let nodes = self.search.scenario.machines();
             let note = Diagnostic::note("histories-not-tried").value("nodes", nodes);
@@ -143,7 +159,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 differs: origin.differs.clone(),
             });
         }
-        // States with visible differences come first.
+        // The work may not cover all origins, so those with visible differences come first.
         let (seen, hidden): (Vec<_>, Vec<_>) = returned
             .iter()
             .partition(|origin| !origin.differs.is_empty());
@@ -165,6 +181,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         &self.search.scenario.nodes[node.index()].name
     }
 
+    /// The names of the physical machines, which come first among the nodes.
     fn nodes(&self) -> Vec<&str> {
         let scenario = self.search.scenario;
         let nodes = scenario.nodes[..scenario.machines()].iter();
@@ -205,6 +222,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                 self.differences(states)
             };
             let history = History::Returned(returned.how, returned.node);
+            // Visibly different states are merged if they look alike. The others all look like the initial state,
+            // so they are merged only if their internal variables agree too.
             let same = |origin: &&mut Origin<'m, W>| {
                 if differs.is_empty() {
                     states.are_among(&origin.rests)
@@ -231,6 +250,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         if self.search.scenario.operators.is_empty() {
             return Ok(origins);
         }
+        // A difference that the scenario's operators undo does not last, so it is dropped.
         let stays = |origin: &Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             let is_initial = |states: &QuiescentStates<W>| states.look_like(initial, &visible);
@@ -279,15 +299,16 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     fn killed(&self, work: u64) -> Result<(bool, Vec<Origin<'m, W>>), RunError> {
         let (explorer, initial) = (self.explorer, self.initial);
         let visible = self.visible();
+        // A kill counts as a fault of a cut sequence, and the user has asked for none.
         if self.search.query.order == 0 {
             return Ok((true, Vec::new()));
         }
         let kill = |(process, node): &(&str, Node)| {
             let mut explorer = explorer.clone();
             explorer.keep_rests(super::KEPT_STATES);
-            let all = ProcessCommand::Kill(KillTarget::All);
+            let kill = ProcessCommand::Kill(KillTarget::All);
             let nodes = NodeSet::single(*node);
-            let order = Act::Order(Command::Process(all, (*process).to_owned(), nodes));
+            let order = Act::Order(Command::Process(kill, (*process).to_owned(), nodes));
             let Some(states) = unless_stopped(explorer.after(initial, &[order]))? else {
                 return Ok(None);
             };
@@ -307,14 +328,15 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         Ok((all, origins.into_iter().flatten().collect()))
     }
 
-    /// The processes without a failure rate that something depends on, with their nodes. The first
-    /// node of each process comes first.
+    /// The processes without a failure rate that something depends on, each with every node that runs it. The first
+    /// node of each process comes first, so that a small budget still covers all processes.
     fn unrated(&self) -> Vec<(&str, Node)> {
         let model = self.model();
         let mut read_signals = Vec::new();
         for service in &self.baseline.services {
             model.services()[*service].signals(&mut read_signals);
         }
+        // A process has three signals. It matters if a service or another part of the model reads any of them.
         let is_read = |name: &str| {
             ["", ".present", ".active"].iter().any(|what| {
                 let signal = format!("proc.{name}{what}");
@@ -343,43 +365,62 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         work: u64,
         findings: &mut NonInitialFindings,
     ) -> Result<bool, RunError> {
-        let (nodes, max_lost) = (self.search.scenario.machines(), self.max_lost);
-        let cost = |lost: usize| {
-            let orders = losses::orders(nodes, lost.min(max_lost.in_sequence));
-            let in_order = if lost == 1 { orders } else { 2 * orders };
-            (3 * losses::sets(nodes, lost) + in_order) as f64 * self.cost_of_event()
-        };
-        let within_budget = ((work as f64 / cost(1)) as usize).min(origins.len());
-        let fits = |lost: &usize| cost(*lost) * within_budget as f64 <= work as f64;
-        let affordable = (1..=max_lost.at_once).rfind(fits).unwrap_or(1);
-        let sets = losses::all_sets::<W>(nodes, affordable);
+        // Single losses in as many states as possible come first. Larger losses get the work that is left.
+        let within_budget = ((work as f64 / self.cost_of_losses(1)) as usize).min(origins.len());
+        let fits = |lost: &usize| self.cost_of_losses(*lost) * within_budget as f64 <= work as f64;
+        let affordable = (1..=self.max_lost.at_once).rfind(fits).unwrap_or(1);
+        let sets = losses::all_sets::<W>(self.search.scenario.machines(), affordable);
         let initial = self.baseline.by_set();
-        let lose = |origin: &&Origin<'m, W>| {
-            let mut rows = Vec::new();
-            let mut last = Vec::new();
-            for how in LossOrder::ALL {
-                // A partition needs nodes on both sides.
-                let is_possible = |set: &&NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
-                let sets: Vec<NodeSet<W>> = sets.iter().filter(is_possible).copied().collect();
-                let explorer = &mut origin.explorer.clone();
-                let limit = affordable.min(if how.in_order() {
-                    max_lost.in_sequence
-                } else {
-                    max_lost.at_once
-                });
-                // For a single node, sequential and simultaneous loss are the same.
-                if how != LossOrder::InSequence || limit > 1 {
-                    let left = survive::without(explorer, &origin.rests, how, &sets, limit);
-                    last = unless_stopped(left)?.unwrap_or_default();
-                }
-                rows.extend(self.rows(origin, how, &last, &initial));
-            }
-            Ok(rows)
-        };
+        let lose =
+            |origin: &&Origin<'m, W>| self.worse_losses_in(origin, &sets, affordable, &initial);
         let rows: Vec<Vec<AfterReturn>> =
             parallel::try_map::<_, _, RunError>(&origins[..within_budget], lose)?;
         findings.losses.extend(rows.into_iter().flatten());
         Ok(within_budget == origins.len())
+    }
+
+    /// The estimated work of all losses of up to `lost` nodes in one state.
+    fn cost_of_losses(&self, lost: usize) -> f64 {
+        let nodes = self.search.scenario.machines();
+        let orders = losses::orders(nodes, lost.min(self.max_lost.in_sequence));
+        // With one node, the sequential power loss is not simulated again, which leaves only the shutdown.
+        let sequential_kinds = if lost == 1 { 1 } else { SEQUENTIAL_KINDS };
+        let events = SIMULTANEOUS_KINDS * losses::sets(nodes, lost) + sequential_kinds * orders;
+        events as f64 * self.cost_of_event()
+    }
+
+    /// Tries each kind of loss of up to `affordable` nodes in one state, and returns those that end worse than
+    /// in the `initial` one. Simultaneous kinds lose the `sets`. Sequential kinds list their own orders.
+    fn worse_losses_in(
+        &self,
+        origin: &Origin<'m, W>,
+        sets: &[NodeSet<W>],
+        affordable: usize,
+        initial: &losses::BySet<'_, W>,
+    ) -> Result<Vec<AfterReturn>, RunError> {
+        let nodes = self.search.scenario.machines();
+        let mut rows = Vec::new();
+        let mut outcomes = Vec::new();
+        for how in LossOrder::ALL {
+            // The simultaneous kinds other than `AtOnce` are partitions, which need nodes on both sides.
+            let is_possible = |set: &&NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
+            let sets: Vec<NodeSet<W>> = sets.iter().filter(is_possible).copied().collect();
+            let explorer = &mut origin.explorer.clone();
+            let limit = affordable.min(if how.in_order() {
+                self.max_lost.in_sequence
+            } else {
+                self.max_lost.at_once
+            });
+            // One node that is lost in sequence is lost at once. `AtOnce` comes just before `InSequence` in
+            // `ALL`, so its outcomes are still at hand.
+            let repeats_at_once = how == LossOrder::InSequence && limit <= 1;
+            if !repeats_at_once {
+                let left = survive::without(explorer, &origin.rests, how, &sets, limit);
+                outcomes = unless_stopped(left)?.unwrap_or_default();
+            }
+            rows.extend(self.rows(origin, how, &outcomes, initial));
+        }
+        Ok(rows)
     }
 
     /// The mean work per event in the initial state, where each loss is followed by a return.
@@ -389,7 +430,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         self.baseline.work as f64 / (2 * losses.max(1)) as f64
     }
 
-    /// The sets whose loss is worse than in the initial state, each in its worst order.
+    /// The sets whose loss is worse than in the initial state, each in its worst order. `left` says what each loss
+    /// has left of the services.
     fn rows(
         &self,
         origin: &Origin<'m, W>,
@@ -421,6 +463,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
                     continue;
                 };
                 let before = losses::worst_of(initial.iter().map(|loss| &loss.left), position);
+                // A service that was already down in this state is not stopped by the loss.
                 if end.worst <= before || !works(&origin.rests, position) {
                     continue;
                 }
@@ -438,9 +481,12 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         rows
     }
 
+    /// A fault script for `replay`: the history of the origin, and then the loss.
     fn script(&self, origin: &Origin<'m, W>, how: LossOrder, left: &Left, end: End<'_>) -> String {
         let names: Vec<&str> = left.order.iter().map(|node| self.node(*node)).collect();
         let mut steps = origin.steps.clone();
+        // `after` has the settling time of each step: one for a simultaneous loss, or one for each node of a
+        // sequence.
         let at_a_time = names.len() / left.after.len();
         for (lost, after) in names.chunks(at_a_time).zip(&left.after) {
             steps.push(FaultStep::loss(how, lost, &self.nodes(), *after));
@@ -463,6 +509,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         if order == 0 || origins.is_empty() {
             return Ok(true);
         }
+        // An origin needs at least the work of trying every fault once.
         let one_fault = self.cost_of_event() * self.cuts.faults.len().max(1) as f64;
         let within_budget = ((work as f64 / one_fault) as usize).clamp(1, origins.len());
         let share = work / within_budget as u64;
@@ -504,8 +551,9 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         Ok(is_complete)
     }
 
-    /// The maximum length of a sequence: at most what the initial state needs, and at most the
-    /// length to which its search was complete.
+    /// The most faults in a sequence that is worth reporting. One that is longer than the shortest cut of the
+    /// initial state shows no new weakness; the service with the longest such cut decides. Beyond the length to
+    /// which the initial search was complete, a sequence cannot be known to be new.
     fn longest(&self) -> usize {
         let shortest = |cuts: &Vec<Sequence>| {
             let orders = cuts.iter().map(|cut| cut.stages.iter().map(Vec::len).sum());
@@ -554,6 +602,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         })
     }
 
+    /// A sequence in words and as a script, with its history. A kill becomes its first fault.
     fn named(&self, origin: &Origin<'m, W>, sequence: &Sequence, service: &str) -> FurtherCut {
         let mut cut = self.naming.named(sequence, service, &origin.steps);
         let mut killed = None;

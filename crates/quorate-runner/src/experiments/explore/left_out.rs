@@ -1,5 +1,5 @@
-//! Diagnostics about the parts of an exploration that exceeded a limit. See docs/contributing/searches.md#the-work-budget for the
-//! work budget and docs/contributing/algorithms.md for the search.
+//! Diagnostics about the parts of an exploration that exceeded a limit. See
+//! docs/contributing/searches.md#the-work-budget for the work budget.
 
 use super::GroupCuts;
 use super::losses::MaxLost;

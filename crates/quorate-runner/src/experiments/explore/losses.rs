@@ -1,5 +1,9 @@
-//! Enumeration of node losses, and aggregation of their outcomes over orders and services into the
-//! survivability table. See docs/contributing/algorithms.md for the exploration.
+//! Enumerates losses of nodes, and merges their outcomes into the survivability table.
+//!
+//! A loss has a kind ([`LossOrder`]) and is followed until the cluster is *quiescent*: its software has finished
+//! reacting. It can have several outcomes, depending on where it falls between heartbeats (the timer offsets).
+//! Services that depend on the same parts are explored as one *group*, and a service's `position` is its index
+//! there. `W` is the number of 64-bit words in a set of nodes.
 
 use super::outcome::{Possible, Survival};
 use quorate_core::automaton::special::combinations;
@@ -18,6 +22,10 @@ use std::collections::HashMap;
 pub const MAX_SETS: usize = 6_000;
 /// Maximum number of ordered selections for each sequential kind of loss. Enough for 3 of 13 nodes.
 pub const MAX_ORDERS: usize = 2_000;
+/// The kinds of loss that hit a set at one instant: a power loss, and a partition with the users on either side.
+pub const SIMULTANEOUS_KINDS: usize = 3;
+/// The kinds that hit one node after another: power losses, and clean shutdowns.
+pub const SEQUENTIAL_KINDS: usize = 2;
 
 /// The maximum number of lost nodes.
 #[derive(Clone, Copy)]
@@ -63,13 +71,15 @@ impl<const W: usize> LossTask<W> {
         };
         // Further exploration from this state has its own budget.
         explorer.allow(u64::MAX);
-        // Keep the state after a single loss. A sequential loss of one node duplicates the
-        // simultaneous one, and wide models need too much memory.
-        let keep = losses[0].order.len() == 1 && how != LossOrder::InSequence && W == 1;
+        // `back` is the state after the return from the first loss, which in a sequential task is that of its
+        // first node alone. It is kept after single losses, but not for `InSequence`, which repeats `AtOnce`
+        // there, nor in clusters of over 64 nodes, whose states need too much memory.
+        let first = &losses[0];
+        let keep = first.order.len() == 1 && how != LossOrder::InSequence && W == 1;
         let returned = keep.then(|| Returned {
             how,
-            node: losses[0].order[0],
-            after: losses[0].after,
+            node: first.order[0],
+            after: first.after,
             rests: back,
             explorer: explorer.clone(),
         });
@@ -100,6 +110,8 @@ pub fn orders(nodes: usize, max_lost: usize) -> usize {
     counts(nodes, max_lost, |_| 1)
 }
 
+/// Sums, for k up to `max_lost`, the ways to pick k nodes. A `divisor` of k counts sets, and one of 1 counts
+/// orders.
 fn counts(nodes: usize, max_lost: usize, divisor: impl Fn(usize) -> usize) -> usize {
     let mut sum: usize = 0;
     let mut ways: usize = 1;
@@ -154,7 +166,8 @@ impl<'m, const W: usize> GroupLosses<'m, W> {
                 Reverse(done.losses.len()),
             )
         });
-        // The orders that begin with a node include its loss alone.
+        // A task with longer orders begins with the loss of its first node alone, which an earlier task may have
+        // covered. The sort has put the longer one first, so that one is kept.
         done.dedup_by(|a, b| a.how == b.how && a.losses[0].order == b.losses[0].order);
         let mut group = GroupLosses {
             services: services.to_vec(),
@@ -207,6 +220,7 @@ pub fn rows<const W: usize>(
     rows
 }
 
+/// The row of one set and kind of loss. None unless every group has tried it in all its orders.
 fn row<const W: usize>(
     groups: &[(&[usize], BySet<'_, W>)],
     set: NodeSet<W>,
@@ -237,12 +251,15 @@ fn row<const W: usize>(
         }
         for loss in losses {
             row.rests_within_s = row.rests_within_s.max(loss.after.seconds());
+            // `every` says that all combinations of timer offsets were tried, and not a sample.
             row.exhaustive &= loss.every;
         }
         for (position, service) in services.iter().enumerate() {
             let name = service_names[*service].clone();
             let ends = ends(losses, position, names);
             worst_by_service.push((*service, worst(&ends), name.clone()));
+            // The worst condition does not tell all if there are several outcomes, or one in which the service
+            // cycles through several conditions, as in endless restarts.
             if ends.len() > 1 || ends[0].states.len() > 1 {
                 row.alternatives.push((name.clone(), ends));
             }
@@ -252,6 +269,7 @@ fn row<const W: usize>(
             }
         }
     }
+    // Restore the order of the scenario, which the groups do not keep.
     worst_by_service.order_by_key(|(service, ..)| *service);
     row.services = worst_by_service
         .into_iter()
@@ -264,39 +282,51 @@ fn row<const W: usize>(
     Some(row)
 }
 
-/// The distinct outcomes of one service over all orders, the best first.
+/// One outcome of a service, summed over the orders of a loss.
+struct MergedOutcome {
+    conditions: QuiescentConditions,
+    probability: f64,
+    /// The indices of the losses (orders) that can lead to it.
+    orders: Vec<usize>,
+}
+
+/// The distinct outcomes of one service over all orders, the best first. The orders count as equally likely.
 fn ends(losses: &[&Loss], position: usize, names: &dyn Fn(Node) -> String) -> Vec<Possible> {
-    let mut ends: Vec<(QuiescentConditions, f64, Vec<usize>)> = Vec::new();
+    let mut ends: Vec<MergedOutcome> = Vec::new();
     for (index, loss) in losses.iter().enumerate() {
-        for (seen, probability) in &loss.left {
-            let share = probability / losses.len() as f64;
-            match ends.iter_mut().find(|(other, ..)| *other == seen[position]) {
-                Some((_, sum, orders)) => {
-                    *sum += share;
-                    push_new(orders, index);
+        // `left` lists the conditions in which the loss can leave the group's services, before any repair.
+        for (of_services, probability) in &loss.left {
+            let (conditions, share) = (of_services[position], probability / losses.len() as f64);
+            match ends.iter_mut().find(|end| end.conditions == conditions) {
+                Some(end) => {
+                    end.probability += share;
+                    push_new(&mut end.orders, index);
                 }
-                None => ends.push((seen[position], share, vec![index])),
+                None => ends.push(MergedOutcome {
+                    conditions,
+                    probability: share,
+                    orders: vec![index],
+                }),
             }
         }
     }
-    ends.order_by_key(|(seen, ..)| *seen);
+    ends.order_by_key(|end| end.conditions);
+    let named = |index: &usize| {
+        losses[*index]
+            .order
+            .iter()
+            .map(|node| names(*node))
+            .collect()
+    };
     ends.into_iter()
-        .map(|(seen, probability, orders)| Possible {
-            states: seen.all().collect(),
-            probability,
-            orders: if orders.len() == losses.len() {
+        .map(|end| Possible {
+            states: end.conditions.all().collect(),
+            probability: end.probability,
+            // In the result, an empty list means that every order can lead to it.
+            orders: if end.orders.len() == losses.len() {
                 Vec::new()
             } else {
-                orders
-                    .iter()
-                    .map(|order| {
-                        losses[*order]
-                            .order
-                            .iter()
-                            .map(|node| names(*node))
-                            .collect()
-                    })
-                    .collect()
+                end.orders.iter().map(named).collect()
             },
         })
         .collect()
@@ -311,7 +341,7 @@ fn worst(ends: &[Possible]) -> Condition {
 pub fn worst_of<'o>(outcomes: impl Iterator<Item = &'o Outcomes>, position: usize) -> Condition {
     outcomes
         .flatten()
-        .map(|(seen, _)| seen[position].worst())
+        .map(|(of_services, _probability)| of_services[position].worst())
         .max()
         .unwrap_or(Condition::Up)
 }

@@ -1,11 +1,19 @@
-//! Bounded state-space exploration: the quiescent states after every loss of up to k nodes, and the
-//! minimal cut sequences of each service.
+//! Bounded state-space exploration. It injects faults, and follows every reaction of the software until the cluster
+//! is *quiescent* (has finished reacting). It finds:
 //!
-//! Services that depend on the same automata share one sliced model. Tasks run in parallel and are
-//! merged in a fixed order, so the result does not depend on the number of threads.
+//! - *survivability*: the condition of each service after every loss of up to k nodes;
+//! - *minimal cut sequences*: the shortest orders of faults that stop a service. A sequence has *stages*, each with
+//!   faults that strike at once. Its *order* is its number of faults, and the least order is the service's
+//!   *distance* to an outage;
+//! - *windows*: how soon a second loss must follow the first to stop a service that survives them far apart;
+//! - optionally *dead ends*, from which no repair or operator restores a service, and weaknesses that appear only
+//!   after a node has been lost and has returned.
 //!
-//! References: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999; Z. Tang and J. B.
-//! Dugan, "Minimal Cut Set/Sequence Generation for Dynamic Fault Trees", 2004.
+//! Services that depend on the same automata (parts of the model) share one model of just those. Tasks run in
+//! parallel and are merged in a fixed order, so the result does not depend on the number of threads.
+//!
+//! References: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999; Z. Tang and J. B. Dugan, "Minimal
+//! Cut Set/Sequence Generation for Dynamic Fault Trees", 2004.
 
 mod dead_ends;
 mod further;
@@ -45,7 +53,8 @@ const DEFAULT_LOST: usize = 3;
 /// Default maximum number of faults in a cut sequence. Each further one multiplies the sequences by
 /// about the number of possible faults.
 pub const USUAL_ORDER: usize = 3;
-/// Maximum number of sequences tried for one group of services.
+/// Maximum number of sequences tried for one group of services. Beyond it only the shorter sequences are complete,
+/// and a note says so.
 const MAX_TRIES: usize = 2_000;
 /// Quiescent states kept after each fault of a sequence. More would find rarer outcomes, but the next
 /// fault is tried from each.
@@ -60,7 +69,7 @@ pub struct ExploreQuery {
     pub order: usize,
     /// Only these services; empty: all.
     pub services: Vec<String>,
-    /// Limits on timer offsets and states.
+    /// Limits on the states, and on the timer offsets (where a fault falls between two heartbeats) that are tried.
     pub limits: Limits,
 }
 
@@ -88,21 +97,25 @@ pub fn find(
     with_width!(scenario, W => {
         let search = FailureSearch::<W>::new(scenario, files, query, progress, budget)?;
         let mut findings = search.run(further)?;
-        // The whole model, as in a replay.
+        // Two further steps simulate the findings. They use the whole model, so that they agree with what a user
+        // sees on running a finding's fault script with the `replay` command.
         let model: Model<W> = build::model(&with_working_failovers(scenario), files)?;
+        // Say which rule of the software keeps the service down after each cut sequence.
         reasons::add(&mut findings, &model, scenario, progress);
+        // Warn of losses that are survived too slowly, or not after maintenance. If this simulation fails, that
+        // is a warning too, and the findings stand.
         let warnings = slow::warnings(scenario, &model, &findings, progress.stop());
         findings.diagnostics.extend(warnings.unwrap_or_else(failover::not_examined));
         Ok(findings)
     })
 }
 
-/// A search follows every outcome, however unlikely. With the environment's failed failovers it
-/// would call every node of every design a single point of failure.
+/// The scenario without failovers that fail by chance. A search follows every outcome, however unlikely, so with
+/// them it would call every node of every design a single point of failure.
 fn with_working_failovers(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.environment.failover = None;
-    // Under gray failures a model need not become quiescent, so they are searched by replay.
+    // Under gray failures, such as packet loss, a model need not become quiescent. Another search simulates those.
     scenario.gray.faults.clear();
     scenario
 }
@@ -113,7 +126,7 @@ const SHORT_ORDER: usize = 2;
 /// The result of [`short_cuts`].
 #[derive(Default)]
 pub struct ShortCuts {
-    /// The sequences, each as its stages.
+    /// Each sequence as its stages, and each stage as the names of its faults.
     pub sequences: Vec<Vec<Vec<String>>>,
     /// What the search has omitted.
     pub left_out: Vec<Diagnostic>,
@@ -128,6 +141,7 @@ pub fn short_cuts(
     progress: &dyn ProgressObserver,
 ) -> Result<ShortCuts, AnalysisError> {
     let query = ExploreQuery {
+        // No losses are searched. The smallest size cannot exceed the limit on their number.
         lost: Some(1),
         order: SHORT_ORDER,
         services: vec![service.to_owned()],
@@ -136,7 +150,7 @@ pub fn short_cuts(
             ..Limits::default()
         },
     };
-    // The list only supports an answer, so it gets a part of the budget.
+    // The list is only a supplement to the explanation of a downtime, so it gets half the usual budget.
     let budget = budget::of_search(scenario.nodes.len()) / 2;
     with_width!(scenario, W => FailureSearch::<W>::new(scenario, files, &query, progress, budget)?.short_cuts())
 }
@@ -156,7 +170,7 @@ struct ServiceGroup<const W: usize> {
     model: Model<W>,
 }
 
-/// Groups the selected services by the automata that they depend on.
+/// Groups the services in `only` (empty: all) by the automata that they depend on.
 fn groups<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
@@ -166,6 +180,7 @@ fn groups<const W: usize>(
     let whole: Model<W> = build::model(scenario, files)?;
     let is_selected =
         |index: &usize| only.is_empty() || only.contains(&scenario.services[*index].name);
+    // Each bit mask of automata, with the services that need exactly those.
     let mut parts: Vec<(u128, Vec<usize>)> = Vec::new();
     for service in (0..scenario.services.len()).filter(is_selected) {
         let needed = whole.needed_by(service);
@@ -241,6 +256,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
                     refused(error).into()
                 }
             })?;
+            // Each later search sets its own allowance.
             explorer.allow(u64::MAX);
             Ok::<_, AnalysisError>((explorer, states))
         })
@@ -256,6 +272,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
         })
     }
 
+    /// Searches losses and cut sequences in parallel, and then takes the steps that build on them.
     fn run(&self, further: bool) -> Result<Findings, AnalysisError> {
         let mut left_out = self.left_out.clone();
         let starts = self.starts()?;
@@ -263,6 +280,8 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
         let (lost, cuts) = (lost?, cuts?);
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
         let cut_short = lost.cut_short && !is_stopped();
+        // Only physical machines are lost, and they come first among the nodes. A scenario of external dependencies
+        // alone has just a placeholder node, which is not lost.
         let nodes = if self.scenario.has_nodes {
             self.scenario.machines()
         } else {
@@ -288,18 +307,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
             .collect();
         let sets = losses::all_sets::<W>(nodes, lost.max_lost.at_once);
         let survivability = losses::rows(&lost.groups, &sets, &names, &services);
-        let mut windows = Vec::new();
-        for ServiceGroup { services, model } in &self.groups {
-            let (seed, stop) = (self.query.limits.seed, self.progress.stop());
-            windows.extend(windows::windows(
-                model,
-                services,
-                self.scenario,
-                &survivability,
-                seed,
-                stop,
-            )?);
-        }
+        let windows = self.windows(&survivability)?;
         let mut non_initial = further::NonInitialFindings::default();
         let mut dead_ends = Vec::new();
         if further {
@@ -307,6 +315,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
                 dead_ends::of_groups(&self.groups, self.scenario, self.progress, self.budget)?;
             dead_ends = ends.list;
             left_out.extend(ends.left_out);
+            // Non-initial states are compared with the losses of the initial one, which must be complete for that.
             if cut_short {
                 left_out.push(Diagnostic::note("histories-over-budget"));
             } else {
@@ -323,7 +332,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
         if interrupted && survivability.is_empty() && minimal_cut_sequences.is_empty() {
             return Err(RunError::Interrupted.into());
         }
-        let start = self.start(&starts);
+        let start = self.initial_conditions(&starts);
         let sampled = sampled_offsets(&survivability, self.query.limits.draws);
         Ok(Findings {
             nodes: self.scenario.nodes[..nodes]
@@ -347,8 +356,25 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
         })
     }
 
+    /// The windows of all groups, for the pairs of nodes in the survivability table.
+    fn windows(&self, rows: &[Survival]) -> Result<Vec<Window>, RunError> {
+        let (seed, stop) = (self.query.limits.seed, self.progress.stop());
+        let mut all = Vec::new();
+        for ServiceGroup { services, model } in &self.groups {
+            all.extend(windows::windows(
+                model,
+                services,
+                self.scenario,
+                rows,
+                seed,
+                stop,
+            )?);
+        }
+        Ok(all)
+    }
+
     /// The condition of each service before any loss, in the order of the scenario.
-    fn start(
+    fn initial_conditions(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
     ) -> Vec<(String, quorate_model::model::measure::Condition)> {
@@ -365,6 +391,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
             .collect()
     }
 
+    /// Searches the cut sequences of each group, within the budget.
     fn cuts(
         &self,
         starts: &[(Explorer<'_, W>, QuiescentStates<W>)],
@@ -377,6 +404,7 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
             explorer.allow(self.budget);
             let cuts = cuts::search(&mut explorer, states, order, MAX_TRIES, stop);
             let mut cuts = unless_stopped(cuts)?.unwrap_or_default();
+            // A search that was stopped has no lists at all, but later steps expect one for each service.
             if cuts.sequences.is_empty() {
                 cuts.sequences = vec![Vec::new(); explorer.services().len()];
             }
@@ -443,7 +471,8 @@ fn refused(error: ExploreError) -> RunError {
     }
 }
 
-/// The maximum number of lost nodes within the fixed limits.
+/// The maximum number of lost nodes within the fixed limits. A default that exceeds them is lowered with a note. A
+/// `requested` number with too many sets is refused.
 fn max_lost(
     nodes: usize,
     requested: Option<usize>,

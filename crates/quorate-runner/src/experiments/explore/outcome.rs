@@ -1,4 +1,4 @@
-//! The result of an exploration. Field names are JSON keys; docs/contributing/algorithms.md describes the search.
+//! The result of an exploration. Field names are JSON keys.
 
 use crate::experiments::replay::RuleLine;
 use crate::serde_adapters::{self, Word, in_order};

@@ -1,10 +1,14 @@
-//! Allocation of the work budget to losses, by a pilot run.
+//! Allocation of the work budget to losses of nodes, by a pilot run.
 //!
-//! The losses of single nodes run first and measure the cost of a loss, which determines the
-//! maximum number of lost nodes. The others then run from small sets to large ones until the budget
-//! is spent. See docs/contributing/algorithms.md.
+//! The losses of single nodes run first and measure the cost of a loss, which determines the maximum number of lost
+//! nodes. The others then run from small sets to large ones until the budget is spent.
+//!
+//! A task is either one set that is lost at once, or all *orders* (sequences of losses) that begin with one node.
+//! Each group of services, which depend on the same parts of the model, runs all tasks with a budget of its own.
 
-use super::losses::{self, GroupLosses, LossTask, MaxLost, TaskResult};
+use super::losses::{
+    self, GroupLosses, LossTask, MaxLost, SEQUENTIAL_KINDS, SIMULTANEOUS_KINDS, TaskResult,
+};
 use super::{FailureSearch, unless_stopped};
 use crate::execution::{RunError, parallel};
 use quorate_core::automaton::{Node, NodeSet};
@@ -34,14 +38,17 @@ struct Tried<'m, const W: usize> {
 }
 
 impl<const W: usize> FailureSearch<'_, W> {
+    /// Runs the pilot, and then the larger losses that the budget affords.
     pub(super) fn losses<'m>(
         &self,
         starts: &[Start<'m, W>],
     ) -> Result<LossResults<'m, W>, RunError> {
         let nodes = self.scenario.machines();
         let mut pilot = self.tasks(MaxLost::ONE);
-        if budget::is_small(nodes) {
-            // Longer orders begin with these, and nearly always fit.
+        // A task with longer orders repeats the loss of its first node. A small cluster can nearly always afford
+        // such tasks, so it saves that repetition by leaving all sequential tasks to the second round.
+        let defers_sequential = budget::is_small(nodes);
+        if defers_sequential {
             pilot.retain(|task| matches!(task, LossTask::Simultaneous(..)));
         }
         let mut groups: Vec<Tried<'m, W>> = starts.iter().map(|_| Tried::default()).collect();
@@ -53,9 +60,10 @@ impl<const W: usize> FailureSearch<'_, W> {
             MaxLost::ONE
         };
         let mut tasks = self.tasks(max_lost);
+        // Skip what the pilot has done.
         tasks.retain(|task| match task {
             LossTask::Simultaneous(_, set) => set.len() > 1,
-            LossTask::InOrder(_, _, length) => *length > 1 || budget::is_small(nodes),
+            LossTask::InOrder(_, _, length) => *length > 1 || defers_sequential,
         });
         complete &= self.run_tasks(starts, &tasks, &mut groups)?;
         let groups = starts.iter().zip(groups);
@@ -111,13 +119,13 @@ impl<const W: usize> FailureSearch<'_, W> {
         Ok((done, explorer.spent() - before))
     }
 
-    /// The largest sets and orders that the budget covers.
+    /// The largest sets and orders that the budget covers. Orders are far more numerous than sets, so they are
+    /// shortened by one before the sets shrink.
     fn affordable(&self, work_per_loss: u64) -> MaxLost {
         let nodes = self.scenario.machines();
         let fits = |max: &MaxLost| {
-            // `LossOrder` has three simultaneous kinds of loss and two sequential ones.
-            let losses =
-                3 * losses::sets(nodes, max.at_once) + 2 * losses::orders(nodes, max.in_sequence);
+            let losses = SIMULTANEOUS_KINDS * losses::sets(nodes, max.at_once)
+                + SEQUENTIAL_KINDS * losses::orders(nodes, max.in_sequence);
             work_per_loss.saturating_mul(losses as u64) <= self.budget
         };
         (1..=self.max_lost.at_once)
@@ -131,6 +139,7 @@ impl<const W: usize> FailureSearch<'_, W> {
             .unwrap_or(MaxLost::ONE)
     }
 
+    /// All tasks up to these sizes, in the order in which they should run.
     fn tasks(&self, max: MaxLost) -> Vec<LossTask<W>> {
         let nodes = self.scenario.machines();
         let mut tasks = Vec::new();
@@ -141,7 +150,7 @@ impl<const W: usize> FailureSearch<'_, W> {
                         .map(|node| LossTask::InOrder(how, Node(node as u16), max.in_sequence)),
                 );
             } else {
-                // A partition needs nodes on both sides.
+                // The simultaneous kinds other than `AtOnce` are partitions, which need nodes on both sides.
                 let is_possible = |set: &NodeSet<W>| how == LossOrder::AtOnce || set.len() < nodes;
                 let sets = losses::all_sets(nodes, max.at_once)
                     .into_iter()
@@ -154,7 +163,7 @@ impl<const W: usize> FailureSearch<'_, W> {
         tasks
     }
 
-    /// The position of each node in its group.
+    /// The position of each node in its group of nodes, such as the databases.
     fn ranks(&self) -> Vec<usize> {
         let mut ranks = vec![0; self.scenario.nodes.len()];
         for group in &self.scenario.groups {
@@ -166,7 +175,8 @@ impl<const W: usize> FailureSearch<'_, W> {
     }
 }
 
-/// Small losses come first, sets before longer orders, and then the first nodes of every group.
+/// The sort key of a task: its size, then sets before longer orders, then the ranks of its nodes. A search that is
+/// cut short has so tried the small losses, and the first nodes of every group.
 fn priority<const W: usize>(task: &LossTask<W>, ranks: &[usize]) -> (usize, bool, usize) {
     match task {
         LossTask::Simultaneous(_, set) => (

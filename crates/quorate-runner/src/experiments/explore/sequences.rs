@@ -1,5 +1,7 @@
-//! Counterexamples: turns fault sequences into lines of text and into fault scripts that can be
-//! replayed. See docs/contributing/algorithms.md for the search.
+//! Counterexamples: turns fault sequences into lines of text and into fault scripts that can be replayed.
+//!
+//! A *cut sequence* stops a service. It has *stages* of simultaneous faults, and between them the cluster becomes
+//! *quiescent*: its software finishes reacting.
 
 use super::losses::worst_of;
 use super::outcome::CutSequence;
@@ -39,8 +41,9 @@ impl FaultStep {
             let (lost, rest) = (quoted(lost), quoted(rest));
             format!("do = \"partition\"\ngroups = [[{lost}], [{rest}]]\n")
         };
+        // In a partition of a script, this name stands for the users.
         let users = ["clients"];
-        let (verbs, action) = match how {
+        let ([singular, plural], action) = match how {
             LossOrder::AtOnce | LossOrder::InSequence => (["fails", "fail"], of_nodes("power_off")),
             LossOrder::Stopped => (["is shut down", "are shut down"], of_nodes("stop")),
             LossOrder::CutOff => (
@@ -56,7 +59,11 @@ impl FaultStep {
             ),
         };
         FaultStep {
-            description: format!("{} {}", listed(lost), verbs[usize::from(lost.len() > 1)]),
+            description: format!(
+                "{} {}",
+                listed(lost),
+                if lost.len() > 1 { plural } else { singular }
+            ),
             actions: vec![action],
             after,
         }
@@ -156,6 +163,7 @@ pub fn timeline(steps: &[FaultStep], end: End<'_>) -> Vec<String> {
         lines.push(line);
     }
     let (service, word) = (end.service, end.worst.word().replace('_', "-"));
+    // The tolerance absorbs the rounding of a sum of probabilities that is really 1.
     lines.push(if end.probability < 1.0 - 1e-9 {
         format!(
             "{service}: {word}, with a probability of {:.3}%",
@@ -206,7 +214,8 @@ enum Kind {
 }
 
 impl Kind {
-    /// See [`CutSequence::kinds`].
+    /// The kind of fault, whichever node it hits, so that reports can group the sequences that differ only in their
+    /// nodes. The failure of a node has the empty string, which no process or event can be named.
     fn name(&self) -> &str {
         match self {
             Kind::Node(_) => "",
@@ -337,6 +346,7 @@ fn fault_of<const W: usize>(timer: Timer, model: &Model<W>, scenario: &Scenario)
                 node: component.to_owned(),
             },
         },
+        // A node's `fate` timer is the one that makes it fail.
         _ if is_node && purpose == "fate" => Fault {
             what: component.to_owned(),
             verb: "fails",
@@ -350,6 +360,7 @@ fn fault_of<const W: usize>(timer: Timer, model: &Model<W>, scenario: &Scenario)
     }
 }
 
+/// The wait in a script after a step. A replay may settle later than any state of the search, so it has slack.
 fn pause_s(settling: Nanos) -> f64 {
     (settling.seconds() * SLACK + SLACK_S).ceil()
 }

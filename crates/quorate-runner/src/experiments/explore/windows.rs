@@ -1,5 +1,8 @@
-//! Windows of vulnerability: the longest gap between two losses that still stops a service which
-//! survives them in sequence. See docs/contributing/algorithms.md for the exploration.
+//! Windows of vulnerability. Some services survive the loss of two nodes one after the other, but not at once. The
+//! window is the longest gap between the two losses that still stops the service.
+//!
+//! It is found by bisection on the gap. It depends on the order of the two nodes, and on the timer offsets (where
+//! the first loss falls between two heartbeats), so a range is reported.
 
 use super::outcome::{Survival, Window};
 use crate::execution::{RunError, parallel};
@@ -16,9 +19,14 @@ const MAX_PAIRS: usize = 6;
 /// Replications with different timer offsets for each order of a pair. Each costs a search; fewer would
 /// understate how much the window varies.
 const REPLICATIONS: u64 = 4;
+/// The bisection starts from a gap of this multiple of the cluster's settling time. The service must survive that
+/// gap, and a replication may settle later than the search saw. Each doubling costs only one more step.
+const SETTLING_MARGIN: f64 = 2.0;
+/// The least settling time that is assumed, so that the bisection never starts from an empty interval.
+const MIN_SETTLING_S: f64 = 1.0;
 
-/// The windows of the given services, for the pairs in `rows` that stop them only when lost at
-/// once.
+/// The windows of the given services, for the pairs in the survivability table `rows` that stop them only when lost
+/// at once.
 pub fn windows<const W: usize>(
     model: &Model<W>,
     services: &[usize],
@@ -54,6 +62,8 @@ pub fn windows<const W: usize>(
     Ok(windows.into_iter().flatten().collect())
 }
 
+/// The shortest and the longest window of the pair in `row`, over both orders and all replications. None if no
+/// replication has one.
 fn window_of<const W: usize>(
     model: &Model<W>,
     service: usize,
@@ -73,18 +83,20 @@ fn window_of<const W: usize>(
     let [a, b] = nodes[..] else {
         return Ok(None);
     };
-    // The longest time to a quiescent state after the loss of one node.
-    let settling = rows
+    // Once the cluster has finished reacting to the first loss, the second counts as sequential and is survived. So
+    // the longest such time after any single loss bounds the window.
+    let settling_s = rows
         .iter()
         .filter(|other| other.how == LossOrder::AtOnce.words() && other.lost.len() == 1)
         .map(|other| other.rests_within_s)
-        .fold(1.0, f64::max);
+        .fold(MIN_SETTLING_S, f64::max);
+    let safe_gap = Nanos::from_seconds(SETTLING_MARGIN * settling_s);
     let mut times = Vec::new();
     for order in [(a, b), (b, a)] {
         for replication in 0..REPLICATIONS {
-            let settling = Nanos::from_seconds(2.0 * settling);
             let offsets = (seed, replication);
-            let time = window::longest_until(model, service, order, settling, offsets, stop)
+            // This bisects between zero and `safe_gap`, until it is done or `stop` is set.
+            let time = window::longest_until(model, service, order, safe_gap, offsets, stop)
                 .map_err(|error| RunError::Explore(error.to_string()))?;
             times.extend(time.map(Nanos::seconds));
         }
