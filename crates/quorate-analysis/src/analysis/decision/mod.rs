@@ -10,7 +10,7 @@
 //!    tolerated failures breaks ties. It is slow to find, so it is needed only for the [`deciding_service`], which
 //!    is known after step 2.
 //!
-//! See docs/explanation/methods.md#choosing-a-design.
+//! See docs/contributing/algorithms.md#choosing-a-design.
 
 mod break_even;
 #[cfg(feature = "studies")]

@@ -2,7 +2,7 @@
 //! read them here.
 //!
 //! An input is a choice, a condition or a goal. Only choices compete: a list of conditions or goals is a
-//! list of questions. See docs/reference/commands/README.md#common-inputs.
+//! list of questions. See docs/reference/commands.md#common-inputs.
 
 pub(super) mod bursts;
 mod criteria;

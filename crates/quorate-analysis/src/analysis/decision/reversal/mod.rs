@@ -7,7 +7,7 @@
 //! 3. [`reason`] says what changes there.
 //!
 //! The caller simulates, as a [`Simulator`]. The price of downtime needs no simulation. See
-//! docs/explanation/methods.md#reversals.
+//! docs/contributing/algorithms.md#reversals.
 
 mod boundary;
 mod probe;
