@@ -2,7 +2,7 @@
 //! models they agree.
 
 use crate::support::cases as scenarios;
-use crate::support::program::{run, succeeds};
+use crate::support::program::{folder, run, succeeds};
 use crate::support::shards::shard;
 use quorate::runner::analysis::verify::{self, Answer};
 use quorate::runner::{self, ProgressObserver, RunConfig};
@@ -320,6 +320,30 @@ fn an_unknown_scenario_is_an_error() {
     let ran = run(&["verify", "no-such-file.toml"]);
     assert_eq!(ran.code, Some(2));
     assert!(ran.stderr.contains("no-such-file.toml"), "{}", ran.stderr);
+}
+
+#[test]
+fn splitting_is_right_for_lifetimes_beyond_the_range_of_the_clock() {
+    let file = folder("verify-long-lives").join("one.toml");
+    let design = "schema = 1\nname = 'one'\nnode = [{ name = 's', boot = '0s' }]\n\
+                  service.site.up = 'any(node.up)'";
+    std::fs::write(&file, design).expect("written");
+    for years in [100.0, 1_000.0, 10_000.0] {
+        let (file, mtbf) = (file.to_str().expect("UTF-8"), format!("--mtbf={years}y"));
+        let text = succeeds(&[
+            "run",
+            file,
+            &mtbf,
+            "--mttr=1h",
+            "--engine=rare",
+            "--format=json",
+        ]);
+        let found: Value = serde_json::from_str(&text).expect("JSON");
+        let down_s = found["services"]["site"]["downtime_s_per_year"]["estimate"].as_f64();
+        // The standard error is about 4%.
+        let ratio = down_s.expect("a number") / (3600.0 / years);
+        assert!((ratio - 1.0).abs() < 0.15, "{years} years: {ratio}");
+    }
 }
 
 /// Stops where a single thing is to be done: the chain, and no replications.

@@ -130,7 +130,7 @@ impl<'m, const W: usize> Trajectory<'m, W> {
     pub fn save(&self, snapshot: &mut Snapshot<'m, W>) {
         snapshot.copy_from(&self.current);
         if let Some(calls) = &self.calls {
-            calls.save(&mut snapshot.views, std::iter::empty());
+            calls.save(&mut snapshot.views);
         }
         if let Some(requests) = &self.requests {
             requests.save(&mut snapshot.backlogs);

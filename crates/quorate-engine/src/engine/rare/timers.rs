@@ -38,6 +38,12 @@ pub(super) struct Age {
     pub pace: f64,
 }
 
+/// Shortens a remaining lifetime that would outlast the clock, so that its timer stays in the queue, beyond the end
+/// of any run. Otherwise the sampled value would decide whether the timer can be forced, which biases the estimate.
+fn within_clock(rest: Nanos, elapsed: Nanos) -> Nanos {
+    rest.min(Nanos(Nanos::NEVER.0 - 1).since(elapsed))
+}
+
 /// The timers of one trajectory.
 #[derive(Clone)]
 pub(super) struct Timers {
@@ -175,9 +181,11 @@ impl Timers {
 
     /// Reschedules an armed timer to expire at the age `age_s`.
     pub fn run_out_at(&mut self, timer: Timer, age: &Age, age_s: f64) {
+        let age_now = Nanos::from_seconds(age.age_s);
         let rest = Nanos::from_seconds(age_s - age.age_s);
+        let rest = within_clock(rest, self.now().max(age_now));
         let index = self.tracked_index(timer).expect("it has an age");
-        self.armings[index].drawn = Nanos::from_seconds(age.age_s) + rest;
+        self.armings[index].drawn = age_now + rest;
         self.queue.arm(timer, rest);
         if age.pace != 1.0 {
             self.queue.pace(timer, age.pace);
@@ -215,8 +223,12 @@ pub(super) struct TrajectoryDriver<'a> {
 impl Scheduler for TrajectoryDriver<'_> {
     #[inline]
     fn start(&mut self, timer: Timer, &delay: &Delay, _stream: StreamId) -> bool {
-        let drawn = self.variates.delay(delay);
+        let mut drawn = self.variates.delay(delay);
         let timers = &mut *self.timers;
+        let has_hazard = self.variates.delays.has_hazard(delay);
+        if has_hazard {
+            drawn = within_clock(drawn, timers.now());
+        }
         let is_pending = timers.queue.start(timer, drawn);
         let Some(index) = timers.tracked_index(timer) else {
             return is_pending;
@@ -237,12 +249,12 @@ impl Scheduler for TrajectoryDriver<'_> {
             floor_window: 0,
             armed: timers.step,
             event,
-            has_hazard: self.variates.delays.has_hazard(delay),
+            has_hazard,
         };
         is_pending
     }
 
-    // An event scheduled beyond `NEVER` still counts as possible.
+    // An event without a hazard that is due beyond `NEVER` is not armed, but still counts as possible.
     fn observes_cancel(&self, timer: Timer) -> bool {
         self.levels.has_event(timer)
     }

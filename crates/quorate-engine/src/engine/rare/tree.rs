@@ -669,12 +669,7 @@ impl<'m, const W: usize> Splitter<'m, W> {
             }
             clone.timers.open_window(first);
             if let Some(calls) = &self.calls {
-                let (old, new) = (&trajectory.timers.queue, &clone.timers.queue);
-                let redrawn = self.random_timers.iter().copied();
-                calls.save(
-                    &mut clone.views,
-                    redrawn.filter(|timer| old.is_armed(*timer) != new.is_armed(*timer)),
-                );
+                calls.save(&mut clone.views);
             }
             self.waiting.push(clone);
         }

@@ -136,13 +136,10 @@ impl<const W: usize> CallCache<W> {
         self.views.flip_members(set.0 as usize, &members);
     }
 
-    /// Saves the fingerprints for a clone in which the `switched` timers were armed or cancelled.
-    pub fn save(&self, views: &mut Vec<Fingerprint>, switched: impl Iterator<Item = Timer>) {
+    /// Saves the fingerprints for a clone, which must have the same armed timers.
+    pub fn save(&self, views: &mut Vec<Fingerprint>) {
         views.clear();
         views.extend_from_slice(&self.views.fingerprints[..=self.automata]);
-        for timer in switched {
-            views[self.fired[timer.0 as usize].1] ^= fingerprint::of_running(timer);
-        }
     }
 
     /// Restores the fingerprints saved for a clone.
