@@ -304,6 +304,27 @@ fn the_critical_path_is_traced_through_health_checks() {
 }
 
 #[test]
+fn a_time_that_removes_all_downtime_has_an_effect() {
+    // A quarter later, the only reboot falls after the end of the year.
+    let scenario = r#"
+        schema = 1
+        name = "late-reboot"
+        run = { horizon = "1y", replications = 30 }
+        node = [{ name = "web" }]
+        maintenance.upgrade = { first = "330d", every = "10y", do = "reboot", takes = "1h" }
+        service.site.up = "any(node.up)"
+    "#;
+    let file = folder("explain-threshold").join("late-reboot.toml");
+    std::fs::write(&file, scenario).expect("written");
+    let text = succeeds(&["explain", file.to_str().expect("UTF-8"), "--format=json"]);
+    let found: Value = serde_json::from_str(&text).expect("JSON");
+    let flip = &found["flips"][0];
+    assert_eq!(flip["parameter"], "maintenance.upgrade.first");
+    let minutes = flip["minutes_per_year"]["estimate"].as_f64();
+    assert!((minutes.expect("a number") + 60.0).abs() < 1e-6, "{flip}");
+}
+
+#[test]
 fn enum_and_integer_options_are_varied_too() {
     let file = "scenarios/pacemaker-drbd/as-printed.toml";
     let text = succeeds(&[

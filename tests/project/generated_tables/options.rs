@@ -47,7 +47,13 @@ fn the_page_of_options_is_current() {
     add_flags("", &program, &mut commands);
     let is_shared =
         |row: &Row| commands.values().filter(|rows| rows.contains(row)).count() >= SHARED_BY;
-    let shared = BTreeSet::from_iter(commands.values().flatten().cloned().filter(is_shared));
+    let shared = BTreeSet::from_iter(
+        commands
+            .values()
+            .flatten()
+            .filter(|row| is_shared(row))
+            .cloned(),
+    );
     let mut text = format!(
         "# Options · 옵션\n\n\
          `quorate COMMAND --help` prints the same. [Commands](../reference/commands.md) says what each command is for.\n\n\

@@ -89,7 +89,9 @@ impl ServiceTrajectory {
     /// The longest time for which the service is worse off than `worst`, in seconds.
     #[doc(hidden)]
     pub fn longest_outage_s(&self, worst: State) -> f64 {
-        let outages = self.intervals().scan(0.0, |so_far, (from, until, state)| {
+        // A recovery of zero duration does not end an outage.
+        let lasting = self.intervals().filter(|(from, until, _)| until > from);
+        let outages = lasting.scan(0.0, |so_far, (from, until, state)| {
             *so_far = if state > worst {
                 *so_far + (until - from)
             } else {
@@ -168,6 +170,18 @@ mod tests {
         assert_eq!(c.time_s(CourseTime::TimeWhile), 35.0);
         assert_eq!(c.time_s(CourseTime::Recovery), 12.0);
         assert!(c.holds(When::AtEnd) && c.holds(When::Ever) && !c.holds(When::Always));
+    }
+
+    #[test]
+    fn a_recovery_that_does_not_last_does_not_split_an_outage() {
+        let mut c = course();
+        c.states = vec![
+            (60.0, State::Down),
+            (70.0, State::Up),
+            (70.0, State::Down),
+            (80.0, State::Up),
+        ];
+        assert_eq!(c.longest_outage_s(State::Degraded), 20.0);
     }
 
     #[test]

@@ -54,6 +54,14 @@ impl Truncation {
     }
 }
 
+/// The mean per second of a quantity that adds up to `transient_total` in the `transient_s` before absorption, and
+/// has the mean `steady` afterwards. If absorption takes longer than the horizon, the horizon sees only the mean
+/// before it.
+fn mean_over_horizon(transient_total: f64, transient_s: f64, steady: f64, horizon_s: f64) -> f64 {
+    let period_s = horizon_s.max(transient_s);
+    transient_total / period_s + (1.0 - transient_s / period_s) * steady
+}
+
 impl<const W: usize> Solver<'_, W> {
     /// Refuses early if even the largest allowed chain would give no useful bound, which saves
     /// generating it. If the state space clearly exceeds the limit, this extrapolates from two small
@@ -107,8 +115,7 @@ impl<const W: usize> Solver<'_, W> {
 
     /// Approximates the means over the horizon (a [`Span`]) of a chain that is too large for a
     /// transient analysis. The chain is taken to spend its expected time in each transient state, and
-    /// the rest of the horizon in the steady state. Time until an absorption after the horizon is not
-    /// cut off.
+    /// the rest of the horizon in the steady state. See [`mean_over_horizon`].
     ///
     /// None if there are no transient states, so that the steady state serves. It refuses if absorption
     /// changes a measure too much for this approximation.
@@ -149,10 +156,8 @@ impl<const W: usize> Solver<'_, W> {
         }
         let over_horizon = |transient_total: &[f64], steady: &[f64]| -> Vec<f64> {
             let each = transient_total.iter().zip(steady);
-            each.map(|(transient_total, steady)| {
-                transient_total / horizon_s + (1.0 - transient_share) * steady
-            })
-            .collect()
+            each.map(|(total, steady)| mean_over_horizon(*total, transient_s, *steady, horizon_s))
+                .collect()
         };
         Ok(Some(Span {
             share: over_horizon(&transient.time_s, &steady.share),
@@ -217,5 +222,18 @@ impl<const W: usize> Solver<'_, W> {
         let help = "help: remove nodes or components from the scenario, make distributions exponential, \
                     or use the engine `simulate` or `rare`, which do not enumerate states";
         SolveError::refused_with_help(reason, vec![depends, help.to_owned()])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_mean_that_absorption_does_not_change_holds_for_any_horizon() {
+        for horizon_s in [10.0, 100.0, 1000.0] {
+            let mean = mean_over_horizon(25.0, 100.0, 0.25, horizon_s);
+            assert!((mean - 0.25).abs() < 1e-12, "{horizon_s} s: {mean}");
+        }
     }
 }

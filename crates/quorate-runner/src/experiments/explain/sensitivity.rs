@@ -91,7 +91,7 @@ impl Sensitivity {
     }
 }
 
-/// The effect of another value of an option or a count.
+/// The effect of another value of an option or a count, or of a time or quantity at which all downtime begins or ends.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Flip {
     /// The path of the parameter, as an override names it.
@@ -486,6 +486,18 @@ impl VariantRunner<'_> {
             joint.push([*larger, *smaller]);
         }
         let [longer, shorter] = joint.means();
+        // Downtime on one side only has no logarithm, and so no elasticity. The effect is then reported as a flip
+        // to the value on the other side of that threshold from the baseline.
+        if (longer > 0.0) != (shorter > 0.0) {
+            let base_is_down = base.each_s.iter().any(|down_s| *down_s > 0.0);
+            let (by, other) = if (longer > 0.0) == base_is_down {
+                (1.0 / factor, smaller)
+            } else {
+                (factor, larger)
+            };
+            let to = setting.scaled(by).expect("the variant has this value");
+            return self.record_flip(setting, &to, Some(other), base);
+        }
         // Carry the extrapolation errors of both means over to the logarithm of their ratio.
         let margin = (larger.margin_s / longer + smaller.margin_s / shorter) / ratio.ln();
         let elasticity = widened(elasticity(&joint, ratio, self.config.confidence), margin);

@@ -243,7 +243,7 @@ fn summary<const W: usize>(
         count,
         mean: Some(times_s.iter().sum::<f64>() / count as f64),
         phases: Some(phases::mean(&central.recoveries, model, scenario)),
-        success_rate: Some(count as f64 / crashes as f64),
+        success_rate: Some(count as f64 / central.crashes as f64),
     });
     // A design with several tiers (groups of servers, such as web and database) names the victims' tier, unless no
     // crash interrupts the service at all.
