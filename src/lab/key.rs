@@ -272,6 +272,13 @@ impl Key {
         distinct(self.answers().map(|answer| self.in_words(answer)))
     }
 
+    /// Whether the question is about a state, and timing makes each state a right answer.
+    pub fn accepts_every_state(&self) -> bool {
+        let has_third = self.form.has_read_only && !self.form.yes_no;
+        let states = if has_third { 3 } else { 2 };
+        matches!(self.solution().answer, Answer::State(_)) && self.all_in_words().len() >= states
+    }
+
     /// The right answers in words.
     pub fn answer_text(&self) -> String {
         let answers = self.all_in_words().join(" / ");

@@ -70,6 +70,26 @@ fn check_answers_every_variation_and_warns_of_unused_input() {
 }
 
 #[test]
+fn check_warns_of_a_variation_without_a_wrong_answer() {
+    // A node boots for 4 minutes on average, so it is back in some runs only.
+    let text = EXERCISE
+        .replace(
+            "count = 3",
+            "count = 3\nboot = { dist = 'exponential', mean = '4min' }",
+        )
+        .replace(
+            "{% endfor %}",
+            "{% endfor %}\n[[fault]]\nat = '2min'\ndo = 'power_on'\nnodes = ['s1']",
+        );
+    let ran = with(&folder("teaching-race"), &text, "check mine.toml");
+    let warned = |number| {
+        ran.stderr
+            .contains(&format!("variation {number} has no wrong answer"))
+    };
+    assert!(!warned(1) && warned(2), "{}", ran.stderr);
+}
+
+#[test]
 fn errors_point_into_the_exercise_file() {
     let folder = folder("teaching-errors");
     for (right, wrong, variation, place) in [

@@ -45,6 +45,11 @@ pub(in crate::cli) fn check(
         if variation == 1 && (options.signals || options.parameters) {
             remarks = api::check(&design, options, &Progress::start(file.name(), true))?.remarks;
         }
+        if key.accepts_every_state() {
+            warnings.push(
+                Diagnostic::warning("teaching-no-wrong-answer").value("variation", variation),
+            );
+        }
         for warning in design.diagnostics().iter().chain(&key.warnings) {
             if warning.severity == Severity::Warning && !warnings.contains(warning) {
                 warnings.push(warning.clone());

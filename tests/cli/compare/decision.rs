@@ -66,6 +66,17 @@ fn an_undecided_design_is_only_called_cheaper_if_its_total_is() {
 }
 
 #[test]
+fn relaxing_a_target_only_saves_what_the_added_downtime_does_not_cost() {
+    let path = copies("relaxed", "'990h'", "target = '99.999%'");
+    let at = |price| succeeds(&["compare", &path, "--set=nodes=2,3", price]);
+    // The third node saves 0.868 h a year, and costs 3,500.
+    let text = at("--downtime-cost=1000/h");
+    assert!(text.contains("2 nodes saves 2,600 EUR a year"), "{text}");
+    let text = at("--downtime-cost=9000/h");
+    assert!(!text.contains("relax the targets"), "{text}");
+}
+
+#[test]
 fn break_even_prices_match_arithmetic() {
     let path = copies("break-even", "'990h'", "");
     let sizes = "--set=nodes=1..4";

@@ -262,7 +262,9 @@ fn the_details_name_the_assumptions_that_decide_until_the_user_states_them() {
         "yearly price of a witness: 3,000 EUR (assumed: 300 EUR)",
     ];
     place.says(&format!("compare {line} --details"), &named);
-    place.says(&format!("{command} --no-reversals"), &["Choose 3 nodes"]);
+    let reversed = format!("{command} --no-reversals --format md");
+    let record = place.says(&reversed, &["Choose 3 nodes"]);
+    assert!(!record.contains("), choose 3 nodes"), "{record}");
     let stated = place.decision(&format!("{line} --set galera.sst.rate=200MB"));
     let left = stated["decisive_defaults"].as_array().unwrap();
     assert!(left.iter().any(|one| one["input"] == "node.db.boot"));

@@ -235,3 +235,20 @@ service.site.up = "any(node.up)"
         assert!(!text.contains("stalls"), "{text}");
     }
 }
+
+#[test]
+fn a_refusal_that_a_restart_has_ended_explains_no_later_outage() {
+    let design = "schema = 1\nname = 'pair'\nnode = [{ name = 's', count = 2 }]\n\
+                  process.app.start = '1s'\nservice.site.up = 'all(proc.app.accepting)'";
+    let faults = "{ at = '30s', do = 'refuse', process = 'app' }, \
+                  { at = '40s', do = 'restart', process = 'app', nodes = ['s'] }, \
+                  { at = '60s', do = 'power_off', nodes = ['s1'] }";
+    let (design, faults) = (file("refusal.toml", design), script("refusal", faults));
+    let text = succeeds(&["replay", &design, &faults]);
+    let (before, after) = text.split_once("power off s1").expect(&text);
+    assert!(
+        before.contains("refuses new connections [s1, s2]"),
+        "{text}"
+    );
+    assert!(!after.contains("refuses"), "{text}");
+}

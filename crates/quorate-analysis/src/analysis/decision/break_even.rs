@@ -79,7 +79,13 @@ impl Decision {
         let cheaper = offers
             .iter()
             .filter(|other| other.cost < to.cost && risks(other) == risks(to));
-        let from = cheaper.min_by(|a, b| a.unavailability.total_cmp(&b.unavailability))?;
+        // A design that the targets rule out is no alternative to one that meets them, unless there is no other.
+        let meets = |offer: &Offer| self.designs[offer.design].meets_targets();
+        let is_ruled_out = |offer: &Offer| meets(to) && !meets(offer);
+        let from = cheaper.min_by(|a, b| {
+            (is_ruled_out(a).cmp(&is_ruled_out(b)))
+                .then(a.unavailability.total_cmp(&b.unavailability))
+        })?;
         let crossing = rule.crossing(from, to);
         // Without a significant saving the interval has no high end, and a single price would mislead.
         let interval = crossing.and_then(|crossing| Some([crossing.low, crossing.high?]));

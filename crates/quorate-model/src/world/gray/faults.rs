@@ -90,16 +90,8 @@ impl<const W: usize> Fault<W> {
                 .as_ref()
                 .map(|arrival| registry.delay(&arrival.every)),
             lasts: (!spec.lasts.is_never()).then(|| registry.delay(&spec.lasts)),
-            stops: match spec.effect {
-                Effect::Process {
-                    fault: ProcessFault::Refuses,
-                    ..
-                } => None,
-                _ => spec
-                    .effect
-                    .process()
-                    .and_then(|name| registry.signal_named(&format!("proc.{name}"))),
-            },
+            stops: (spec.effect.process())
+                .and_then(|name| registry.signal_named(&format!("proc.{name}"))),
             spec: spec.clone(),
         }
     }
@@ -234,7 +226,8 @@ impl<const W: usize> Fault<W> {
             Effect::Pause { .. } => "common.process_paused",
             Effect::Process { fault, .. } => match fault {
                 ProcessFault::FailsToStart | ProcessFault::CrashLoop => "common.start_fails",
-                ProcessFault::Refuses => "common.connections_refused",
+                // A restart ends a refusal but not its fault, so only the symptoms know where it lasts.
+                ProcessFault::Refuses => return None,
                 ProcessFault::ExpiredCertificate => "common.certificate_expired",
                 ProcessFault::BadConfiguration => "common.bad_configuration",
             },

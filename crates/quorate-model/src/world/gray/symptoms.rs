@@ -3,8 +3,8 @@
 
 use crate::automaton::gray::{Gray, union};
 use crate::automaton::{
-    Automaton, Command, Delay, KillTarget, Nanos, NodeCommand, NodeSet, ProcessCommand, Registry,
-    SetId, Step, Timer, Waits,
+    Automaton, Command, Delay, KillTarget, Nanos, NodeCommand, NodeSet, ProcessCommand, Reason,
+    Registry, SetId, Step, Timer, Waits,
 };
 use crate::scenario::ProcessSpec;
 use crate::world::WorldSignals;
@@ -260,6 +260,15 @@ impl<const W: usize> Automaton<W> for Symptoms<W> {
         self.processes
             .iter()
             .for_each(|process| process.update(step));
+    }
+
+    fn reasons(&self, step: &Step<'_, W>) -> Vec<Reason<'_, W>> {
+        let refusals = self.processes.iter().filter_map(|process| {
+            let nodes = step.get(process.refusing?);
+            let reason = Reason::keyed("common.connections_refused", nodes).about(&process.name);
+            (!nodes.is_empty()).then_some(reason)
+        });
+        refusals.collect()
     }
 
     fn fire(&self, timer: Timer, step: &mut Step<'_, W>) {

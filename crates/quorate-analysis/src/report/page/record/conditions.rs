@@ -90,8 +90,10 @@ fn price_band(decision: &Decision) -> Vec<Diagnostic> {
 }
 
 fn decisive_defaults(decision: &Decision, language: Language) -> Vec<Diagnostic> {
-    let defaults = decision.decisive_defaults.iter().take(MAX_REVERSALS);
-    let sentences = defaults.map(|default| {
+    // The user's inputs may have reversed the template's choice already.
+    let defaults = (decision.decisive_defaults.iter())
+        .filter(|default| decision.recommended.as_ref() != Some(&default.choice));
+    let sentences = defaults.take(MAX_REVERSALS).map(|default| {
         reversals::with_default(message("report-record-default"), default, language)
             .value("design", decision.design(&default.choice).map(name))
     });

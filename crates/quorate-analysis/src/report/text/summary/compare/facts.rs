@@ -90,7 +90,14 @@ fn lower_goals(decision: &Decision, subject: &DesignFigures) -> Option<Diagnosti
         return could_win.then(|| message("compare-if-lower-demand"));
     }
     let sentence = message("compare-if-lower-targets").value("design", name(rival));
-    let saving = saving(decision, rival, subject)?;
+    // At the user's own price of downtime, cheaper machines save only what their outages do not cost.
+    let saving = if decision.downtime_cost_per_hour.is_some() {
+        let amount = subject.total_cost_per_year? - rival.total_cost_per_year?;
+        (amount > 0.0)
+            .then(|| numbers::money_in(numbers::rounded(amount, 2), &decision.currency))?
+    } else {
+        saving(decision, rival, subject)?
+    };
     (!rival.meets_targets()).then(|| sentence.value("saving", saving))
 }
 
