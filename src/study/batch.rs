@@ -201,14 +201,15 @@ impl Batch<'_> {
         Ok(plan)
     }
 
-    /// The optional columns of a point: those that are wanted, if its design can give them.
-    /// Fault scripts have none.
+    /// The optional columns of a point. Costly ones are included if they are wanted and its design
+    /// can give them. Those of forecasts and latency belong to the design's main result, so they
+    /// need not be wanted. Fault scripts have none.
     fn extras(&self, scenario: &Scenario) -> Extras {
         if !self.scripts.is_empty() {
             return Extras::default();
         }
         // A sweep wants every figure but names none; a study wants those that it names. Figures
-        // come in groups, and one member selects the whole group.
+        // come in groups (`ColumnGroup`), and one member selects the whole group.
         let wanted =
             Extras::those(|figure| figure.group().any(|member| self.points.wants(&member.key)));
         let named = Extras::those(|figure| {

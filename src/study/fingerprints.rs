@@ -61,7 +61,9 @@ pub(super) fn has_layout(value: &str) -> bool {
     value.starts_with(['[', '{'])
 }
 
-/// Identifies a point by its hash of meaning and its swept values, however these are formatted.
+/// Identifies a point by its hash of meaning and its swept values, however these are formatted. The
+/// hash alone would not do: two values such as `60s` and `1min` mean the same, but are two points
+/// with rows of their own.
 pub(super) fn key<'a>(hash: u64, values: impl Iterator<Item = &'a str>) -> u64 {
     hash_of_parsed_values(values) ^ hash
 }

@@ -156,8 +156,10 @@ impl Points for Study {
     fn asked_measures(&self) -> Vec<&'static str> {
         let mut asked = Vec::from_iter(self.figures.iter().map(|figure| figure.measure));
         if asked.is_empty() {
-            // A study that lists no measures gets one of these two default lists, for random
-            // failures or for fault scripts.
+            // `self.measures` has the measures that every sweep computes. A study that lists none
+            // gets one of these two default lists, for random failures or for fault scripts, and
+            // has then asked for none of them. Optional measures, which take extra work, count if
+            // the study `names` them.
             let is_stated = self.measures != MEASURES && self.measures != SCRIPT_MEASURES;
             let fixed = self.measures.iter().filter(|_| is_stated);
             asked.extend(

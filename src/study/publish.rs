@@ -201,6 +201,8 @@ fn default_study_figures(
     store: &Store<'_>,
     host: &dyn Host,
 ) -> Result<Vec<(String, Chart)>, Failure> {
+    // A sweep's figures need a full grid of points. A *sampled* study has only a random selection
+    // of them.
     let mut figures = if study.is_sampled {
         Vec::new()
     } else {

@@ -9,6 +9,10 @@
 //! a numbered variant, and looks for its own rows in all such files (`load`). So a sweep started by
 //! mistake destroys nothing, and every sweep can resume. The folder is locked meanwhile.
 //!
+//! A *study* is a sweep that is defined in a file. Its [`Manifest`] keeps copies of its inputs
+//! beside the rows. It can be computed in parts (shards) in separate folders, which are then
+//! *merged* into one.
+//!
 //! Rows are *of an earlier model* if a release has corrected the built-in models since they were
 //! computed (`earlier`).
 

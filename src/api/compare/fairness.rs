@@ -83,7 +83,8 @@ fn is_omission(cause: &Diagnostic, scenario: &Scenario, all: &[Scenario]) -> boo
     true
 }
 
-/// Some causes need a second node, so it is no omission that a single one lacks them.
+/// Some causes need a second node, so it is no omission that a single one lacks them. That includes operator error,
+/// which in the model means acting on the wrong node.
 fn can_face(nodes: usize, cause: &Diagnostic) -> bool {
     let of_clusters = [
         "not-modelled-failed-failovers",

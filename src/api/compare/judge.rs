@@ -192,6 +192,7 @@ pub(super) fn criteria<'a>(
         // All designs need one price. Different scenario files may state different ones; as with targets, the
         // strictest applies to all.
         downtime_cost_per_hour: options.downtime_cost.or(stated.reduce(f64::max)),
+        // The price list has prices of lost data, and an example price of downtime for a user who states none.
         listed_prices: costs.outage_prices(),
         currency: &costs.currency,
         has_example_prices: options.cost.is_none()

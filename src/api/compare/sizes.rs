@@ -36,9 +36,12 @@ impl Design {
         )
     }
 
-    /// Gives a template without a stated size the sizes that its question calls for: 1, 2, 2 and a witness, 3, 4
-    /// and 5 servers, as far as its systems allow, or those around what its demand needs. A list of conditions
-    /// or goals gets them for each value. Other lists are returned unchanged.
+    /// Expands a template without a stated size into one design for each size: 1, 2, 2 and a witness, 3, 4 and 5
+    /// servers as far as its systems allow, or the sizes around what its demand needs.
+    ///
+    /// The user may have varied an input, which gives several `designs`. If it is a *condition* (such as the MTBF) or a
+    /// *goal* (such as the RPO), each of its values gets all sizes. If it is a *choice* of the designer (such as a
+    /// timeout), the designs are returned unchanged.
     pub fn to_compare(designs: Vec<Design>) -> Vec<Design> {
         let is_open = |design: &Design| {
             let mut varied = design.varied().iter();

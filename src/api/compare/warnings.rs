@@ -21,6 +21,7 @@ pub(super) fn with_warnings_of_the_whole(
         let warning = Diagnostic::warning("compare-interrupted").value("designs", missing);
         outcomes.push(last.cut_short(Some(warning)));
     }
+    // If the varied input has no effect, the whole comparison is moot, so that warning goes before all others.
     let without_effect = equal_variants(&outcomes, designs);
     let first = outcomes.remove(0).with_diagnostics(of_prices);
     outcomes.insert(0, first.with_first_diagnostics(without_effect));

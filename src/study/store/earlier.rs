@@ -168,6 +168,8 @@ impl Store<'_> {
         let is_sibling = |other: &Row| {
             other.fingerprint() == row.fingerprint() && other.service() != row.service()
         };
+        // An exact copy of a kept row, as from a second folder, is no conflict. The caller keeps
+        // only one of them.
         let fits =
             kept.contains(row) || (self.is_of_earlier_model(index) && kept.iter().all(is_sibling));
         if fits {

@@ -69,6 +69,9 @@ impl Store<'_> {
         host: &dyn Host,
     ) -> Result<(), Failure> {
         let path = folder.join(NAME);
+        // An *earlier build* is a version of the program that hashed the text of the inputs. Some
+        // of its results were corrected since, and its rows do not show that, so the user gets a
+        // note if any of them are reused.
         let is_of_earlier_build = fingerprints::is_of_earlier_build(folder);
         // The folder's manifests may be needed to translate the fingerprints of earlier builds.
         self.meanings.look_in(folder);
@@ -184,17 +187,18 @@ impl Store<'_> {
         // sorted the file, so a point that comes up again continues with what was stored for it.
         let (mut point, mut rows) = (None, Vec::new());
         self.columns.read_each(&mut File::open(path)?, &mut |row| {
-            // Whether a size is recommended depends on the other points, so that cell is cleared
-            // and decided again. The choice of an earlier release, made by another rule, is kept.
-            // Its rows may lack the figures that the present rule needs.
+            // A sweep over cluster sizes recommends one of them, and marks that *choice* in a cell
+            // of its row. The choice depends on the other points, so the cell is cleared and
+            // decided again. The choice of an earlier release, made by another rule, is kept,
+            // because its rows may lack the numbers that the present rule needs.
             let mut row = if row.has_earlier_choice() {
                 row
             } else {
                 row.with_choice(self.columns, None)
             };
             stored.rows += 1;
-            // Figures are named after services. Those of a foreign sweep may lie in the folder too,
-            // and are recognised by this set when outdated figures are removed.
+            // The files of plots are named after services. This set lets the plots of a foreign
+            // sweep be recognised too, when outdated ones are removed from the folder.
             if !self.services.contains(row.service()) {
                 self.services.insert(row.service().to_owned());
             }

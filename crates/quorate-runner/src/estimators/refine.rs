@@ -27,7 +27,8 @@ use quorate_model::model::measure::Condition;
 use quorate_model::model::{Model, build, with_width};
 use std::sync::Arc;
 
-/// Largest order of the cut sets that are searched, enough to see whether one event suffices.
+/// Largest order of the cut sets that are searched. The first order tells whether splitting can help. The second is
+/// cheap, and leaves only larger clusters to the bound on absorbing failures.
 const CUT_ORDER: usize = 2;
 /// Splitting is checked only below this unavailability (six nines). The faults in quick succession that
 /// it can miss are too rare to matter above it.
@@ -254,6 +255,7 @@ impl<'a> Refiner<'a> {
         let shared_plan = None;
         match self.sample(part, services, shared_plan) {
             Ok(sampled) => Ok(sampled.ok().map(|means| Refinement::Incidents(means, role))),
+            // A result that has missed its check or its last refinement must not pass for complete, so it is marked.
             Err(RunError::Interrupted) => Ok(Some(Refinement::Interrupted)),
             Err(other) => Err(other),
         }

@@ -146,6 +146,7 @@ fn overloaded<const W: usize>(
             let service_s = stage.service_s(stream);
             if was_overloaded(stage) {
                 tiers.push(TierFacts {
+                    // The tier's settings for handling requests, such as its queue and its share of writes.
                     serving: &stage.serving,
                     servers: stage.pool,
                     scales_out: suits_autoscaling(stage, index == 0, pools[stage.on], &node_load),
@@ -157,6 +158,8 @@ fn overloaded<const W: usize>(
             }
         }
         let service = &scenario.services[demand.service];
+        // The demand as the user wrote it, with its clients' timeouts and retries. The remedies are changes to these
+        // settings, so there are none without it.
         let behaviour = scenario.traffic.demands.get(&service.name);
         if let Some(behaviour) = behaviour.filter(|_| !tiers.is_empty()) {
             demands.push(OverloadedDemand::new(scenario, service, behaviour, &tiers));

@@ -140,6 +140,8 @@ impl<const W: usize> Galera<W> {
         let vars = &self.vars;
         for peer in peers {
             let view_peers = self.view_peers(peer, step);
+            // `view_peers` includes the node itself, and a member that is alone has no connections
+            // to recover.
             let is_view_whole = view_peers.len() >= 2 && self.lost_peers(peer, step).is_empty();
             // Otherwise writes wait for the next view, not for these connections.
             if !is_view_whole || self.slot_of(peer, step).is_some() {

@@ -14,11 +14,14 @@
 //! never becomes FAULT, and with `nopreempt` nothing moves at all (M 3n). Without
 //! a weight a failure is FAULT, and a holder takes its leave (M 3w).
 //!
-//! Runs are only simulated while the belief differs from the truth or results in a
-//! row are being counted; the phase of the first run is then unknown, U(0,
-//! interval). A run that hangs when its cause goes away is read at its time-out.
-//! A daemon that was frozen starts a new phase. The time that a run takes when
-//! it does not hang is not modelled (some tens of ms).
+//! Runs are only simulated while the belief differs from the truth or results in a row are being
+//! counted; the phase of the first run is then unknown, U(0, interval). A daemon that was frozen
+//! starts a new phase. The time that a run takes when it does not hang is not modelled (some tens
+//! of ms).
+//!
+//! If the checked process recovers during a hanging run, the real script would return at once. To
+//! save an event, the model lets the run last until its time-out, and takes its result from the
+//! state at that time.
 //!
 //! KS cites keepalived's source, and M an experiment of this project's lab.
 

@@ -124,8 +124,8 @@ impl Effort {
                 // The incidents get at least as much work as the plain simulation that they need
                 // anyway.
                 let events = (REPLICATION_EVENTS * scale).max(plain);
-                // A point owns `MAX_ROUNDS` replication numbers. Half of that keeps its rounds safely
-                // within them.
+                // Each round needs its own stream of random numbers, and a point has `MAX_ROUNDS` of them. Half is a
+                // margin; few large rounds are wanted here anyway.
                 let rounds = rounds_within(events / LARGER_ROUNDS, plain).min(MAX_ROUNDS / 2);
                 Effort {
                     pilot_points: PILOT_REPLICATIONS,
@@ -161,9 +161,9 @@ impl Effort {
             (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(MIN_POINTS);
         // A lower effort also makes each point smaller, whereas a higher one only adds points.
         let events = (POINT_EVENTS * scale.min(1.0)).max(MIN_SHARE_OF_PLAIN * plain);
-        // The limit on the points grows at least with the precision. It may also keep pace with the work
-        // that the configured plain replications would take: their number, times the cost of one relative
-        // to a point. So many replications of a tiny design do not ask for as many points.
+        // The limit on the points follows the `requested` precision even in a costly design, because sampling stops
+        // earlier at the error of the capped `scale`. The limit may be higher still if the configured plain
+        // replications would have taken more work: their number, times the cost of one relative to a point.
         let relative_replications = requested * requested;
         let relative_cost = (plain / POINT_EVENTS).min(1.0);
         let growth = requested.max(relative_replications * relative_cost);

@@ -114,7 +114,8 @@ impl PointEvaluator<'_> {
     /// A scenario with only these services, their requests and their lost writes.
     fn part(&self, scenario: &Scenario) -> Scenario {
         let mut part = for_incidents(scenario, &self.services);
-        // A drawn scenario is read again, without what the caller has switched off.
+        // A drawn scenario is read again from its file, which resets this switch. The caller's
+        // setting has to hold.
         part.counts_data_loss = self.scenario.counts_data_loss;
         part
     }

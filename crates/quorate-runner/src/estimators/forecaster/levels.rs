@@ -71,9 +71,9 @@ impl Levels {
         let keys = ranges.iter().zip(&dependence.only_scales);
         let keys = keys.map(|(range, only_scales)| only_scales.then(|| fnv1a(range.name.bytes())));
         let mut keys = Vec::from_iter(keys);
-        // If a duration races with an uncertain timeout, the downtime depends on their ratio, which the
-        // fit can follow only if both are drawn at the same level. The timeout is drawn per model, so
-        // it also supplies the `reason` below.
+        // If a duration races with an uncertain timeout, the downtime depends on their ratio. The percentiles of a
+        // forecast come from a regression of the downtime on the inputs, which can follow that ratio only if both are
+        // drawn at the same level. The timeout is drawn per model, so it also supplies the `reason` below.
         for input in dependence.racing_with_timeouts(ranges) {
             keys[input] = None;
         }

@@ -170,9 +170,9 @@ impl<'m, const W: usize> PointModel<'m, W> {
         (self.inputs).is_some_and(|inputs| !inputs.scalings.is_empty())
     }
 
-    /// Whether plain simulation is more precise than incidents at this point. More nodes must be often
-    /// down than at the central values. An outage that needs many of them can still be rare, so a trial
-    /// also has to see the downtime of one such outage in every service.
+    /// Whether plain simulation is more precise than incidents at this point. Incidents were chosen at the central
+    /// values, so only a point at which more nodes are often down can overturn that choice. An outage that needs many
+    /// of them can still be rare, so a trial also has to see the downtime of one such outage in every service.
     fn has_common_long_outages(&self, first: u64, work: &Work) -> bool {
         // All of n nodes are down together for 1/n of a repair.
         let repair = self.model.slowest_repair().min(self.config.horizon);

@@ -242,7 +242,8 @@ impl Incidents<'_> {
     pub fn replicate(&self, replication: u64, allocation: &Allocation) -> Applied<IncidentTotals> {
         with_width!(self.scenario, W => {
             let (model, sources) = model::<W>(self.scenario, self.files)?;
-            // Root causes are always recorded here. That costs some time, but changes no total.
+            // The caller gets the raw totals and may want their root causes, so these are recorded whatever the
+            // scenario says. That costs some time, but changes no total.
             let traces_causes = true;
             let mut sampler = sampler(self.scenario, &model, &sources, self.config, traces_causes)
                 .cancellable(self.observer.stop());

@@ -117,8 +117,8 @@ impl Replications<'_> {
         let mut second_faults = BTreeMap::<&Stratum, SampledIncidents>::new();
         for totals in self.strata() {
             if totals.stratum == Stratum::UNDIVIDED {
-                // Plain simulation can miss a loss too, which would have the weight of its replication.
-                // It has no incidents whose length could bound the seconds.
+                // Plain simulation can miss a loss too. That would count once, times any weight that a forecast has
+                // given the replication (`largest_weight`). It has no incidents whose length could bound the seconds.
                 events = totals.largest_weight.max(events);
             } else if totals.stratum.course == Course::SecondFault {
                 let sum = second_faults.entry(&totals.stratum).or_default();

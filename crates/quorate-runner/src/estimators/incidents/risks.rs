@@ -269,10 +269,9 @@ fn is_common(scenario: &Scenario, kind: &str, subject: &str) -> bool {
                         && scenario.is_under_all_nodes(spec)
                 })
         }
-        // A rolling release may be rolled back before it reaches the last of many nodes, so only one
-        // that updates them all in one `batch` counts. A batch of one covers a single node, but would
-        // roll over more of them. It counts only if the task is always bad, and so has no rollout to
-        // stop.
+        // A rolling release may be rolled back before it reaches the last of many nodes, so only one that updates them
+        // all in one `batch` counts. With a single node, a batch of one does that too, but the release would become
+        // rolling if nodes were added. So it counts only if the task is always bad, and has no rollout to stop.
         "bad_release" => scenario.maintenances.iter().any(|task| {
             let is_at_once =
                 task.batch >= task.nodes.len() && (task.batch > 1 || is_always_bad(task));

@@ -92,6 +92,7 @@ struct ServiceSum {
     up_at_end: u64,
     outage_lengths: Durations,
     failovers: Durations,
+    /// The outages that began with a fault, unlike those of a failback. `failovers` has those that ended by themselves.
     outages_after_fault: u64,
     /// Downtime by the part of the condition that was false. Results call this the *attribution*.
     cause_s: Vec<f64>,
@@ -510,6 +511,7 @@ impl Accumulator {
             ),
             outage_s: outages.quantiles(confidence),
             failover_s: failovers.quantiles(confidence),
+            // This count is only read beside the failovers, as their denominator.
             outages_after_fault: with_lengths.then_some(sum.outages_after_fault),
             causes: sum.root_causes.causes(&self.names, was_down),
             attribution: attribution(&sum.causes, &sum.cause_s),

@@ -54,7 +54,8 @@ struct DemandSum {
     failed_per_outage: Durations,
     delayed_per_outage: Durations,
     queued_per_outage: Durations,
-    /// The failed requests of each month, up to a limit on their number that bounds the memory.
+    /// The failed requests of each month, as the seconds of a full outage that would fail as many.
+    /// A limit on the number of months bounds the memory.
     months: Months,
     /// The response times of the served requests.
     served: ServedSum,
@@ -150,8 +151,9 @@ impl LoadSum {
         // Each request of an unobserved outage would wait for up to its whole length.
         let waited = rare_total(&sum.waited, assumed * assumed_s, confidence);
         let per_outage = |counts: &Durations| counts.quantiles(confidence).map(as_requests);
-        // The upper ends of the latency percentiles allow for the requests of an unobserved outage. The
-        // response times are pooled over all replications, so the allowance is that of a single sample.
+        // The upper ends of the latency percentiles allow for the requests of an unobserved outage.
+        // `unseen_share` gives their number, divided by a number of samples. The response times of
+        // all replications are pooled in one histogram, so they need the undivided number.
         let pooled_samples = 1;
         let unobserved_requests = unseen_share(assumed, pooled_samples, confidence);
         Some(DemandOutcome {
@@ -167,7 +169,9 @@ impl LoadSum {
             waits_without_limit: sum.waits_without_limit,
             // The caller fills this in, because it has the service's downtime.
             failed_while_up: 0.0,
-            // These need no allowance (`with_unseen`): the service's own months carry it.
+            // Analyses of an error budget read these months together with the service's monthly
+            // downtime, which already allows for an unobserved outage. The months of the latency
+            // objective below are read alone, so `with_unseen` adds that allowance to them.
             months: sum.months.clone(),
             latency: sum.served.distribution(unobserved_requests, confidence),
             latency_objective: sum.objective.map(|objective| LatencyObjectiveOutcome {

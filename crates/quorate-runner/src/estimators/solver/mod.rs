@@ -462,6 +462,8 @@ impl<'a, const W: usize> Solver<'a, W> {
         let stop = self.observer.stop();
         match measure.checked_sub(model.services().len()) {
             None => {
+                // These are not root causes, but the parts of the service's condition. Downtime is divided by the part
+                // that is false.
                 let causes = model.services()[measure].blame.causes().len();
                 let total = self.config.warm_up + self.config.horizon;
                 let total_s = total.seconds();
@@ -478,6 +480,7 @@ impl<'a, const W: usize> Solver<'a, W> {
                 }
             }
             Some(tally) => {
+                // The largest value that the tally can have.
                 let limit = model.tallies()[tally].limit;
                 let answer = measures::tally(chain, steady, span, tally, limit);
                 solved.tallies.push((tally, answer));

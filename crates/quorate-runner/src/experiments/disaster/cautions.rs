@@ -12,8 +12,9 @@ use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::data_set::DataSet;
 use quorate_core::scenario::{ProtocolSpec, Scenario, units};
 
-/// The warnings for a report that shows only verdicts: why each data set with a target misses it, and the
-/// [`limits`] of all figures.
+/// The warnings for a report that shows only verdicts: the data sets that miss a target because of their backups, and
+/// the [`limits`] of all figures. A miss by replication needs no warning, because the verdict's own figure shows that
+/// loss.
 pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
     let judged = all
         .iter()
@@ -41,7 +42,9 @@ fn missed_rpo(recovery: &DisasterRecovery) -> Option<Diagnostic> {
     )
 }
 
-/// Says which services have an RPO that leaves out disasters.
+/// Warns that an RPO covers only the failures of servers, and no disasters such as a fire. Disasters are declared on
+/// data sets, so there are two cases: services that are in no data set, and a data set without disasters. One such
+/// warning is enough, so only the first case that applies is reported.
 pub fn scope_warning(scenario: &Scenario) -> Option<Diagnostic> {
     let lacking = services_without_data(scenario);
     if !lacking.is_empty() {

@@ -136,6 +136,8 @@ impl<'a> LossSampler<'a> {
         let trial = self.trial()?;
         let services = Vec::from_iter(of_run(trial).into_keys());
         let forecaster = Forecaster::new(&[self.design], &self.config(effort * REPLICATIONS));
+        // There is no forecaster if the design has no ranges, but callers only come here if it has. So an empty result
+        // means that no service follows writes.
         let Some(forecaster) = forecaster.filter(|_| !services.is_empty()) else {
             return Ok(ByService::new());
         };

@@ -185,6 +185,8 @@ fn recoveries(
 
 /// Whether an RPO is undecided, and a larger sample of failovers could help to decide it.
 fn needs_more_failovers(recovery: &DisasterRecovery) -> bool {
+    // Failovers have no `rpo_s` if they could not be simulated at all, which a larger sample would not cure. A sample
+    // without any loss gives zero.
     let is_undecided = |target_s: f64| {
         let mut causes = recovery.judged().causes.iter();
         recovery.status(Objective::Rpo, target_s) == TargetStatus::Undecided

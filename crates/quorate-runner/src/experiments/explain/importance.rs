@@ -183,7 +183,8 @@ fn cuts(
     all: &[ComponentTimes],
     confidence: f64,
 ) -> Vec<Cut> {
-    // Omit a simultaneous cut if the same faults also stop the service in sequence.
+    // A simultaneous cut matches its faults in any order, so it would only repeat the downtime of the sequences with
+    // the same faults. It is omitted if there are any.
     let is_reported = |stages: &&Vec<Vec<String>>| {
         stages.len() > 1
             || !sequences

@@ -94,6 +94,8 @@ fn checked(
 fn in_words(script: &FaultScript, loss_at_s: f64) -> Text {
     let (mut parts, mut before) = (Vec::new(), None);
     for fault in &script.faults {
+        // The search writes its faults in order, each at one exact time. So `low` is that time, and the first later
+        // fault ends the list.
         let at = match fault.when {
             When::At { low, .. } if low.seconds() <= loss_at_s => low,
             _ => break,

@@ -236,8 +236,8 @@ impl<'a, const W: usize> Search<'a, W> {
             if log.largest_losses[store].seconds() > self.wanted.above_s {
                 return Some(log);
             }
-            // The next fault falls before the incident would have ended, and is a crash or any fault with even
-            // odds.
+            // The next fault falls before the incident would have ended, or just after a quick recovery, when replicas
+            // may still lag. It is a crash or any fault with even odds.
             let open = log.recovered_at.since(last).max(RACE);
             let window = if draw(RACE_ODDS) == 0 { RACE } else { open };
             last = last + Nanos(1 + draw(window.0));

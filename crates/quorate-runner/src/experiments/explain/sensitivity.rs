@@ -193,7 +193,8 @@ impl Reference<'_> {
     /// The code of the note on the method.
     fn method(&self) -> &'static str {
         match self {
-            // Only a large run tolerates a negligible shift, and only such a run may extrapolate from a sample.
+            // A baseline with very many events saves work by extrapolating, as the header says. Only such a baseline
+            // has a tolerance (`negligible_s`) for changes of downtime that it ignores.
             Reference::Plain(base) if base.negligible_s > 0.0 => "sensitivity-method-sampled",
             Reference::Plain(_) => "sensitivity-method",
             Reference::Incidents(_) => "sensitivity-method-incidents",

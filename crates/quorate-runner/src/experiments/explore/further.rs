@@ -305,6 +305,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
         }
         let kill = |(process, node): &(&str, Node)| {
             let mut explorer = explorer.clone();
+            // An event can end in many quiescent states, and the next fault is tried from each. So a search for
+            // sequences keeps only a few.
             explorer.keep_rests(super::KEPT_STATES);
             let kill = ProcessCommand::Kill(KillTarget::All);
             let nodes = NodeSet::single(*node);
@@ -383,7 +385,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
     fn cost_of_losses(&self, lost: usize) -> f64 {
         let nodes = self.search.scenario.machines();
         let orders = losses::orders(nodes, lost.min(self.max_lost.in_sequence));
-        // With one node, the sequential power loss is not simulated again, which leaves only the shutdown.
+        // Nodes are lost in sequence in two ways: by power losses (`InSequence`), and by clean shutdowns. For one node,
+        // the first is the same as a power loss `AtOnce`, and is not simulated again.
         let sequential_kinds = if lost == 1 { 1 } else { SEQUENTIAL_KINDS };
         let events = SIMULTANEOUS_KINDS * losses::sets(nodes, lost) + sequential_kinds * orders;
         events as f64 * self.cost_of_event()

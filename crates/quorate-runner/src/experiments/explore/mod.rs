@@ -141,7 +141,8 @@ pub fn short_cuts(
     progress: &dyn ProgressObserver,
 ) -> Result<ShortCuts, AnalysisError> {
     let query = ExploreQuery {
-        // No losses are searched. The smallest size cannot exceed the limit on their number.
+        // No losses are searched, but `FailureSearch::new` refuses a query that would have too many. It never refuses
+        // 1.
         lost: Some(1),
         order: SHORT_ORDER,
         services: vec![service.to_owned()],
@@ -432,6 +433,8 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
             for (position, service) in explorer.services().iter().enumerate() {
                 let name = &self.scenario.services[*service].name;
                 names.push(name.as_str());
+                // The fault script of a sequence must wait until the new cluster has become quiescent, which takes
+                // `states.after`.
                 let (model, begin) = (explorer.model(), states.after);
                 let of_service = &cuts.sequences[position];
                 let named = sequences::Naming::new(cuts, model, self.scenario, begin);

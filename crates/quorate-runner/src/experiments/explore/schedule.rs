@@ -105,8 +105,9 @@ impl<const W: usize> FailureSearch<'_, W> {
         Ok(complete)
     }
 
-    /// Runs a task and returns its result and work. The result is `None` if the task was
-    /// interrupted or alone exceeds half the budget.
+    /// Runs a task and returns its result and work. The result is `None` if the task was interrupted or alone exceeds
+    /// half the budget. Tasks run in parallel and are charged only when they end, so that heuristic cap bounds how far
+    /// one can overshoot the budget.
     fn lose<'m>(
         &self,
         (explorer, states): &Start<'m, W>,

@@ -29,7 +29,8 @@ pub struct FaultStep {
 }
 
 impl FaultStep {
-    /// The loss of the nodes `lost`, out of `all`.
+    /// The loss of the nodes `lost`, out of `all`. A loss in sequence takes one such step for each node, so a step
+    /// itself is always simultaneous.
     pub fn loss(how: LossOrder, lost: &[&str], all: &[&str], after: Nanos) -> FaultStep {
         let of_nodes = |verb: &str| format!("do = \"{verb}\"\nnodes = [{}]\n", quoted(lost));
         let rest: Vec<&str> = all

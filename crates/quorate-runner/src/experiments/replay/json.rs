@@ -167,6 +167,7 @@ impl<'a> JsonLine<'a> {
 struct JsonState<'a> {
     t_s: f64,
     state: &'a str,
+    /// The share of requests that succeed in this state, from 0 to 1.
     success: f64,
 }
 

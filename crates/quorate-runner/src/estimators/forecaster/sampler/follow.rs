@@ -74,6 +74,8 @@ impl Sampler<'_> {
         measure: Measure,
     ) -> bool {
         let (mut differences, mut others) = (Moments::new(), Moments::new());
+        // Points are drawn by importance sampling, so each value is multiplied by its likelihood
+        // ratio. The baseline's values already are.
         for (value, other) in sample
             .weighted(&self.series(&sample.points, FORECAST_SERVICE, measure))
             .into_iter()

@@ -338,7 +338,9 @@ impl<'a> Sampler<'a> {
         }
     }
 
-    /// Evaluates a point again with other random numbers. None if that fails.
+    /// Evaluates a point again with other random numbers. The caller uses that to tell noise from a poor fit of its
+    /// regression, and does without it if it fails (None). Only points with a model of their own are repeated, and
+    /// those all have the plan's first `work`.
     pub fn repeat(
         &self,
         point: &Point,

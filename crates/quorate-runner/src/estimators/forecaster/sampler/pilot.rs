@@ -96,6 +96,8 @@ impl Sampler<'_> {
                 effective_points(&series.totals[before..], &points[before..])
                     >= MIN_EFFECTIVE_SHARE * size as f64
             };
+            // However many inputs there are, the pilot need not outgrow the first batch of the main
+            // sample (`first_points`).
             let needed = (POINTS_PER_INPUT * plan.per_model.len()).min(self.effort.first_points);
             if (round + 1) * size >= needed && measures.iter().all(has_enough_effective_points) {
                 break;
