@@ -18,7 +18,7 @@ use quorate_model::model::measure::Condition;
 /// Larger clusters are ignored: their total loss is too unlikely to matter.
 const MAX_MEMBERS: usize = 9;
 
-/// Whether any service has such a state.
+/// Whether any service has such a state. Order 0 counts clusters of every size.
 pub(crate) fn is_possible<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
@@ -29,7 +29,11 @@ pub(crate) fn is_possible<const W: usize>(
 }
 
 /// Upper bound on the unavailability from a total cluster loss that no operator recovers. Counts
-/// only clusters of more than `order` members; the cut-set search covers smaller ones.
+/// only clusters of more than `order` members; the cut-set search, which tries all combinations of
+/// up to `order` failures, covers smaller ones.
+///
+/// It takes the cluster that is lost most often. That avoids counting twice a loss of clusters that
+/// share nodes, but makes it a bound for one cluster only: the rates of disjoint ones would add up.
 pub fn unavailability_bound<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
@@ -38,23 +42,31 @@ pub fn unavailability_bound<const W: usize>(
     config: &RunConfig,
 ) -> f64 {
     if !scenario.operators.is_empty() {
-        // An operator recovers the cluster within hours.
+        // Any operator is assumed to recover the cluster within hours.
         return 0.0;
     }
     let members = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
     let clusters =
         distinct(members.filter(|nodes| (order + 1..=MAX_MEMBERS).contains(&nodes.len())));
-    let stays_down = |nodes: &[usize]| {
-        let lost: NodeSet<W> = NodeSet::of_indices(nodes);
-        let state = loss::after_return(model, lost, config.seed);
-        let reading = state.map(|state| model.services()[service].read(&state).condition);
-        reading.is_ok_and(|condition| condition >= Condition::ReadOnly)
-    };
-    // On average it happens in the middle of the horizon.
-    let left_s = 0.5 * config.horizon.seconds();
-    let clusters = clusters.into_iter().filter(|nodes| stays_down(nodes));
-    let per_s = clusters.map(|nodes| all_down_per_s(scenario, nodes));
-    (per_s.fold(0.0, f64::max) * left_s).min(1.0)
+    // On average the loss happens in the middle of the horizon.
+    let outage_s = 0.5 * config.horizon.seconds();
+    let losses_per_s = clusters
+        .into_iter()
+        .filter(|nodes| stays_down(model, service, nodes, config.seed))
+        .map(|nodes| all_down_per_s(scenario, nodes));
+    (losses_per_s.fold(0.0, f64::max) * outage_s).min(1.0)
+}
+
+/// Whether the service is still read-only or worse after all `nodes` were lost and have returned.
+/// If that experiment fails, e.g. at its limit of events, it has shown no absorbing state: false.
+fn stays_down<const W: usize>(
+    model: &Model<W>,
+    service: usize,
+    nodes: &[usize],
+    seed: u64,
+) -> bool {
+    loss::after_return(model, NodeSet::of_indices(nodes), seed)
+        .is_ok_and(|state| model.services()[service].read(&state).condition >= Condition::ReadOnly)
 }
 
 /// The rate at which all these nodes become down together, if they fail independently.

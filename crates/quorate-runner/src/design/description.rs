@@ -7,7 +7,7 @@ use quorate_core::diagnostic::Language;
 use quorate_core::scenario::defaults::presets;
 use quorate_core::scenario::safety::{self, DataRisk};
 use quorate_core::scenario::vms::HOST_SUFFIX;
-use quorate_core::scenario::{ComponentKind, Group, ProtocolSpec, Scenario, zones};
+use quorate_core::scenario::{Component, ComponentKind, Group, ProtocolSpec, Scenario, zones};
 use quorate_core::sort::Sort;
 use quorate_model::protocol::{self, CATALOGUE};
 use serde::{Deserialize, Serialize};
@@ -66,6 +66,7 @@ pub struct Nodes {
     pub group: String,
     pub count: u64,
     pub site: Option<String>,
+    /// Whether they cast a tie-breaking vote for some system, or are named as witnesses.
     pub witness: bool,
     /// Whether they are members of a system that hold none of its data.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -110,6 +111,7 @@ pub struct Dependency {
 #[serde(default)]
 pub struct PaidPart {
     pub name: String,
+    /// Whether it is a part of the design itself, such as shared storage, and no external service.
     pub is_component: bool,
     pub price_per_year: Option<f64>,
 }
@@ -126,11 +128,12 @@ impl Description {
     pub fn of(scenario: &Scenario) -> Description {
         Description {
             data_risks: safety::data_risks(scenario),
-            ..Description::without_audit(scenario)
+            ..Description::without_data_risks(scenario)
         }
     }
 
-    pub(super) fn without_audit(scenario: &Scenario) -> Description {
+    /// The description without the audit for risks to data, which counting and pricing do not need.
+    pub(super) fn without_data_risks(scenario: &Scenario) -> Description {
         let recurring = |name: &str, every: &Distribution| {
             let name = name.to_owned();
             mean(every).map(|every_s| Recurring { name, every_s })
@@ -170,7 +173,9 @@ impl Description {
             targets: scenario.targets.clone(),
             has_recovery_targets: scenario.has_recovery_targets(),
             main_service: scenario.main_service().map(|main| main.name.clone()),
+            // There is one behaviour (how clients act) for each service with a demand.
             demands: scenario.behaviours().count(),
+            // `arithmetic` is the scenario's own statement of whether it is a static model.
             is_static: scenario
                 .arithmetic
                 .unwrap_or_else(|| is_static_model(scenario)),
@@ -196,7 +201,9 @@ fn rounded(seconds: f64) -> f64 {
     (seconds * 1e3).round() / 1e3
 }
 
-fn nodes(scenario: &Scenario) -> Vec<Nodes> {
+/// The sites by which nodes are listed, smallest first, so that the first one that holds a node is
+/// its innermost. Of too many, it keeps only the zones, else only the regions, else none.
+fn listed_sites(scenario: &Scenario) -> Vec<&Component> {
     let components = scenario.components.iter();
     let mut sites: Vec<_> = components
         .filter(|part| part.kind == ComponentKind::Site)
@@ -212,6 +219,12 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
         sites.clear();
     }
     sites.order_by_key(|site| site.nodes.len());
+    sites
+}
+
+/// The nodes, with identical ones merged into one counted entry.
+fn nodes(scenario: &Scenario) -> Vec<Nodes> {
+    let sites = listed_sites(scenario);
     let systems: Vec<System<'_>> = scenario.systems().map(System::of).collect();
     let is_standalone =
         |process: &str| !systems.iter().any(|system| system.texts.contains(&process));
@@ -220,6 +233,7 @@ fn nodes(scenario: &Scenario) -> Vec<Nodes> {
         .nodes
         .iter()
         .enumerate()
+        // A design of dependencies alone has one stand-in node for its clients, which is not shown.
         .filter(|_| scenario.has_nodes)
     {
         let group = scenario
@@ -325,6 +339,7 @@ impl<'a> System<'a> {
     }
 }
 
+/// The shared components, with identical ones merged into one counted entry.
 fn components(scenario: &Scenario) -> Vec<Components> {
     let mut all = Vec::new();
     for component in &scenario.components {
@@ -345,6 +360,8 @@ fn components(scenario: &Scenario) -> Vec<Components> {
     all
 }
 
+/// The number of sites that cost the price list's site fee: the innermost ones that state no price
+/// of their own, less one that is free.
 fn further_sites(scenario: &Scenario) -> u64 {
     // Zones that a profile adds are included in the price of the nodes.
     if !scenario.placement.is_declared && !scenario.placement.zones.is_empty() {
@@ -368,13 +385,15 @@ fn further_sites(scenario: &Scenario) -> u64 {
     unpriced.count().saturating_sub(1) as u64
 }
 
-/// Power and switches are in the price of a server, unless they state their own.
+/// What is paid for besides servers and sites: dependencies, components with a price, and
+/// autoscaling. Power and switches are in the price of a server, unless they state their own.
 fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
     let part = |name: &String, is_component| PaidPart {
         name: name.clone(),
         is_component,
         price_per_year: scenario.prices.get(name).copied(),
     };
+    // A dependency with `is_data` only models the time that restoring a data set takes. Nobody buys it.
     let services = scenario
         .dependencies
         .iter()
@@ -393,6 +412,7 @@ fn paid_parts(scenario: &Scenario) -> Vec<PaidPart> {
         .collect()
 }
 
+/// The names of the further sources of downtime that the scenario models.
 fn includes(scenario: &Scenario) -> Vec<String> {
     let crashes = scenario
         .processes
@@ -400,6 +420,7 @@ fn includes(scenario: &Scenario) -> Vec<String> {
         .any(|spec| mean(&spec.failure).is_some());
     let maintenances = &scenario.maintenances;
     let bad_releases = maintenances.iter().any(|spec| spec.bad.is_some());
+    // A coverage is a set of nodes whose take-over succeeds with the probability `works`.
     let failed_failovers = scenario.coverages.iter().any(|spec| spec.works < 1.0)
         || scenario.environment.failover.is_some();
     let all = [
@@ -420,7 +441,8 @@ fn includes(scenario: &Scenario) -> Vec<String> {
     present.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// Whether nothing in a scenario reacts to a failure. Zones and dependencies describe a design.
+/// Whether a scenario is a static k-of-n model: nothing in it reacts to a failure. One with zones or
+/// dependencies does not count as static either, because those describe a real design.
 pub fn is_static_model(scenario: &Scenario) -> bool {
     if scenario.follows_queues() {
         return false;

@@ -10,6 +10,8 @@ use quorate_core::sort::Sort;
 
 /// The item of a price list for each site beyond the first.
 pub const SITE: &str = "site";
+/// A group name that no price list has, so that a look-up gives the generic item for such machines.
+const ANY_GROUP: &str = "";
 
 #[derive(Clone, Copy, PartialEq)]
 enum Role {
@@ -27,7 +29,8 @@ struct NodeGroup {
     cluster: Option<String>,
     role: Role,
     count: u64,
-    /// The number of its servers that only vote.
+    /// The number of its servers that only vote: members of the group's own system that hold no data.
+    /// They are priced as witnesses.
     arbiters: u64,
 }
 
@@ -44,15 +47,14 @@ pub struct Inventory {
 pub struct Cost {
     /// The yearly cost of all priced parts.
     pub per_year: f64,
-    /// The names of the other parts.
+    /// The names of the parts that have no price, and so are not in that cost.
     pub unpriced: Vec<String>,
 }
 
 impl NodeGroup {
+    /// Folds the entries of one group. A description splits a group where its nodes differ, e.g. by site.
     fn of(nodes: &[Nodes]) -> NodeGroup {
         let (first, count) = (&nodes[0], nodes.iter().map(|entry| entry.count).sum());
-        let only_votes =
-            |entry: &Nodes| entry.witness && entry.systems.len() <= 1 && entry.processes.is_empty();
         let role = if first.is_virtual || first.host.is_some() {
             Role::Guest
         } else if zones::is_witness_name(&first.group) || nodes.iter().all(only_votes) {
@@ -60,6 +62,8 @@ impl NodeGroup {
         } else {
             Role::Server
         };
+        // `witness` only says that a node casts a vote for some system, which a full server may do on
+        // the side. `is_arbiter` says that it is a member without data, so a small machine suffices.
         let arbiters = nodes
             .iter()
             .filter(|entry| role == Role::Server && entry.is_arbiter && only_votes(entry));
@@ -73,7 +77,25 @@ impl NodeGroup {
     }
 }
 
-/// The tier that all these nodes are in, if the design has several.
+/// Whether these nodes do nothing but vote: they are witnesses, and run no process and no system
+/// besides the one that they vote in.
+fn only_votes(nodes: &Nodes) -> bool {
+    nodes.witness && nodes.systems.len() <= 1 && nodes.processes.is_empty()
+}
+
+/// The price-list item for the machine of a witness or an arbiter.
+fn witness_item(costs: &Costs) -> String {
+    let is_witness = true;
+    costs.machine_item(ANY_GROUP, is_witness)
+}
+
+/// The price-list item for a server that hosts containers.
+fn host_item(costs: &Costs, host: &str) -> String {
+    let is_witness = false;
+    costs.machine_item(host, is_witness)
+}
+
+/// The tier (a group of servers, or the cluster) that all these nodes are in, if the design has several.
 pub(crate) fn tier_of(scenario: &Scenario, nodes: &[usize]) -> Option<String> {
     let group = |node: &usize| scenario.nodes[*node].group;
     let first = group(nodes.first()?);
@@ -88,6 +110,7 @@ pub(crate) fn tier_of(scenario: &Scenario, nodes: &[usize]) -> Option<String> {
     is_named.then(|| scenario.groups[first].name.clone())
 }
 
+/// The price-list item of a paid part.
 fn item_of(part: &PaidPart) -> String {
     let kind = if part.is_component {
         "component"
@@ -117,7 +140,7 @@ impl From<&Description> for Inventory {
 
 impl Inventory {
     pub fn of(scenario: &Scenario) -> Inventory {
-        Inventory::from(&Description::without_audit(scenario))
+        Inventory::from(&Description::without_data_risks(scenario))
     }
 
     /// The size of each group.
@@ -161,6 +184,7 @@ impl Inventory {
         members.count() as u64
     }
 
+    /// Whether some servers are members of the cluster and others are not, which makes it a tier.
     fn has_servers_beside_cluster(&self) -> bool {
         (1..self.with_role(Role::Server).count() as u64).contains(&self.members())
     }
@@ -183,8 +207,10 @@ impl Inventory {
         )
     }
 
-    /// The size of the cluster or of the first group of several servers, or else the number of
-    /// single servers.
+    /// The number of servers that can stand in for each other, by which a report tells whether any
+    /// survives the loss of one. It is the size of the declared cluster; or else that of the first
+    /// group of several servers, which is taken for the design's cluster. If there are only single
+    /// servers and container hosts, they are all taken for one cluster, as in an import.
     pub fn servers(&self) -> u64 {
         if self.members() > 0 {
             return self.members();
@@ -224,15 +250,13 @@ impl Inventory {
                 self.item(&group.name, costs),
                 (group.count - group.arbiters) as f64,
             ));
-            items.push((costs.machine_item("", true), group.arbiters as f64));
+            items.push((witness_item(costs), group.arbiters as f64));
         }
-        items.extend(
-            self.hosts
-                .iter()
-                .map(|host| (costs.machine_item(host, false), 1.0)),
-        );
+        items.extend(self.hosts.iter().map(|host| (host_item(costs, host), 1.0)));
         items.retain(|(_, count)| *count > 0.0);
         let mut cost = Cost::default();
+        // Without a price for sites, report "site 2", "site 3", ... as unpriced, and drop their item,
+        // which is the first.
         if self.further_sites > 0 && !costs.has(SITE) {
             cost.unpriced
                 .extend((2..self.further_sites + 2).map(|number| format!("{SITE} {number}")));
@@ -254,7 +278,8 @@ impl Inventory {
 /// and one if their sites have no price.
 pub fn price_warnings(costs: &Costs, built_in: &Costs, designs: &[Inventory]) -> Vec<Diagnostic> {
     let mut items = Vec::from_iter(built_in.prices.iter().map(|(item, _)| item.clone()));
-    items.push(built_in.vm_item(""));
+    // These items are valid although the built-in list has no price for them.
+    items.push(built_in.vm_item(ANY_GROUP));
     items.extend(OUTAGE_ITEMS.map(str::to_owned));
     for design in designs {
         items.extend(

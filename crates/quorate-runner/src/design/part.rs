@@ -1,6 +1,6 @@
 //! Model slicing (cone-of-influence reduction): removes from a scenario everything that the
 //! requested measures do not depend on. The slice gives the same values for those measures with
-//! less work.
+//! less work. A measure is a service, or a *tally*: a count whose distribution over time is wanted.
 //!
 //! Reference: E. M. Clarke, O. Grumberg and D. A. Peled, *Model Checking*, 1999, chapter 13.
 
@@ -64,7 +64,7 @@ impl Read {
             scenario.clone()
         };
         (kept.counts_data_loss, kept.traces_causes) = (false, self.causes);
-        // Requests of one service wait for those of another.
+        // With a demand, no service can be dropped: requests of one wait for those of another.
         if self.names.is_empty() || kept.has_demand() {
             return kept;
         }
@@ -103,6 +103,7 @@ pub(crate) fn for_incidents(scenario: &Scenario, services: &[String]) -> Scenari
     }
 }
 
+/// Keeps `services`, and any other that still has a demand, because its load affects them.
 fn with_services(scenario: &Scenario, services: &[String], keeps_demands: bool) -> Scenario {
     let mut part = if keeps_demands {
         scenario.clone()
@@ -116,7 +117,8 @@ fn with_services(scenario: &Scenario, services: &[String], keeps_demands: bool) 
     part
 }
 
-/// A canonical form of a slice: equal for equal slices, whatever the design's name and source.
+/// A slice as canonical text, for comparison: equal for equal slices, whatever the design's name and
+/// source.
 pub fn told(part: &Scenario) -> String {
     let mut part = part.clone();
     (part.name, part.description) = (String::new(), String::new());
@@ -135,15 +137,17 @@ pub fn told(part: &Scenario) -> String {
 fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scenario> {
     let model: Model<W> = build::model(scenario, files).ok()?;
     let measures = scenario.services.len() + scenario.tallies.len();
+    // A bit set of the automata (the parts of the model) that some measure depends on.
     let needed = (0..measures).fold(0, |all, measure| all | model.needed_by(measure));
     let is_needed = |name: &str| model.names_in(needed).any(|other| other == name);
-    let idle = idle(scenario, &model);
+    let irrelevant = irrelevant_protocols(scenario, &model);
     let mut part = scenario.clone();
     part.protocols
-        .retain(|spec| is_needed(&spec.name) && !idle.contains(&spec.name));
+        .retain(|spec| is_needed(&spec.name) && !irrelevant.contains(&spec.name));
     part.coverages.retain(|spec| is_needed(&spec.name));
     part.signals.retain(|spec| is_needed(&spec.name));
     part.dependencies.retain(|spec| is_needed(&spec.signal()));
+    // One automaton runs all processes, and one all transitions with their counters.
     if !is_needed("proc") {
         part.processes.clear();
     }
@@ -153,6 +157,7 @@ fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scena
     }
     let (protocols, coverages) = (&part.protocols, &part.coverages);
     let processes = &part.processes;
+    // An operator stays only if what it acts on does.
     part.operators.retain(|spec| match &spec.target {
         Target::Protocol(name) => {
             protocols.iter().any(|spec| spec.name == *name)
@@ -163,13 +168,18 @@ fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scena
     build::model::<W>(&part, files).ok().map(|_| part)
 }
 
-/// Protocols that only switch nodes on and off, such as fencing, on nodes that nothing else depends
-/// on.
-fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
+/// The protocols that can be removed although the model counts them as needed.
+///
+/// A measure depends on an automaton in one of two ways: it reads its signals, directly or
+/// indirectly (`Model::read_by`), or the automaton sends commands that switch nodes on and off, as
+/// fencing does. `Model::needed_by` counts both, whichever nodes the commands go to. A protocol that
+/// is not read, and has no node on which anything relevant runs, cannot affect a measure.
+fn irrelevant_protocols<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
     let set = |nodes: &[usize]| -> NodeSet<W> { nodes.iter().map(|&n| Node(n as u16)).collect() };
+    // A pace is a multiplier of a rate that depends on the state.
     let has_pace = |node: &NodeSpec| !node.failure_pace.is_empty() || !node.repair_pace.is_empty();
-    // Any of these could depend on the state of any node.
-    let is_plain = scenario.crews.is_empty()
+    // Any of these could depend on the state of any node, and then no node is known to be irrelevant.
+    let nodes_are_independent = scenario.crews.is_empty()
         && scenario.coverages.is_empty()
         && scenario.environment.failover.is_none()
         && scenario.transitions.is_empty()
@@ -180,26 +190,27 @@ fn idle<const W: usize>(scenario: &Scenario, model: &Model<W>) -> Vec<String> {
             .processes
             .iter()
             .any(|spec| !spec.failure_pace.is_empty());
-    if !is_plain {
+    if !nodes_are_independent {
         return Vec::new();
     }
     let measures = scenario.services.len() + scenario.tallies.len();
     let read = (0..measures).fold(0, |all, measure| all | model.read_by(measure));
     let read: BTreeSet<&str> = model.names_in(read).collect();
-    let mut concerned = relevant_nodes(model);
+    let mut relevant = relevant_nodes(model);
     for protocol in scenario
         .protocols
         .iter()
         .filter(|spec| read.contains(spec.name.as_str()))
     {
-        concerned |= set(&protocol.nodes);
+        relevant |= set(&protocol.nodes);
     }
     for process in &scenario.processes {
-        concerned |= set(&process.nodes);
+        relevant |= set(&process.nodes);
     }
     let protocols = scenario.protocols.iter();
-    let idle = protocols.filter(|spec| !read.contains(spec.name.as_str()));
-    idle.filter(|spec| !set(&spec.nodes).intersects(concerned))
+    let unread = protocols.filter(|spec| !read.contains(spec.name.as_str()));
+    unread
+        .filter(|spec| !set(&spec.nodes).intersects(relevant))
         .map(|spec| spec.name.clone())
         .collect()
 }

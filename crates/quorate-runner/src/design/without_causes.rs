@@ -1,5 +1,6 @@
 //! Takes the random causes of downtime out of a scenario, and keeps all that reacts to a failure:
-//! protocols, restarts, failovers that may fail, and operators.
+//! protocols, restarts, failovers that may fail, and operators. Callers then inject faults of their
+//! own, such as recorded outages or the loss of a site.
 
 use crate::execution::RunError;
 use quorate_core::automaton::{Distribution, Timer};
@@ -7,7 +8,16 @@ use quorate_core::scenario::{Files, Scenario};
 use quorate_engine::engine::EventLoop;
 use quorate_model::model::{build, with_width};
 
-/// The random transitions that need no failure to start them.
+/// The purpose under which the model registers the timer of a transition. The timer's component is the
+/// name of the transition.
+const TRANSITION_TIMER: &str = "happens";
+/// The repair time of a part that never fails at random. Its value is arbitrary; it replaces the
+/// scenario's so that this has no influence on what remains.
+const PLACEHOLDER_REPAIR: Distribution = Distribution::Deterministic { value: 1.0 };
+
+/// The names of the random transitions (state changes that the scenario itself defines) that need no
+/// failure to start them. Their timers already run in the healthy initial state, so they are causes
+/// of downtime and not reactions.
 pub fn spontaneous_transitions(
     scenario: &Scenario,
     files: &dyn Files,
@@ -17,15 +27,16 @@ pub fn spontaneous_transitions(
     }
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let mut event_loop = EventLoop::new(&model, true, scenario.run.max_events);
-        let begun = event_loop.begin(scenario.run.seed, 0);
-        begun.map_err(|error| RunError::of_replication(0, error))?;
+        let (arms_random_timers, replication) = (true, 0);
+        let mut event_loop = EventLoop::new(&model, arms_random_timers, scenario.run.max_events);
+        let begun = event_loop.begin(scenario.run.seed, replication);
+        begun.map_err(|error| RunError::of_replication(replication, error))?;
         let registry = model.registry();
         let timers = (0..).map(Timer).zip(registry.timer_streams());
         Ok(timers
             .filter(|(timer, _)| registry.is_random(*timer))
             .filter(|(timer, stream)| {
-                stream.purpose == "happens" && event_loop.time_of(*timer).is_some()
+                stream.purpose == TRANSITION_TIMER && event_loop.time_of(*timer).is_some()
             })
             .map(|(_, stream)| stream.component.clone())
             .collect())
@@ -33,8 +44,11 @@ pub fn spontaneous_transitions(
 }
 
 /// Removes the causes, and returns the paths of those that are not failures of single nodes. Parts
-/// whose signals an expression may read stay, but never happen.
+/// whose signals an expression may read stay, but never happen. `transitions` are the
+/// [spontaneous ones](spontaneous_transitions).
 pub fn remove(scenario: &mut Scenario, transitions: &[String]) -> Vec<String> {
+    // No node fails at random any more. So the repair crews, their working hours and the multipliers
+    // of the failure and repair rates ("pace") go too: they only govern such failures.
     scenario.crews.clear();
     for node in &mut scenario.nodes {
         node.failure = Distribution::Never;
@@ -43,6 +57,7 @@ pub fn remove(scenario: &mut Scenario, transitions: &[String]) -> Vec<String> {
         node.repair_pace.clear();
     }
     let mut removed = Vec::new();
+    // Sets a time to "never", and reports its path once if the cause was active.
     let mut disable = |time: &mut Distribution, path: String| {
         if !std::mem::replace(time, Distribution::Never).is_never() && !removed.contains(&path) {
             removed.push(path);
@@ -50,12 +65,12 @@ pub fn remove(scenario: &mut Scenario, transitions: &[String]) -> Vec<String> {
     };
     for spec in &mut scenario.components {
         disable(&mut spec.failure, format!("component.{}", spec.name));
-        spec.repair = Distribution::Deterministic { value: 1.0 };
+        spec.repair = PLACEHOLDER_REPAIR;
     }
     for spec in &mut scenario.dependencies {
         let path = spec.signal();
         disable(&mut spec.failure, path);
-        spec.repair = Distribution::Deterministic { value: 1.0 };
+        spec.repair = PLACEHOLDER_REPAIR;
     }
     for mut shock in scenario.shocks.drain(..) {
         disable(&mut shock.every, format!("shock.{}", shock.name));
@@ -90,6 +105,7 @@ pub fn remove(scenario: &mut Scenario, transitions: &[String]) -> Vec<String> {
         let paths = spec.parameters.disable_failures();
         removed.extend(paths.iter().map(|path| format!("{}.{path}", spec.name)));
     }
+    // Counting lost writes costs work. A caller that needs them switches it on again.
     scenario.counts_data_loss = false;
     removed
 }

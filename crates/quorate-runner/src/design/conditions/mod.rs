@@ -1,5 +1,11 @@
 //! The failed part of a service's expression (a `cause` in `attribution`) as a clause in English
 //! and Korean.
+//!
+//! A service is up while a condition on sets of nodes holds. A *signal* is a named set. The model's
+//! own signals have dotted names, such as `galera.writable`; a scenario may define further ones, with
+//! plain names, from those. `Meet` is the intersection of sets, and `Join` their union.
+//!
+//! A cause is either a condition that is false, or one operand of an intersection that has too few members.
 
 mod signals;
 #[cfg(test)]
@@ -19,8 +25,9 @@ pub(crate) use signals::system_of;
 const MAX_CHARS: usize = 120;
 /// The most servers that a clause names.
 const NAMED_NODES: usize = 3;
-/// How many levels of the scenario's own signals are expanded.
-const EXPANDED: usize = 2;
+/// How many levels of the scenario's own signals are replaced by their definitions. More levels are
+/// more specific, but make the clause longer.
+const EXPANSION_DEPTH: usize = 2;
 
 /// Why `service` is down while `cause`, a part of its expression, is false.
 pub fn describe(scenario: &Scenario, service: &str, cause: &str) -> Text {
@@ -126,6 +133,7 @@ struct Describer<'a> {
 }
 
 impl Describer<'_> {
+    /// The clause for a cause, or a general one if it has none that is short.
     fn cause(&self, cause: &str, up: Option<&Condition>) -> Text {
         if cause == EVERY_NODE_DOWN {
             return phrase("every_node_down", &[]);
@@ -139,6 +147,9 @@ impl Describer<'_> {
             }
             (None, Some(set)) => {
                 set.names(&mut names);
+                // A bare set does not say how many members were needed, so look that up in `up`. As a
+                // heuristic, its first name locates it there; mostly it has only one. If that fails,
+                // assume the usual form of a service, `any(..)`, which needs one member.
                 let need = up.zip(names.first());
                 let need = need.and_then(|(up, name)| Need::of(up, &name.text));
                 Some(self.too_small(set, need.unwrap_or(Need::AtLeast(1))))
@@ -149,10 +160,11 @@ impl Describer<'_> {
         clause.unwrap_or_else(|| self.in_general(&names))
     }
 
-    /// A general clause for quorum rules and arithmetic, whose full text would not help.
+    /// A general clause for quorum rules and arithmetic, whose full text would not help. A rule over
+    /// just one of the model's signals is taken for a quorum of its members.
     fn in_general(&self, names: &[&Name]) -> Text {
-        let is_signal = |name: &&&Name| name.text.contains('.');
-        let mut signals = names.iter().filter(is_signal).map(|name| &name.text);
+        let is_model_signal = |name: &&&Name| name.text.contains('.');
+        let mut signals = names.iter().filter(is_model_signal).map(|name| &name.text);
         match signals.next() {
             Some(only) if signals.all(|other| other == only) => {
                 phrase("no_quorum", &[("members", &self.signal(only).members())])
@@ -166,7 +178,7 @@ impl Describer<'_> {
         let of_members = |key, set| phrase(key, &[("members", &self.members(set))]);
         Some(match (condition, holds) {
             (Condition::Not(inner), _) => self.condition(inner, !holds)?,
-            (Condition::Any(set), false) => self.lacking(set, EXPANDED),
+            (Condition::Any(set), false) => self.lacking(set, EXPANSION_DEPTH),
             (Condition::Any(set), true) => of_members("some", set),
             (Condition::All(set), false) => of_members("not_all", set),
             (Condition::All(set), true) => of_members("all", set),
@@ -177,6 +189,7 @@ impl Describer<'_> {
                 let [first, second] = parts.as_slice() else {
                     return None;
                 };
+                // De Morgan: a false `or` means that both parts are false, a false `and` that either is.
                 let is_both = matches!(condition, Condition::And(_)) == holds;
                 let key = if is_both { "both" } else { "either" };
                 let (first, second) = (self.condition(first, holds), self.condition(second, holds));
@@ -186,28 +199,36 @@ impl Describer<'_> {
         })
     }
 
+    /// The clause for a bound on a count; none for votes and arithmetic.
     fn count(&self, count: &CountExpression, bound: Bound) -> Option<Text> {
         Some(match count {
             CountExpression::Count(set) => bound.of_members(&self.members(set)),
+            // A level is an integer that the model keeps. One with a plain name is a counter that the
+            // scenario declares, and has no words but that name.
             CountExpression::Level(name) if !name.text.contains('.') => {
                 bound.of_counter(&name.text)
             }
+            // One with a dotted name, such as `queue.waiting`, is built in. Like a signal, it has a
+            // plural noun for what it counts.
             CountExpression::Level(name) => bound.of_members(&self.signal(&name.text).members()),
             _ => return None,
         })
     }
 
+    /// The clause for a set with fewer members than the service needs.
     fn too_small(&self, set: &SetExpression, need: Need) -> Text {
         match need {
-            _ if matches!(set, SetExpression::Literal(_)) => self.lacking(set, 0),
-            Need::AtLeast(0 | 1) => self.lacking(set, EXPANDED),
+            // Naming the listed nodes tells more than a count would, whatever the need.
+            _ if let SetExpression::Literal(nodes) = set => unavailable(nodes),
+            Need::AtLeast(0 | 1) => self.lacking(set, EXPANSION_DEPTH),
             Need::AtLeast(count) => Bound::Fewer(count).of_members(&self.members(set)),
             Need::Majority => phrase("no_majority", &[("members", &self.members(set))]),
             Need::Several => phrase("too_few", &[("members", &self.members(set))]),
         }
     }
 
-    /// What is wrong when a set has no member that the service can use.
+    /// What is wrong when a set has no member that the service can use. Expands up to `levels` levels
+    /// of the scenario's own signals.
     fn lacking(&self, set: &SetExpression, levels: usize) -> Text {
         let none = || phrase("none", &[("members", &self.members(set))]);
         match set {
@@ -215,13 +236,7 @@ impl Describer<'_> {
                 .expanded(&name.text, levels)
                 .or_else(|| self.signal(&name.text).lacking())
                 .unwrap_or_else(none),
-            SetExpression::Literal(nodes) => {
-                let key = match nodes.len() {
-                    1 => "node_unavailable",
-                    _ => "nodes_unavailable",
-                };
-                phrase(key, &[("names", &listed(nodes))])
-            }
+            SetExpression::Literal(nodes) => unavailable(nodes),
             SetExpression::Join(a, b) => {
                 pair("both", &self.lacking(a, levels), &self.lacking(b, levels))
             }
@@ -229,10 +244,13 @@ impl Describer<'_> {
         }
     }
 
-    /// The clause of a signal of the scenario, from its definition, if that is short.
+    /// Why a signal that the scenario defines is empty, from the operands of the intersection that
+    /// defines it. None unless they are all signals, and few enough for a short clause.
     fn expanded(&self, name: &str, levels: usize) -> Option<Text> {
         let (scenario, levels) = (self.scenario?, levels.checked_sub(1)?);
         let definition = scenario.signals.iter().find(|spec| spec.name == name)?;
+        // A node or a group is a fixed set. It only restricts the others and cannot fail, so a clause
+        // that blames it would be wrong.
         let signal_of = |set: &SetExpression| match set {
             SetExpression::Name(name) if !is_node_set(scenario, &name.text) => {
                 Some(name.text.clone())
@@ -249,6 +267,8 @@ impl Describer<'_> {
             .collect::<Option<_>>()?;
         match operands.as_slice() {
             [only] => Some(self.lacking(only, levels)),
+            // If each operand says that some process works, one phrase covers any number of them:
+            // "one of the NAME processes is down or hangs".
             _ if names.iter().all(|name| self.signal(name).is_process()) => {
                 Some(phrase("process_of", &[("about", &Text::same(name))]))
             }
@@ -267,6 +287,8 @@ impl Describer<'_> {
         match set {
             SetExpression::Name(name) => self.signal(&name.text).members(),
             SetExpression::Literal(nodes) => phrase("nodes", &[("names", &listed(nodes))]),
+            // In `x & node.up`, "that are up" goes without saying. The left operand is always kept,
+            // because it supplies the noun that the right one qualifies.
             SetExpression::Meet(a, b) if is_liveness(b) => self.members(a),
             SetExpression::Meet(a, b) => both("meet", a, b),
             SetExpression::Join(a, b) => both("join", a, b),
@@ -279,6 +301,7 @@ impl Describer<'_> {
     }
 }
 
+/// Whether a name is that of a node or of a fixed group of nodes, and so no signal.
 fn is_node_set(scenario: &Scenario, name: &str) -> bool {
     scenario.node_sets().any(|group| group.name == name)
         || scenario.nodes.iter().any(|node| node.name == name)
@@ -296,6 +319,16 @@ fn pair(key: &str, first: &Text, second: &Text) -> Text {
     phrase(key, &[("first", first), ("second", second)])
 }
 
+/// The clause that names these nodes as unavailable.
+fn unavailable(nodes: &[Name]) -> Text {
+    let key = match nodes.len() {
+        1 => "node_unavailable",
+        _ => "nodes_unavailable",
+    };
+    phrase(key, &[("names", &listed(nodes))])
+}
+
+/// The names of nodes; a long list is shortened to its first names, an ellipsis and the last.
 fn listed(nodes: &[Name]) -> Text {
     let mut names: Vec<&str> = nodes.iter().map(|node| node.text.as_str()).collect();
     if names.len() > NAMED_NODES {

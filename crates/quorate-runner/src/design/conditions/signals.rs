@@ -1,5 +1,13 @@
-//! Finds the words of a signal from its name: `[members]` and `[conditions]` of
-//! `models/*/words.toml`.
+//! Finds the texts that describe a signal, from its name. A signal is a named set of nodes, such as
+//! `galera.writable`. The texts are in `[members]` and `[conditions]` of `models/*/words.toml`: one
+//! file for each kind of protocol, and a common one.
+//!
+//! A name is split at its first dot into `first` and `rest`, and has one of these forms:
+//! - `node.up`, `proc.NAME`, ...: a signal of the environment, which belongs to no protocol;
+//! - `INSTANCE.SIGNAL`: a signal of a protocol instance, or of a resource that it manages;
+//! - a single word, such as `vip`: the holders of a virtual IP;
+//! - `NAME` or `NAME.STATE` of a *coverage*: a set of nodes that take over from each other, with
+//!   some probability of success. The scenario chooses its name, so it has no fixed prefix.
 
 use quorate_core::data::words::{self, Text, Words};
 use quorate_core::scenario::environment::FAILED_FAILOVER;
@@ -12,7 +20,8 @@ const USUAL_ADDRESS: &str = "vip";
 /// Prefixes of signals that belong to no system, and are followed by a name of the scenario.
 const NAMED_PARTS: [&str; 5] = ["proc", "component", "dependency", "load", "maintenance"];
 
-/// The product that a protocol stands for: its preset, or else the preset after which it is named.
+/// The product that a protocol stands for: its preset (a product's defaults for a generic model), or
+/// else the product after which the instance is named. Without a preset, `preset()` is the kind.
 pub(crate) fn system_of(protocol: &ProtocolSpec) -> &str {
     let preset = protocol.parameters.preset();
     let is_product = words::of(&protocol.kind).names.contains_key(&protocol.name);
@@ -77,6 +86,7 @@ impl<'a> Signal<'a> {
         }
     }
 
+    /// The signal with this key, if `words` has texts for it.
     fn lookup(words: &'static Words, key: &str, about: &'a str) -> Option<Signal<'a>> {
         words
             .members
@@ -92,6 +102,8 @@ impl<'a> Signal<'a> {
         }
     }
 
+    /// A signal of the environment. Fixed names come first, or `load.unresponsive` would be taken for
+    /// the load of something named `unresponsive`.
     fn of_world(name: &str, first: &str, rest: &'a str) -> Option<Signal<'a>> {
         match first {
             _ if rest == FAILED_FAILOVER => Signal::lookup(words::common(), FAILED_FAILOVER, ""),
@@ -104,13 +116,17 @@ impl<'a> Signal<'a> {
         }
     }
 
+    /// A signal of a protocol: one of its fixed signals, or else that of a resource named in `rest`.
     fn of_system(words: &'static Words, system: &'a str, rest: &'a str) -> Option<Signal<'a>> {
+        // These keys are templates for names that the scenario chooses, so they never match literally.
         let is_family = |key: &str| key == ADDRESS || key.split('.').next() == Some("resource");
         let exact = Signal::lookup(words, rest, "").filter(|_| !is_family(rest));
         let signal = exact.or_else(|| Signal::of_family(words, "resource", rest))?;
         Some(Signal { system, ..signal })
     }
 
+    /// A signal of one of the scenario's coverages or protocols. Coverages are tried first, because a
+    /// name without a dot is otherwise looked up as a virtual IP.
     fn of_scenario(
         scenario: &'a Scenario,
         name: &'a str,
@@ -142,7 +158,8 @@ impl<'a> Signal<'a> {
         })
     }
 
-    /// The system after which the instance is named, or else the only one with such a signal.
+    /// Guesses the system without a scenario: the one after which the instance is named, or else the
+    /// only one with such a signal.
     fn inferred(first: &'a str, rest: &'a str) -> Option<Signal<'a>> {
         if rest.is_empty() {
             let mut addresses =
@@ -159,6 +176,7 @@ impl<'a> Signal<'a> {
         Signal::of_system(words, kind, rest)
     }
 
+    /// Fills the placeholders of a text, and names the instance if it must be told from its siblings.
     fn fill(&self, text: &Text) -> Text {
         let unnamed = Text::same(self.system);
         let system = self.words.names.get(self.system).unwrap_or(&unnamed);
