@@ -1,15 +1,17 @@
 //! The work that a search over variants may do at quick effort. It counts events, so the search ends
 //! at the same design on every machine.
 
-use crate::plan::request::STEP;
+use crate::plan::request::STEP as QUICK_TO_DEFAULT_REPLICATIONS;
 use crate::record::RunOutcome;
 use quorate_core::diagnostic::Diagnostic;
 use std::cell::Cell;
 
-/// A search gets the work of this many default runs of its design. With its two records and the
-/// variant that crosses the limit, a command then stays within five.
+/// A search gets this many times the events of one run of its design at default effort. The value is a
+/// heuristic: more tries more variants, and makes the command slower. It leaves room for the command's
+/// other work (evaluating the design and the answer in full, and finishing the variant that crosses
+/// the limit) within the time of about five default runs.
 const DEFAULT_RUNS: f64 = 1.25;
-/// About two seconds, so that the search of a small design is complete.
+/// The least budget, about two seconds of work, so that the search of a small design is complete.
 const MIN_EVENTS: u64 = 2_000_000;
 /// Reading a variant, building its models and searching its cut sets cost about this many events.
 const VARIANT_EVENTS: u64 = 20_000;
@@ -25,9 +27,12 @@ pub struct Allowance {
 impl Allowance {
     /// Derives the budget from the design's record at quick effort.
     pub fn quick(record: &RunOutcome) -> Allowance {
-        // Simulation grows with the replications, and incidents and forecasts with their square root.
-        let step = STEP as f64;
-        let default_run = step * record.events as f64 + step.sqrt() * record.further_events as f64;
+        // Extrapolate the record's work to default effort. The events of plain simulation grow in
+        // proportion to the replications. The `further_events`, those of the more precise estimators
+        // and of forecasts over uncertain inputs, grow with their square root.
+        let growth = QUICK_TO_DEFAULT_REPLICATIONS as f64;
+        let default_run =
+            growth * record.events as f64 + growth.sqrt() * record.further_events as f64;
         Allowance {
             limit: Some(MIN_EVENTS.max((DEFAULT_RUNS * default_run) as u64)),
             ..Allowance::default()

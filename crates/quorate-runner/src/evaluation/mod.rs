@@ -1,5 +1,9 @@
 //! Evaluates a design. [`Evaluator::evaluate`] is the whole path from a scenario to its record.
 //!
+//! Uncertain inputs have *ranges*. The *central values* are the best guesses within them, and a
+//! *forecast* is the distribution of a figure over the ranges. To *refine* a simulated mean is to
+//! replace it by a more precise one, from a slower method.
+//!
 //! A search for a better design first estimates its many [`variants`] or their [`savings`] roughly,
 //! within an [`Allowance`], and takes the whole record only of its answer.
 //!
@@ -30,7 +34,7 @@ use quorate_core::scenario::Scenario;
 
 /// Four times the work halves the sampling error.
 pub const HALVING: u64 = 4;
-/// Enough to tell a service that is down for months from one that is down for hours.
+/// Enough replications to tell a service that is down for months from one that is down for hours.
 const TOKEN_REPLICATIONS: u64 = 4;
 /// The full sample is this many times as large as a preview's.
 const PREVIEW_RATIO: u64 = 30;
@@ -102,7 +106,11 @@ impl Evaluator {
         let plan = Plan::new(&self.task, design.scenario);
         let (central, forecasts) = self.estimate(&plan, design, observer)?;
         let seed = central.seed;
-        let growth = if self.task.is_quick || self.task.purpose == Purpose::Point {
+        // The recovery experiment normally adds samples until it can tell whether the RPO and RTO
+        // targets are met. A quick run does not pay for that, and the record of a point of a sweep
+        // must not depend on the targets, because it serves several.
+        let is_sweep_point = self.task.purpose == Purpose::Point;
+        let growth = if self.task.is_quick || is_sweep_point {
             disaster::SampleGrowth::Fixed
         } else {
             disaster::SampleGrowth::UntilDecided
@@ -149,12 +157,14 @@ impl Evaluator {
             observer.about("downtime");
             return Ok((self.central(design, observer).estimate(plan)?, None));
         }
+        // If a forecast would cost too much, a few plain runs stand in for it, with a warning.
         if plan.ranges == RangeMethod::ForecastIfAffordable
             && let Some(few) = few_runs::instead_of_forecast(design, self.config(), observer)?
         {
             return Ok((few.run, Some(ForecastResult::LeftOut(Some(few.warning)))));
         }
-        let stages = SplitProgress::new(observer, 0, 2);
+        let (stages_done, stage_count) = (0, 2);
+        let stages = SplitProgress::new(observer, stages_done, stage_count);
         let first = stages.begin("central values");
         let central = self.central(design, &first).estimate(plan)?;
         first.end();
@@ -273,12 +283,14 @@ impl Evaluator {
         }
     }
 
-    /// Switches to plain simulation, for checks whose figures are not shown. With `refines`, it is
-    /// refined within the small budget of a variant.
+    /// A cheaper evaluator, for checks whose figures are not shown. It runs plain simulation, which
+    /// with `refines` is then refined within the small budget of a search's variant.
     #[must_use]
     pub fn rough(mut self, refines: bool) -> Evaluator {
+        // `counted` fixes the number of replications, which rules out refinement.
         self.task.choice.counted = !refines;
         self.task.budget = Budget::AMONG_MANY;
+        // Unless the user named an engine, the plan for a point of a sweep is plain simulation.
         self.task.purpose = Purpose::Point;
         self
     }
@@ -288,6 +300,7 @@ impl Evaluator {
     #[must_use]
     pub fn for_forecasts(mut self) -> Evaluator {
         if self.has_ranges() {
+            // Fix the number of replications, so that the token run is neither extended nor refined.
             self.task.choice.counted = true;
             self.task.config = RunConfig {
                 replications: TOKEN_REPLICATIONS,
@@ -309,6 +322,7 @@ impl Evaluator {
     /// Skips the forecast, for callers that read no mean over the ranges.
     #[must_use]
     pub fn without_forecast(self) -> Evaluator {
+        // Without designs there are no ranges, and so no forecaster.
         Evaluator::of_task(self.task, &[])
     }
 }

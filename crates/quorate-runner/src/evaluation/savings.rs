@@ -1,10 +1,17 @@
 //! What variants of a design save of the downtime of each service, at the central values: paired
 //! comparisons that stop once their interval is decisive.
+//!
+//! Variants are ordered by what they save of one service, the *ranked* one, so that gets most of the
+//! work. The central values are the best guesses of uncertain inputs. For each service of a variant:
+//! 1. If the slice of the model that the service depends on is unchanged, it saves exactly nothing.
+//! 2. If the baseline's downtime came from *incident sampling*, the variant meets the same incidents.
+//!    An incident lasts from an injected fault until the sampled services are healthy again.
+//! 3. Otherwise a short pilot simulation pairs with the baseline's, and goes on for the ranked service.
 
 use super::sequential::ChangeEvaluator;
 use super::variants::Sampling;
 use crate::design::Design;
-use crate::design::part::{Read, told};
+use crate::design::part::{Read, told as canonical_text};
 use crate::estimators::incidents::Incidents;
 use crate::estimators::simulation::{self, InterimAnalysis, PartialRun, run_until};
 use crate::execution::{ProgressObserver, RunConfig, RunError};
@@ -39,12 +46,14 @@ pub struct Savings<'a> {
     config: &'a RunConfig,
     pilot: RunConfig,
     record: &'a RunOutcome,
-    /// The unrefined run with which the pilot runs of variants pair; none if they get incidents.
+    /// A plain simulation of the baseline, with which the pilot runs of variants pair. `record` cannot
+    /// serve, because other methods may have replaced its simulated means. None if no unranked service
+    /// needs it, as when all are compared by incidents.
     pilot_run: Option<RunOutcome>,
-    /// The ranked service.
-    name: String,
-    /// For each service, the model slice that it depends on, as comparable text.
-    parts: Vec<(String, String)>,
+    /// The name of the ranked service.
+    ranked: String,
+    /// The name of each service, and the canonical text of the baseline's slice for it.
+    slices: Vec<(String, String)>,
 }
 
 impl<'a> Savings<'a> {
@@ -60,6 +69,7 @@ impl<'a> Savings<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<Savings<'a>, RunError> {
         let mut pilot = *config;
+        // `paired::FEWEST` is the smallest sample from which a change can be judged.
         if adaptive && config.replications / PILOT_DIVISOR >= paired::FEWEST {
             pilot.replications /= PILOT_DIVISOR;
         }
@@ -68,7 +78,7 @@ impl<'a> Savings<'a> {
                 .services
                 .iter()
                 .any(|(name, service)| name != ranked && service.incidents.is_none());
-        let slice = |name: &str| told(&Read::downtime_of(name).of(baseline, files));
+        let slice = |name: &str| canonical_text(&Read::downtime_of(name).of(baseline, files));
         Ok(Savings {
             files,
             config,
@@ -77,8 +87,8 @@ impl<'a> Savings<'a> {
             pilot_run: needs_pilot
                 .then(|| simulation::run(baseline, files, &pilot, progress))
                 .transpose()?,
-            name: ranked.to_owned(),
-            parts: baseline
+            ranked: ranked.to_owned(),
+            slices: baseline
                 .services
                 .iter()
                 .map(|spec| (spec.name.clone(), slice(&spec.name)))
@@ -95,19 +105,22 @@ impl<'a> Savings<'a> {
         self.record.service(service)?.incidents.as_deref()
     }
 
-    /// The savings of the `affected` services that the baseline's incident plan covers.
+    /// The savings of the `affected` services whose baseline downtime came from incident sampling.
     fn by_incidents(
         &self,
         scenario: &Scenario,
         affected: &[&str],
         progress: &dyn ProgressObserver,
     ) -> Result<Vec<Saving>, RunError> {
-        let ranked = affected.iter().filter(|name| **name == self.name);
+        // One service decides how many incidents are sampled: enough to make its own saving precise.
+        // Prefer the ranked one.
+        let ranked = affected.iter().filter(|name| **name == self.ranked);
         let mut names = ranked.chain(affected);
-        let Some(first) = names.find_map(|name| Some((*name, self.sample_of(name)?))) else {
+        let Some(deciding) = names.find_map(|name| Some((*name, self.sample_of(name)?))) else {
             return Ok(Default::default());
         };
-        // With all sampled services, an incident ends where it does in the baseline.
+        // Keep every sampled service in the slice, affected or not. With fewer, an incident could end
+        // earlier than it did in the baseline, and the two would not pair.
         let names = scenario.services.iter().map(|spec| spec.name.as_str());
         let names = names.filter(|name| self.sample_of(name).is_some());
         let incidents = Incidents {
@@ -116,7 +129,7 @@ impl<'a> Savings<'a> {
             config: self.config,
             observer: progress,
         };
-        let samples = incidents.of_variant(first)?;
+        let samples = incidents.of_variant(deciding)?;
         let saving = |name: &&str| {
             let (before, after) = (self.sample_of(name)?, samples.get(*name)?);
             Some(Saving {
@@ -136,11 +149,11 @@ impl<'a> Savings<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<(Vec<Saving>, u64), RunError> {
         let exists = |name: &str| scenario.service(name).is_some();
-        let parts = || self.parts.iter().filter(|(name, _)| exists(name));
+        let slices = || self.slices.iter().filter(|(name, _)| exists(name));
         let is_affected = |(name, part): &&(String, String)| {
-            told(&Read::downtime_of(name).of(scenario, self.files)) != *part
+            canonical_text(&Read::downtime_of(name).of(scenario, self.files)) != *part
         };
-        let mut affected: Vec<&str> = parts()
+        let mut affected: Vec<&str> = slices()
             .filter(is_affected)
             .map(|(name, _)| &**name)
             .collect();
@@ -158,7 +171,7 @@ impl<'a> Savings<'a> {
             let saving = estimated.find(|saving| saving.service == *name);
             saving.map_or_else(|| self.unaffected(name), Saving::clone)
         };
-        Ok((parts().map(of_service).collect(), replications))
+        Ok((slices().map(of_service).collect(), replications))
     }
 
     /// The savings of the `affected` services from a pilot run, which continues for the ranked one until
@@ -183,22 +196,30 @@ impl<'a> Savings<'a> {
         results.extend(decided);
         let Some(ranked) = results
             .iter()
-            .position(|saving| saving.service == self.name)
+            .position(|saving| saving.service == self.ranked)
         else {
             return Ok((results, run.replications));
         };
         let evaluator = ChangeEvaluator {
-            service: &self.name,
+            service: &self.ranked,
             before: self.record,
             files: self.files,
             config: self.config,
         };
-        let part = Read::downtime_of(&self.name).of(scenario, self.files);
-        let first = Some(run.replications);
-        let evaluation = evaluator.evaluate(&part, Some(partial), first, &|_| true, progress)?;
-        let service = evaluation.run.service(&self.name);
+        let part = Read::downtime_of(&self.ranked).of(scenario, self.files);
+        let first_analysis = Some(run.replications);
+        // There is no target for the remaining downtime, so a clear saving alone ends the run.
+        let accepts_any_downtime = &|_: &Estimate| true;
+        let evaluation = evaluator.evaluate(
+            &part,
+            Some(partial),
+            first_analysis,
+            accepts_any_downtime,
+            progress,
+        )?;
+        let service = evaluation.run.service(&self.ranked);
         if let (Some(service), Some(saved)) = (service, evaluation.saved) {
-            results[ranked] = Saving::of(&self.name, service, saved);
+            results[ranked] = Saving::of(&self.ranked, service, saved);
         }
         Ok((results, evaluation.run.replications))
     }
@@ -213,6 +234,8 @@ impl<'a> Savings<'a> {
         progress: &dyn ProgressObserver,
     ) -> Result<PartialRun, RunError> {
         let part = Read::downtimes_of(services.iter().copied()).of(scenario, self.files);
+        // An interim analysis that always says "enough" stops the run at `replications`, in a form that
+        // can be continued.
         let is_in_steps = partial.is_some() || replications < self.pilot.replications;
         let interim = InterimAnalysis {
             partial,
@@ -237,7 +260,9 @@ impl<'a> Savings<'a> {
         affected: &[&str],
         progress: &dyn ProgressObserver,
     ) -> Result<(Option<PartialRun>, Vec<Saving>), RunError> {
-        let is_even = |name: &str| name != self.name && paired::is_even(self.pilot_run(), name);
+        // "Even" means that all replications have nearly the same downtime. The few of `paired::GLANCE`
+        // then suffice to measure it.
+        let is_even = |name: &str| name != self.ranked && paired::is_even(self.pilot_run(), name);
         let is_adaptive = self.pilot.replications < self.config.replications;
         if !is_adaptive
             || self.config.relative_error.is_some()
@@ -280,6 +305,7 @@ impl Saving {
     }
 }
 
+/// The paired saving of each service of `changed` that the baseline has too.
 fn savings(baseline: &RunOutcome, changed: &RunOutcome) -> Vec<Saving> {
     let of_service = |(name, service): &(String, ServiceOutcome)| {
         let saved = paired::unavailability(baseline, changed, name)?;

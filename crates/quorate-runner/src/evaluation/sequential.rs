@@ -1,6 +1,10 @@
 //! Estimates the saving of one change for one service by sequential sampling: the replications
 //! double until the paired confidence interval is decisive.
 //!
+//! A saving is *clear* if it is measured precisely, negligible, or significantly negative. To *refine*
+//! a run is to replace its simulated mean by that of a slower method for rare outages, such as a
+//! Markov solver or incident sampling, which injects faults into healthy states.
+//!
 //! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015 (sequential procedures;
 //! paired confidence intervals).
 
@@ -31,9 +35,13 @@ pub struct VariantEstimate {
 }
 
 impl ChangeEvaluator<'_> {
-    /// Evaluates a variant, continuing a partial run if given. Interim analyses follow the `first`
-    /// replications and each doubling. The run stops once the saving is clear and `decides` accepts
-    /// the remaining unavailability.
+    /// Evaluates a variant. It is decided once its saving is clear and `decides` accepts the remaining
+    /// unavailability.
+    ///
+    /// 1. Simulate, with interim analyses after `first` replications and after each doubling,
+    ///    continuing `partial` if given. Without `first`, simulate all replications from the start.
+    /// 2. If that does not decide, refine the run.
+    /// 3. If that does not either, simulate the remaining replications and refine again.
     pub(super) fn evaluate(
         &self,
         changed: &Scenario,
@@ -44,8 +52,10 @@ impl ChangeEvaluator<'_> {
     ) -> Result<VariantEstimate, RunError> {
         let simulate = |analysis| run_until(changed, self.files, self.config, analysis, progress);
         let is_complete = |run: &RunOutcome| run.replications >= self.config.replications;
+        // None if outages are too rare for the replications so far to show a change.
         let interim = |run: &RunOutcome| paired::first_look(self.before, run, self.service);
         let is_clear = |seen: &paired::Seen| seen.is_clear && decides(&seen.down);
+        // In that case stop too: refinement will do better than more replications.
         let can_stop =
             &|run: &RunOutcome| !is_complete(run) && interim(run).as_ref().is_none_or(is_clear);
         let partial = simulate(first.map(|first| InterimAnalysis {
@@ -58,7 +68,10 @@ impl ChangeEvaluator<'_> {
         if stopped_early && let Some(seen) = interim(&run).filter(is_clear) {
             return Ok(self.with_interim(run, &seen));
         }
-        // With this few replications, skip the slower engines if simulation already decides.
+        // `paired::FEWEST` is the usual minimum sample for judging a change. A run ends below it when
+        // the baseline's replications hardly vary, which means that outages are frequent and that
+        // methods for rare ones add little. If such a run has gone beyond its first analysis, it has
+        // data that this lacked, so try its plain paired estimate before paying for those methods.
         let was_extended = first.is_some_and(|first| first < run.replications);
         if was_extended && run.replications < paired::FEWEST {
             let evaluation = self.with_saving(run);
@@ -83,6 +96,7 @@ impl ChangeEvaluator<'_> {
         self.refined(simulate(Some(remainder))?.finish(), changed, progress)
     }
 
+    /// The result of a run that stopped early: the estimates on which the stop was decided.
     fn with_interim(&self, run: RunOutcome, seen: &paired::Seen) -> VariantEstimate {
         VariantEstimate {
             run: run.with_unavailability(self.service, seen.down),
@@ -95,6 +109,7 @@ impl ChangeEvaluator<'_> {
             .is_some_and(|service| service.unavailability_method == Some(MeanMethod::Incidents))
     }
 
+    /// The stopping rule, applied to a finished estimate.
     fn is_decisive(
         &self,
         evaluation: &VariantEstimate,

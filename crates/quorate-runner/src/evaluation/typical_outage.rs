@@ -1,17 +1,20 @@
 //! Finds a typical outage for a row of the risk table, among the row's first incidents in plain
 //! simulation: half of their downtime lies in shorter outages, and half in longer ones.
+//!
+//! An incident lasts from a fault until the cluster is healthy again. A row of the table covers some
+//! classes (*strata*) of incidents.
 
 use super::Evaluator;
 use crate::design::Design;
 use crate::design::part::Read;
 use crate::execution::{ProgressObserver, RunConfig, RunError};
 use crate::experiments::error::AnalysisError;
+use crate::experiments::event_loops;
 use crate::record::risks::Risk;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::{Files, Scenario};
 use quorate_core::sort::Sort;
-use quorate_engine::engine::EventLoop;
 use quorate_engine::engine::causes::Sources;
 use quorate_engine::engine::incidents::Classifier;
 use quorate_engine::engine::outage_timeline::{self, Outage, Replication};
@@ -50,6 +53,7 @@ pub fn outage(
     let risks = run
         .service(service)
         .map_or(&[][..], |result| result.expected_risks());
+    // The risks are sorted by downtime, and the table shows only those that have any.
     let harmful = risks.partition_point(|risk| risk.downtime_s_per_year.estimate > 0.0);
     let refusal = |code| Diagnostic::error(code).service(service).value("row", row);
     let Some(risk) = risks[..harmful].get((row as usize).wrapping_sub(1)) else {
@@ -58,17 +62,9 @@ pub fn outage(
             rows => refusal("no-such-risk").value("rows", rows),
         }));
     };
-    let mut outages =
+    let outages =
         with_width!(slice, W => candidates::<W>(slice, files, service, risk, config, progress))?;
-    outages.order_by_key(|outage| outage.length);
-    let mut left = outages
-        .iter()
-        .map(|outage| outage.length.0 / 2)
-        .sum::<u64>();
-    let middle = outages.into_iter().find(|outage| {
-        left = left.saturating_sub(outage.length.0);
-        left == 0
-    });
+    let middle = median_by_downtime(outages);
     let too_rare = || AnalysisError::Refused(refusal("risk-too-rare").value("cause", risk.text()));
     let note = Diagnostic::note("outage-typical-of-risk")
         .value("row", row)
@@ -77,7 +73,20 @@ pub fn outage(
     Ok((middle.ok_or_else(too_rare)?, note))
 }
 
+/// The length-weighted median: the outage at which the sum of the sorted lengths reaches half of the total.
+fn median_by_downtime(mut outages: Vec<Typical>) -> Option<Typical> {
+    outages.order_by_key(|outage| outage.length);
+    let mut left_of_half: u64 = outages.iter().map(|outage| outage.length.0 / 2).sum();
+    outages.into_iter().find(|outage| {
+        left_of_half = left_of_half.saturating_sub(outage.length.0);
+        left_of_half == 0
+    })
+}
+
 /// The longest outage of each of the risk's first incidents that have one.
+///
+/// Each replication is simulated twice, once to list its outages and once to classify its incidents.
+/// The same seed and number give the same history, so the two lists can be matched by time.
 fn candidates<const W: usize>(
     scenario: &Scenario,
     files: &dyn Files,
@@ -90,14 +99,15 @@ fn candidates<const W: usize>(
     let service = scenario.service_index(service);
     let sources = Sources::new(&model, scenario);
     let mut classifier = Classifier::new(&model, &sources, config.max_events);
-    let mut event_loop = EventLoop::new(&model, true, config.max_events);
-    let (mut candidates, mut earlier, mut events) = (Vec::new(), 0, 0);
+    let mut event_loop = event_loops::with_random_faults(&model, config.max_events);
+    let (mut candidates, mut earlier_outages, mut events) = (Vec::new(), 0, 0);
     for number in 0.. {
         check_cancelled(progress.stop())?;
         let failed = |error| RunError::of_replication(number, error);
         let replication = Replication {
             seed: config.seed,
             number,
+            // The classifier has no warm-up, and both lists must cover the same time.
             warm_up: Nanos::ZERO,
             end: config.horizon,
         };
@@ -112,7 +122,7 @@ fn candidates<const W: usize>(
             let is_within = |(_, outage): &(u64, &Outage)| {
                 (incident.began..incident.ended).contains(&outage.began)
             };
-            let within = (earlier + 1..).zip(&outages).filter(is_within);
+            let within = (earlier_outages + 1..).zip(&outages).filter(is_within);
             let typical = within.map(|(count, outage)| Typical {
                 number: count,
                 replication: number,
@@ -120,7 +130,8 @@ fn candidates<const W: usize>(
             });
             candidates.extend(typical.max_by_key(|outage| outage.length));
         }
-        earlier += outages.len() as u64;
+        earlier_outages += outages.len() as u64;
+        // Count at least one event, so that the search ends even if nothing ever happens.
         events += spent.max(1);
         let limit = if candidates.is_empty() {
             MAX_EVENTS

@@ -1,6 +1,12 @@
 //! Rough estimates of the many variants that a search tries, at the central values. Each is paired
 //! with its baseline, and stops once it lies on one side of the target.
 //!
+//! The central values are the best guesses of uncertain inputs. A `part` is the slice of a variant that
+//! the service depends on. *Incident sampling* injects faults into healthy states instead of waiting
+//! for them. To *refine* a run is to replace its simulated mean by a more precise one, from slower
+//! methods within a budget: `Budget::AMONG_MANY` is the small one of a variant, and `Budget::ALONE`
+//! the large one of a single design.
+//!
 //! Reference: A. M. Law, *Simulation Modeling and Analysis*, 5th ed., 2015 (sequential procedures).
 
 use super::sequential::ChangeEvaluator;
@@ -60,7 +66,8 @@ pub struct Variants<'a> {
 }
 
 impl Variants<'_> {
-    /// The downtime of a variant, and what it saves of that of `base`.
+    /// The downtime of a variant, and what it saves of that of `base`. It prefers incident sampling,
+    /// which is cheapest where it applies, and otherwise simulates until the target is decided.
     pub fn downtime(
         &self,
         part: &Scenario,
@@ -78,28 +85,53 @@ impl Variants<'_> {
             return Ok(VariantEstimate { run, saved });
         }
         let Some(before) = base else {
-            let is_enough = |run: &RunOutcome| {
-                paired::is_even(run, service)
-                    && run
-                        .service(service)
-                        .is_some_and(|result| self.decides(&result.unavailability))
-            };
-            let run = self.simulate(part, config, self.pilot(), &is_enough)?;
-            let run = self.refined(run, part)?;
-            return Ok(VariantEstimate { run, saved: None });
+            return self.downtime_without_base(part);
         };
-        let first = if self.stopping == Stopping::Early && paired::is_even(before, service) {
-            Some((config.replications / PILOT_DIVISOR / PILOT_DIVISOR).max(paired::GLANCE))
-        } else {
-            self.pilot()
-        };
-        ChangeEvaluator {
+        let evaluator = ChangeEvaluator {
             service,
             before,
             files,
             config,
+        };
+        let run_to_continue = None;
+        let decides = &|down: &Estimate| self.decides(down);
+        evaluator.evaluate(
+            part,
+            run_to_continue,
+            self.first_analysis(before),
+            decides,
+            progress,
+        )
+    }
+
+    /// Simulates and refines a design that has no baseline to pair with.
+    fn downtime_without_base(&self, part: &Scenario) -> Result<VariantEstimate, RunError> {
+        // A short run may have missed rare long outages, so it is trusted only if its downtime is steady.
+        let is_enough = |run: &RunOutcome| {
+            self.has_steady_downtime(run)
+                && run
+                    .service(self.service)
+                    .is_some_and(|result| self.decides(&result.unavailability))
+        };
+        let run = self.simulate(part, self.config, self.pilot(), &is_enough)?;
+        let run = self.refined(run, part)?;
+        Ok(VariantEstimate { run, saved: None })
+    }
+
+    /// The replications after which a variant is first compared with `base`; none to run them all.
+    fn first_analysis(&self, base: &RunOutcome) -> Option<u64> {
+        if self.stopping == Stopping::Early && self.has_steady_downtime(base) {
+            // Steady downtime needs fewer replications: a pilot of the pilot. `paired::GLANCE` is the
+            // least that measures it.
+            Some((self.config.replications / PILOT_DIVISOR / PILOT_DIVISOR).max(paired::GLANCE))
+        } else {
+            self.pilot()
         }
-        .evaluate(part, None, first, &|down| self.decides(down), progress)
+    }
+
+    /// Whether all replications of a run have nearly the same downtime, so that a few measure it.
+    fn has_steady_downtime(&self, run: &RunOutcome) -> bool {
+        paired::is_even(run, self.service)
     }
 
     /// Like [`Self::downtime`], for a measure of requests.
@@ -117,6 +149,8 @@ impl Variants<'_> {
                 run,
             });
         }
+        // Only a run with an interim analysis can be extended. Without a pilot, hold it after all the
+        // configured replications.
         let all = (self.stopping != Stopping::Fixed).then_some(self.config.replications);
         let mut run = self.until_decided(part, self.pilot().or(all), &Budget::AMONG_MANY)?;
         let saved = saved(&run);
@@ -135,10 +169,13 @@ impl Variants<'_> {
             .refined(run, is_selected, &Budget::ALONE)
     }
 
+    /// Whether the interval of a share lies wholly on one side of the target.
     fn decides(&self, share: &Estimate) -> bool {
         TargetStatus::at_most(share, self.allowed) != TargetStatus::Undecided
     }
 
+    /// The size of the pilot run. None without early stopping, or if it would be below
+    /// `paired::FEWEST`, the smallest sample from which a change can be judged in general.
     fn pilot(&self) -> Option<u64> {
         Some(self.config.replications / PILOT_DIVISOR)
             .filter(|pilot| self.stopping == Stopping::Early && *pilot >= paired::FEWEST)
@@ -150,15 +187,17 @@ impl Variants<'_> {
         part: &Scenario,
         base: Option<&RunOutcome>,
     ) -> Result<Option<RunOutcome>, RunError> {
-        let sample = base.map(|run| run.service(self.service)?.incidents.as_ref());
+        let sample = base.and_then(|run| run.service(self.service)?.incidents.as_ref());
+        let base_cannot_pair = base.is_some() && sample.is_none();
         if self.stopping == Stopping::Fixed
             || !applicability::takes_incidents(part, self.config)
-            || matches!(sample, Some(None))
+            || base_cannot_pair
         {
             return Ok(None);
         }
         let effort = IncidentEffort {
-            plan: sample.flatten().map(|sample| &sample.plan),
+            // With the plan of its base, the variant meets the same incidents.
+            plan: sample.map(|sample| &sample.plan),
             with_distributions: base.is_none(),
             ..IncidentEffort::new(Budget::AMONG_MANY)
         };

@@ -4,7 +4,7 @@ use quorate_engine::engine::EventLoop;
 use quorate_model::model::Model;
 
 /// An event loop in which failures, repairs and operators act at random times, as in a plain simulation.
-pub(super) fn with_random_faults<const W: usize>(
+pub(crate) fn with_random_faults<const W: usize>(
     model: &Model<W>,
     max_events: u64,
 ) -> EventLoop<'_, W> {
@@ -12,7 +12,7 @@ pub(super) fn with_random_faults<const W: usize>(
 }
 
 /// An event loop in which only injected faults occur. The software still reacts with its timeouts.
-pub(super) fn without_random_faults<const W: usize>(
+pub(crate) fn without_random_faults<const W: usize>(
     model: &Model<W>,
     max_events: u64,
 ) -> EventLoop<'_, W> {

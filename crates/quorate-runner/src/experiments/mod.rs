@@ -10,7 +10,7 @@ pub mod capacity_losses;
 pub mod choices;
 pub mod disaster;
 pub mod error;
-mod event_loops;
+pub(crate) mod event_loops;
 pub mod explain;
 pub mod explore;
 pub mod failover;
