@@ -1,4 +1,7 @@
 //! Released functions and methods that the program itself no longer uses. Each is a thin wrapper.
+//!
+//! To *refine* a simulated mean is to replace it by a more precise one, from a Markov solver,
+//! importance splitting or more replications. *Central values* are the best guesses of uncertain inputs.
 
 use crate::estimators::central::CentralEstimator;
 use crate::estimators::simulation;
@@ -57,13 +60,15 @@ pub fn auto_refined(
 ) -> Result<RunOutcome, RunError> {
     let choice = EngineChoice {
         engine: Engine::Auto,
+        // `counted` means that the number of replications is fixed.
         counted: fixed_sample_size,
     };
     let plan = plan(choice, Purpose::Alone, scenario, config);
     estimator(scenario, files, config, observer).estimate(&plan)
 }
 
-/// Simulates a scenario and [refines](refine) the means of the `wanted` services.
+/// Simulates a scenario and [refines](refine) the means of the `wanted` services. Unlike
+/// [`refine`], it returns a result that is ready to show, with service labels and causes as text.
 pub fn simulate_refined(
     scenario: &Scenario,
     files: &dyn Files,
@@ -77,6 +82,7 @@ pub fn simulate_refined(
     if run.replications == 0 {
         return Err(RunError::Interrupted);
     }
+    // `in_words` adds those texts. It comes last, because the main causes depend on the final means.
     Ok(estimator.refined(run, wanted, budget)?.in_words(scenario))
 }
 
@@ -120,6 +126,8 @@ impl EngineChoice {
         self.run_for(Purpose::Point, estimator(scenario, files, config, observer))
     }
 
+    /// Plans and estimates a run. `Purpose::Point` is one point of a sweep, which gets all the
+    /// configured replications so that it pairs with the other points.
     fn run_for(
         self,
         purpose: Purpose,
@@ -127,6 +135,7 @@ impl EngineChoice {
     ) -> Result<RunOutcome, RunError> {
         let plan = plan(self, purpose, estimator.scenario, estimator.config);
         let run = estimator.estimate(&plan)?;
+        // `described` adds the labels and causes as text, and the scenario's own warnings if the plan wants them.
         Ok(run.described(estimator.scenario, plan.warnings))
     }
 }
@@ -142,7 +151,7 @@ impl RunOutcome {
         config: &RunConfig,
         observer: &dyn ProgressObserver,
     ) -> Result<(), RunError> {
-        /// Enough for an overload that matters, and little beside the caller's own work.
+        /// Enough to detect an overload that matters, and cheap compared with the caller's own run.
         const REPLICATIONS: u64 = 16;
         let mut specs = scenario.services.iter();
         if !self.interrupted && specs.any(|spec| spec.name == service && spec.demand.is_some()) {

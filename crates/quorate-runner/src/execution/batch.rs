@@ -49,6 +49,7 @@ impl<'a> Batch<'a> {
                 self.failed.fetch_min(replication, Ordering::Relaxed);
                 break;
             }
+            // Tell the observer that a partial result now exists, which a cancellation would keep.
             self.observer.keep();
         }
         results

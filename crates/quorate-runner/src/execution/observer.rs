@@ -24,7 +24,8 @@ pub trait ProgressObserver: Sync {
     fn keep(&self) {}
     /// Receives a diagnostic that should be read before the result is ready.
     fn diagnostic(&self, _diagnostic: &Diagnostic) {}
-    /// The language of the figures that are written for the caller.
+    /// The human language, English or Korean, of any text that is prepared for the caller during the run.
+    /// It is hidden from the documentation because it is not part of the released interface.
     #[doc(hidden)]
     fn language(&self) -> quorate_core::diagnostic::Language {
         Default::default()

@@ -1,4 +1,4 @@
-//! Combines the progress of several runs into one figure. See docs/contributing/architecture.md.
+//! Combines the progress of several runs into one figure.
 
 use super::observer::ProgressObserver;
 use quorate_core::diagnostic::Diagnostic;
@@ -10,9 +10,11 @@ const STEPS: u64 = 1000;
 /// The combined progress of several runs, which may be concurrent.
 pub struct SplitProgress<'a> {
     whole: &'a dyn ProgressObserver,
+    /// The steps that all runs together have completed.
     steps: AtomicU64,
-    of: u64,
-    length: u64,
+    total_steps: u64,
+    /// The least number of replications that a run is measured against.
+    min_run_length: u64,
 }
 
 impl<'a> SplitProgress<'a> {
@@ -21,15 +23,15 @@ impl<'a> SplitProgress<'a> {
         SplitProgress {
             whole,
             steps: AtomicU64::new(done as u64 * STEPS),
-            of: of as u64 * STEPS,
-            length: 1,
+            total_steps: of as u64 * STEPS,
+            min_run_length: 1,
         }
     }
 
     /// Measures each run against at least this many replications, for runs that may continue after
     /// an interim analysis.
     pub fn of_at_least(mut self, replications: u64) -> SplitProgress<'a> {
-        self.length = replications.max(1);
+        self.min_run_length = replications.max(1);
         self
     }
 
@@ -67,20 +69,23 @@ impl SubProgress<'_> {
         self.reach(STEPS);
     }
 
+    /// Raises this run to `steps`, and adds only the increase to the whole.
     fn reach(&self, steps: u64) {
         let more = steps.saturating_sub(self.steps.fetch_max(steps, Ordering::Relaxed));
         let before = self.all.steps.fetch_add(more, Ordering::Relaxed);
-        self.all.whole.progress(before + more, self.all.of);
+        self.all.whole.progress(before + more, self.all.total_steps);
     }
 }
 
 impl ProgressObserver for SubProgress<'_> {
     fn progress(&self, done: u64, of: u64) {
-        // The first replications of a long run round down to no progress.
+        // `keep` tells the outer observer that a partial result exists, which a cancellation should
+        // keep. It cannot see that from the progress: the first replications of a long run round down
+        // to zero steps.
         if done > 0 {
             self.keep();
         }
-        self.reach(STEPS * done.min(of) / of.max(self.all.length));
+        self.reach(STEPS * done.min(of) / of.max(self.all.min_run_length));
     }
 
     fn about(&self, stage: &str) {
