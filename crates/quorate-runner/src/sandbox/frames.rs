@@ -1,5 +1,8 @@
 //! Records the replay of a fault script as animation frames: the state after each instant with a
 //! change, why each service is down, and the timers that run until the next change.
+//!
+//! A *signal* is a named set of nodes. A *rule* is a protocol's reason to keep a service down, such as
+//! a lack of quorum. An *arming* is one start of a timer; armings are numbered in sequence.
 
 use super::countdowns::{self, TimerRun};
 use super::scene::{Scene, numbers};
@@ -7,6 +10,7 @@ use super::writes::WriteRecorder;
 use super::{gray, text};
 use crate::design::conditions;
 use crate::design::waits::TimerRule;
+use crate::experiments::event_loops;
 use quorate_core::automaton::{Nanos, NodeSet, SetId, State, Timer, TimerClass};
 use quorate_core::diagnostic::{Language, Wording, message};
 use quorate_core::scenario::Scenario;
@@ -25,7 +29,8 @@ use std::collections::BTreeMap;
 
 /// The sets of nodes that reach each other, one for each node.
 const REACH: &str = "net.reach";
-/// The minimum interval between evaluations of the rules while nothing else changes.
+/// While nothing visible changes, the reason why a service is down may be stale for at most this long.
+/// Finding it after every event would be slow.
 const CHECK_INTERVAL: Nanos = Nanos(10 * Nanos::SECOND.0);
 
 /// The state from an instant on. Signals and services are included only if they changed.
@@ -75,8 +80,9 @@ pub(super) fn play<const W: usize>(
     language: Language,
     wait_words: &WaitWords,
 ) -> Result<Recorded, SimulationError> {
-    let mut event_loop = EventLoop::new(model, false, scenario.run.max_events);
-    event_loop.begin(scenario.run.seed, 0)?;
+    let mut event_loop = event_loops::without_random_faults(model, scenario.run.max_events);
+    let replication = 0;
+    event_loop.begin(scenario.run.seed, replication)?;
     let mut recorder = FrameRecorder::new(model, scenario, language);
     replay::play(&mut event_loop, plan, &mut recorder)?;
     Ok(Recorded {
@@ -99,7 +105,9 @@ struct FrameRecorder<'a, const W: usize> {
     chronicle: Chronicle<'a, W>,
     scene: Scene<'a, W>,
     writes: Vec<WriteRecorder<'a, W>>,
+    /// A scratch copy of the state, so that inspecting it cannot disturb the replay.
     state: State<W>,
+    /// The sets that are shown, each with its last recorded value.
     signals: Vec<(SetId, Option<NodeSet<W>>)>,
     gray: gray::Entries,
     services: Vec<Option<ServiceStatus<W>>>,
@@ -108,8 +116,9 @@ struct FrameRecorder<'a, const W: usize> {
     /// The timers that caused a change, directly or indirectly, keyed by expiry. The value is the
     /// start time; `None` if the timer was already running at the previous change.
     critical_timers: BTreeMap<(Nanos, Timer), Option<Nanos>>,
-    /// The events since the last change, and the armings before them.
+    /// The events since the last change.
     trail: Vec<PendingEvent>,
+    /// The number of armings up to the last change.
     armings: u64,
 }
 
@@ -169,7 +178,8 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
     }
 
     /// Records changed signals and, once the instant is over, services. States between the events
-    /// of one instant have zero duration and are not shown.
+    /// of one instant have zero duration and are not shown. `more_at_once` says that further scripted
+    /// faults follow at this instant.
     fn observe(&mut self, event_loop: &EventLoop<'_, W>, more_at_once: bool) {
         let at = event_loop.now();
         self.rules.follow(event_loop.state());
@@ -184,16 +194,29 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
         for writes in &mut self.writes {
             writes.follow(event_loop.state(), at);
         }
-        if !more_at_once && next > at {
-            self.update_scene(event_loop);
-            for writes in &mut self.writes {
-                writes.end_instant(at);
-            }
-        }
-        let is_new = self.frames.last().is_some_and(|last| last.at == at);
-        if more_at_once || next <= at || !(is_new || next >= self.checked_at + CHECK_INTERVAL) {
+        let is_instant_over = !more_at_once && next > at;
+        if !is_instant_over {
             return;
         }
+        self.update_scene(event_loop);
+        for writes in &mut self.writes {
+            writes.end_instant(at);
+        }
+        // The next chance to check is at the next event, so check now if that would be too late.
+        let would_go_stale = next >= self.checked_at + CHECK_INTERVAL;
+        if self.has_frame_at(at) || would_go_stale {
+            self.update_services(event_loop);
+        }
+    }
+
+    /// Whether anything visible has changed at the current instant, `at`.
+    fn has_frame_at(&self, at: Nanos) -> bool {
+        self.frames.last().is_some_and(|last| last.at == at)
+    }
+
+    /// Records the services whose status has changed and, in a frame of this instant, the running timers.
+    fn update_services(&mut self, event_loop: &EventLoop<'_, W>) {
+        let at = event_loop.now();
         self.checked_at = at;
         for index in 0..self.services.len() {
             let reading = self.model.services()[index].read(event_loop.state());
@@ -204,11 +227,12 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 self.frame(at).services.insert(index, status);
             }
         }
-        if self.frames.last().is_some_and(|last| last.at == at) {
+        if self.has_frame_at(at) {
             self.frame(at).running = running(self.model, event_loop);
         }
     }
 
+    /// Merges the changes of roles, votes, messages and harm into the frame of this instant.
     fn update_scene(&mut self, event_loop: &EventLoop<'_, W>) {
         let at = event_loop.now();
         let current = self.frames.last_mut().filter(|last| last.at == at);
@@ -222,7 +246,8 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
         }
     }
 
-    /// The rule that explains most, or else an incident, or the nodes or signals that are missing.
+    /// Why a service is down. Takes the first that applies, from the most telling: a rule that holds it
+    /// down, the aftermath of an incident such as fencing, nodes that are down, a false condition.
     fn why(&mut self, event_loop: &EventLoop<'_, W>, service: usize) -> DownReason<W> {
         self.state.copy_from(event_loop.state());
         let (model, rules) = (self.model, &self.rules);
@@ -273,6 +298,8 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
                 at, timer, arming, ..
             } = self.trail[index];
             let earlier = &self.trail[..index];
+            // The event that armed this timer is the first after which the count had reached its number.
+            // The path ends at a timer that was armed before the previous change.
             let cause = earlier.partition_point(|step| step.armings < arming);
             cursor = (arming > self.armings && cause < index).then_some(cause);
             let from = cursor.map(|cause| self.trail[cause].at);
@@ -311,6 +338,7 @@ impl<'a, const W: usize> FrameRecorder<'a, W> {
     /// All frames, with names.
     fn to_json(&self) -> Vec<Value> {
         let registry = self.model.registry();
+        // The reach sets are consecutive, so the offset from the first one is the number of the node.
         let first_reach = self.signals.iter().find(|(id, _)| {
             let info = registry.set_info(*id);
             info.name == REACH
@@ -365,6 +393,7 @@ impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
     fn fault(&mut self, event_loop: &EventLoop<'_, W>, index: usize, more_at_once: bool) {
         self.frame(event_loop.now()).faults.push(index);
         self.chronicle.fault(event_loop, more_at_once);
+        // A scripted fault is a change that no timer caused, so critical paths start anew after it.
         self.observe(event_loop, more_at_once);
         self.trail.clear();
         self.armings = event_loop.armings();
@@ -372,7 +401,8 @@ impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
 
     fn event(&mut self, event_loop: &EventLoop<'_, W>, arming: Option<(Timer, u64)>) {
         self.chronicle.event(event_loop);
-        self.observe(event_loop, false);
+        let more_faults_at_once = false;
+        self.observe(event_loop, more_faults_at_once);
         if let Some((timer, arming)) = arming {
             self.trail.push(PendingEvent {
                 at: event_loop.now(),
@@ -381,11 +411,7 @@ impl<const W: usize> Witness<W> for FrameRecorder<'_, W> {
                 armings: event_loop.armings(),
             });
         }
-        if self
-            .frames
-            .last()
-            .is_some_and(|last| last.at == event_loop.now())
-        {
+        if self.has_frame_at(event_loop.now()) {
             self.trace_critical_path(event_loop);
         }
     }

@@ -1,4 +1,5 @@
-//! Gray failures in the form that the board draws.
+//! Gray failures (partial ones, such as a lossy link or a slow disk) in the form that the board, the
+//! lab's picture of the cluster, draws. A frame is the JSON of one instant of its animation.
 
 use quorate_core::automaton::{Registry, SetId};
 use quorate_core::scenario::gray::{Direction, Disk, Effect, GrayFault, Peer, ProcessFault};
@@ -9,19 +10,28 @@ use std::collections::BTreeMap;
 /// The table and key of a frame under which each private set appears.
 pub(super) type Entries = BTreeMap<SetId, (&'static str, String)>;
 
-/// `gray` has the nodes of each fault, and `wired` the network without its gray failures, so that
-/// the board can tell a cut cable from one that is too lossy to use.
+/// Finds the model's sets for two tables of a frame. `gray` has the nodes of each fault. `wired` has
+/// the network without its gray failures, so that the board can tell a cut cable from one that is too
+/// lossy to use.
 pub(super) fn entries<const W: usize>(registry: &Registry<W>, scenario: &Scenario) -> Entries {
     let sets = || registry.sets();
     let name = |id: &SetId| registry.set_info(*id).name.as_str();
     let mut entries = Entries::new();
     let begun = sets().filter(|id| name(id).starts_with("gray.") && name(id).ends_with(".begun"));
     for (index, (fault, begun)) in scenario.gray.faults.iter().zip(begun).enumerate() {
-        // A flapping link stays marked while it is up. A staged fault marks only the nodes that it
-        // has reached, which the next set holds.
-        let id = SetId(begun.0 + u32::from(fault.effect.cycle().is_none()));
+        // The model registers two sets for each fault, one directly after the other: the nodes on which
+        // an episode has begun, and those of them on which it is in effect right now.
+        let in_effect = SetId(begun.0 + 1);
+        // A fault that cycles on and off, like a flapping link, stays marked during its whole episode.
+        // Any other is marked only where it is in effect, since it may reach its nodes one by one.
+        let id = if fault.effect.cycle().is_some() {
+            begun
+        } else {
+            in_effect
+        };
         entries.insert(id, ("gray", index.to_string()));
     }
+    // There is one such set for each node, in the order of the nodes.
     let reach = sets().filter(|id| name(id) == "net.wired_reach");
     for (node, id) in reach.enumerate() {
         entries.insert(id, ("wired", node.to_string()));
@@ -31,6 +41,7 @@ pub(super) fn entries<const W: usize>(registry: &Registry<W>, scenario: &Scenari
     entries
 }
 
+/// The kind, parameters and targets of a fault, as JSON for the board.
 pub fn describe(fault: &GrayFault) -> Value {
     let mut json = match fault.effect {
         Effect::Cut(_) => json!({ "kind": "cut" }),

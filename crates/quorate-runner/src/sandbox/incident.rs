@@ -2,6 +2,7 @@
 //! cause can strike, it takes the one that keeps the service down longest.
 
 use super::SandboxError;
+use crate::experiments::event_loops;
 use quorate_core::automaton::{Nanos, Timer};
 use quorate_core::scenario::{Files, Hits, Scenario, faults};
 use quorate_engine::engine::EventLoop;
@@ -17,8 +18,12 @@ const MAX_CANDIDATES: usize = 16;
 const FIRST_S: f64 = 10.0;
 /// A second fault must come before a crashed process has restarted.
 const SECOND_S: f64 = FIRST_S + 0.5;
-/// Long enough for a round of maintenance to reach several nodes.
+/// How long a candidate is replayed: long enough for a round of maintenance to reach several nodes.
 const WATCH_S: f64 = 3600.0;
+/// The lab always shows the first replication of the scenario's seed.
+const REPLICATION: u64 = 0;
+/// A name that no group has, for which `on_each_node` takes every node.
+const ALL_NODES: &str = "";
 
 /// A row of the risk table, as `estimate` gives it.
 #[derive(Debug, Deserialize)]
@@ -57,29 +62,35 @@ struct IncidentSearch<'a, const W: usize> {
 }
 
 impl<const W: usize> IncidentSearch<'_, W> {
+    /// Greedy search: picks the worst first fault and then, if the risk has one, the worst second.
     fn script(&self, risk: &RiskRow) -> Option<String> {
         let first = self.worst(self.first_faults(risk))?;
         let second = match risk.kind.as_str() {
+            // In both, a person stops a healthy node by mistake while the first one is down.
             "wrong_node" | "human_error" => "stop",
             _ if risk.with_second_fault => "crash",
             _ => return Some(first),
         };
-        let second_faults = self.on_each_node(SECOND_S, second, "");
+        let second_faults = self.on_each_node(SECOND_S, second, ALL_NODES);
         let scripts = second_faults.iter().map(|fault| first.clone() + fault);
         self.worst(scripts.collect())
     }
 
+    /// The candidates for the first fault of a risk, each as the text of a script.
     fn first_faults(&self, RiskRow { kind, subject, .. }: &RiskRow) -> Vec<String> {
         let once = |fields| vec![fault(FIRST_S, fields)];
         match kind.as_str() {
             "server_crash" => self.on_each_node(FIRST_S, "crash", subject),
-            "human_error" => self.on_each_node(FIRST_S, "crash", ""),
-            "wrong_node" => self.on_each_node(FIRST_S, "stop", ""),
+            // A human error happens during a repair, so it begins with the crash that is repaired.
+            "human_error" => self.on_each_node(FIRST_S, "crash", ALL_NODES),
+            // Maintenance hits the wrong node while the right one is stopped as planned.
+            "wrong_node" => self.on_each_node(FIRST_S, "stop", ALL_NODES),
             "maintenance" => once(json!({ "do": "maintain", "name": subject })),
             "bad_release" | "failed_maintenance" => {
                 once(json!({ "do": "maintain", "name": subject, "bad": true }))
             }
             "dependency" => once(json!({ "do": "stop", "dependency": subject })),
+            // Tell every part that supports it to fail its next failover, then crash a node to cause one.
             "failed_failover" => {
                 let able = self
                     .model
@@ -92,7 +103,7 @@ impl<const W: usize> IncidentSearch<'_, W> {
                     )
                 });
                 let arming = String::from_iter(arming);
-                let crashes = self.on_each_node(FIRST_S, "crash", "").into_iter();
+                let crashes = self.on_each_node(FIRST_S, "crash", ALL_NODES).into_iter();
                 crashes
                     .filter(|_| !arming.is_empty())
                     .map(|crash| arming.clone() + &crash)
@@ -123,7 +134,8 @@ impl<const W: usize> IncidentSearch<'_, W> {
             .collect()
     }
 
-    /// A shock picks nodes at random. If this draw does no harm, it hits as much of one group as it can.
+    /// The candidates for a shock, a correlated failure of randomly picked nodes. If the nodes that it
+    /// picks with this seed do no harm, adds for each group a crash of as many members as it can hit.
     fn shocks(&self, name: &str) -> Vec<String> {
         let drawn = self.events(Kind::Shock, name);
         let does_harm = |script: &String| self.downtime(script) > Some(Nanos::ZERO);
@@ -143,14 +155,15 @@ impl<const W: usize> IncidentSearch<'_, W> {
         drawn.iter().cloned().chain(crashes).collect()
     }
 
-    /// The random events of a cause.
+    /// A script for each random event of a cause that can happen in the healthy initial state, which is
+    /// so if its timer runs there.
     fn events(&self, kind: Kind, subject: &str) -> Vec<String> {
         let (registry, sources) = (
             self.model.registry(),
             Sources::new(self.model, self.scenario),
         );
-        let mut healthy = EventLoop::new(self.model, true, self.scenario.run.max_events);
-        let has_begun = healthy.begin(self.scenario.run.seed, 0).is_ok();
+        let mut healthy = event_loops::with_random_faults(self.model, self.scenario.run.max_events);
+        let has_begun = healthy.begin(self.scenario.run.seed, REPLICATION).is_ok();
         let is_match = |timer: &Timer| {
             let source = &sources.list()[sources.source_of(*timer) as usize];
             let can_happen = registry.is_random(*timer) && healthy.time_of(*timer).is_some();
@@ -178,6 +191,7 @@ impl<const W: usize> IncidentSearch<'_, W> {
             .map(|(_, script)| script)
     }
 
+    /// The service's downtime in a replay of this script; none if the script is invalid or fails.
     fn downtime(&self, text: &str) -> Option<Nanos> {
         let mut script = match text {
             "" => faults::calm(),
@@ -185,21 +199,23 @@ impl<const W: usize> IncidentSearch<'_, W> {
         };
         script.until = Nanos::from_seconds(WATCH_S);
         let plan = Plan::new(&script, self.model, self.scenario).ok()?;
-        let mut event_loop = EventLoop::new(self.model, false, self.scenario.run.max_events);
-        event_loop.begin(self.scenario.run.seed, 0).ok()?;
+        let mut event_loop =
+            event_loops::without_random_faults(self.model, self.scenario.run.max_events);
+        event_loop.begin(self.scenario.run.seed, REPLICATION).ok()?;
         let mut watch = ServiceDowntime {
             service: self.service,
             since: None,
             total: Nanos::ZERO,
         };
         replay::play(&mut event_loop, &plan, &mut watch).ok()?;
+        // An outage that is still open lasts to the end of the replay.
         Some(watch.total + script.until.since(watch.since.unwrap_or(script.until)))
     }
 }
 
 struct ServiceDowntime {
     service: usize,
-    /// The start of the current outage.
+    /// The time of the last observation, if the service was down then. `total` counts up to it.
     since: Option<Nanos>,
     total: Nanos,
 }

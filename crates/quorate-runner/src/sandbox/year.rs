@@ -2,15 +2,15 @@
 
 use super::SandboxError;
 use super::rounding::rounded_json;
+use crate::experiments::event_loops;
 use quorate_core::automaton::Nanos;
 use quorate_core::scenario::{Files, Scenario};
 use quorate_core::sort::Sort;
-use quorate_engine::engine::EventLoop;
 use quorate_engine::engine::outage_timeline::{Replication, outages};
 use quorate_model::model::{build, with_width};
 use serde_json::{Map, Value, json};
 
-/// One year at random can be far from the mean, so the median of this many is shown.
+/// One year at random can be far from the mean, so of this many, the one with the median downtime is shown.
 const YEARS: u64 = 21;
 
 /// By service, the start and end of each outage in seconds from the start of the year.
@@ -25,7 +25,7 @@ pub fn typical(scenario: &Scenario, files: &dyn Files) -> Result<Value, SandboxE
     let mut services = Map::new();
     with_width!(scenario, W => {
         let model = build::model::<W>(scenario, files)?;
-        let mut event_loop = EventLoop::new(&model, true, scenario.run.max_events);
+        let mut event_loop = event_loops::with_random_faults(&model, scenario.run.max_events);
         for (index, service) in model.services().iter().enumerate() {
             let years = (0..YEARS).map(|number| outages(&mut event_loop, index, &replication(number)));
             let mut years = years.collect::<Result<Vec<_>, _>>()?;

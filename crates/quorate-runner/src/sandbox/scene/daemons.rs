@@ -1,4 +1,7 @@
 //! The daemons of a design with their roles and messages, from `[[daemons]]` in `words.toml`.
+//!
+//! The lab draws a card for each node, with a row for each daemon on it. A *resource* is something
+//! that a cluster manager such as Pacemaker runs, e.g. a database or a virtual IP; it gets a row too.
 
 use quorate_core::automaton::{NodeSet, SetId, Step};
 use quorate_core::data::words::{self, Role};
@@ -17,6 +20,20 @@ enum Term<const W: usize> {
 /// Terms that must all hold, each with whether it is negated.
 type Selector<const W: usize> = Vec<(bool, Term<W>)>;
 
+/// The two ends of one kind of message, as selectors or as the nodes that they select.
+#[derive(Clone, Copy, PartialEq)]
+pub(super) struct Ends<T> {
+    pub senders: T,
+    pub receivers: T,
+}
+
+/// One value for each kind of message that is drawn.
+#[derive(PartialEq)]
+pub(super) struct Messages<T> {
+    pub heartbeats: T,
+    pub vote_requests: T,
+}
+
 /// One row of the nodes' cards.
 pub(super) struct Daemon<'a, const W: usize> {
     pub name: String,
@@ -25,9 +42,10 @@ pub(super) struct Daemon<'a, const W: usize> {
     pub process: Option<String>,
     /// The states in which it does nothing, and then its roles. The first match wins.
     roles: Vec<(Selector<W>, &'static Role)>,
+    /// How many of the first `roles` are states in which it does nothing.
     idle_states: usize,
-    /// Senders and receivers of heartbeats, and of vote requests.
-    messages: [Option<[Selector<W>; 2]>; 2],
+    /// `None` for a kind of message that it does not send.
+    messages: Messages<Option<Ends<Selector<W>>>>,
 }
 
 /// Resolves the selectors of one row.
@@ -51,12 +69,15 @@ impl<'a, const W: usize> Scope<'a, W> {
         }
     }
 
+    /// The set of nodes `PREFIX.name`, or `PREFIX` itself for `self`.
     fn set(&self, name: &str) -> Option<SetId> {
         let registry = self.model.registry();
         let name = match name {
             "self" => self.prefix.clone(),
             _ => format!("{}.{name}", self.prefix),
         };
+        // Public sets, called signals, are indexed by name. A role may also depend on a set that is
+        // private to its protocol, which only a scan of all sets finds.
         let mut all = registry.sets();
         let set = registry
             .signal_named(&name)
@@ -68,7 +89,8 @@ impl<'a, const W: usize> Scope<'a, W> {
         set
     }
 
-    /// Parses a term: `NAME` is the members of a set and `~NAME` its domain, `$PATH` the domain of
+    /// Parses a term: `NAME` is the members of a set and `~NAME` its domain (the nodes that can
+    /// ever be in it), `$PATH` the domain of
     /// the signal that a parameter names, `?FLAG` all nodes if a resource has that flag, and `@ROLE`
     /// the hosts of the instances in that role.
     fn term(&self, text: &'static str) -> Option<Term<W>> {
@@ -92,6 +114,7 @@ impl<'a, const W: usize> Scope<'a, W> {
         })
     }
 
+    /// Parses terms separated by spaces; `!` negates one. What the design lacks matches no node.
     fn selector(&self, text: &'static str) -> Selector<W> {
         let mut terms = Vec::new();
         for word in text.split_whitespace() {
@@ -146,7 +169,10 @@ impl<'a, const W: usize> Scope<'a, W> {
         let idle_states = roles.len();
         self.add_roles(&entry.roles, &mut roles);
         let ends = |ends: &'static [String]| match ends {
-            [from, to] => Some([self.selector(from), self.selector(to)]),
+            [from, to] => Some(Ends {
+                senders: self.selector(from),
+                receivers: self.selector(to),
+            }),
             _ => None,
         };
         Daemon {
@@ -156,7 +182,10 @@ impl<'a, const W: usize> Scope<'a, W> {
             process: process.map(str::to_owned),
             roles,
             idle_states,
-            messages: [ends(&entry.heartbeats), ends(&entry.vote_requests)],
+            messages: Messages {
+                heartbeats: ends(&entry.heartbeats),
+                vote_requests: ends(&entry.vote_requests),
+            },
         }
     }
 }
@@ -201,6 +230,7 @@ pub(super) fn all<'a, const W: usize>(
             }
         }
     }
+    // Rows of the same name on the same node are told apart by the names of their protocols.
     let is_ambiguous = |row: &Daemon<'a, W>| {
         let namesakes = rows
             .iter()
@@ -213,6 +243,7 @@ pub(super) fn all<'a, const W: usize>(
             row.name = format!("{} ({})", row.name, spec.name);
         }
     }
+    // A process gets a generic row on those nodes where no protocol has described it.
     for process in scenario.declared_processes() {
         for entry in &words::common().daemons {
             let mut row =
@@ -251,6 +282,7 @@ fn processes_of<'a, const W: usize>(
         .collect()
 }
 
+/// Adds a row for each resource in the protocol's parameter table `entry.resources`.
 fn add_resources<'a, const W: usize>(
     model: &'a Model<W>,
     spec: &'a ProtocolSpec,
@@ -262,10 +294,12 @@ fn add_resources<'a, const W: usize>(
     for name in spec.parameters.names(&entry.resources) {
         let mut scope = Scope::new(model, Some(spec), &format!("{}.{name}", spec.name));
         scope.table = format!("{}.{name}", entry.resources);
+        // A resource is no process of the scenario, so there are no `proc.NAME` sets to take states from.
+        // But if the protocol lets commands kill it like a process, the row names it for them.
         let mut row = scope.daemon(entry, name, None);
         row.process = killable
             .iter()
-            .any(|process| process.0 == *name)
+            .any(|(process, _nodes)| *process == *name)
             .then(|| name.clone());
         rows.push(row);
     }
@@ -291,6 +325,7 @@ fn index_of<const W: usize>(model: &Model<W>, spec: &ProtocolSpec) -> Option<usi
     model.automata().position(|part| part.name() == spec.name)
 }
 
+/// The `nodes` that meet all terms of a selector in the current state.
 fn select<const W: usize>(
     selector: &Selector<W>,
     mut nodes: NodeSet<W>,
@@ -321,11 +356,11 @@ fn select<const W: usize>(
 #[derive(PartialEq)]
 pub(super) struct Activity<const W: usize> {
     pub roles: Vec<(NodeSet<W>, &'static Role)>,
-    /// Senders and receivers of heartbeats, and of vote requests.
-    pub messages: [[NodeSet<W>; 2]; 2],
+    pub messages: Messages<Ends<NodeSet<W>>>,
 }
 
 impl<const W: usize> Daemon<'_, W> {
+    /// Gives each node its first matching state or role, and finds who exchanges messages.
     pub fn activity(&self, model: &Model<W>, step: &Step<'_, W>) -> Activity<W> {
         let (mut rest, mut working, mut roles) = (self.nodes, self.nodes, Vec::new());
         for (index, (selector, role)) in self.roles.iter().enumerate() {
@@ -336,14 +371,32 @@ impl<const W: usize> Daemon<'_, W> {
                 roles.push((nodes, *role));
             }
         }
-        let mut messages = [[NodeSet::EMPTY; 2]; 2];
-        for (ends, selectors) in messages.iter_mut().zip(&self.messages) {
-            if let Some([from, to]) = selectors {
-                let from = select(from, working, model, step);
-                let all = model.registry().all_nodes().when(!from.is_empty());
-                *ends = [from, select(to, all, model, step)];
-            }
-        }
+        let messages = Messages {
+            heartbeats: select_ends(self.messages.heartbeats.as_ref(), working, model, step),
+            vote_requests: select_ends(self.messages.vote_requests.as_ref(), working, model, step),
+        };
         Activity { roles, messages }
+    }
+}
+
+/// Who sends and receives one kind of message now. Only `working` nodes send, and without a sender
+/// nobody receives.
+fn select_ends<const W: usize>(
+    selectors: Option<&Ends<Selector<W>>>,
+    working: NodeSet<W>,
+    model: &Model<W>,
+    step: &Step<'_, W>,
+) -> Ends<NodeSet<W>> {
+    let Some(selectors) = selectors else {
+        return Ends {
+            senders: NodeSet::EMPTY,
+            receivers: NodeSet::EMPTY,
+        };
+    };
+    let senders = select(&selectors.senders, working, model, step);
+    let candidates = model.registry().all_nodes().when(!senders.is_empty());
+    Ends {
+        senders,
+        receivers: select(&selectors.receivers, candidates, model, step),
     }
 }

@@ -1,5 +1,8 @@
 //! What the board shows besides signals: roles, votes, messages, the nodes that serve clients,
 //! their utilisation, and harm to data. All of it is read from the model's state.
+//!
+//! The board is the lab's picture of the cluster, and a signal is a named set of nodes. A frame is the
+//! JSON of one instant of its animation, and holds only what has changed.
 
 mod daemons;
 mod meters;
@@ -8,7 +11,7 @@ mod route;
 use super::load;
 use super::rounding::rounded_json;
 pub(super) use daemons::named_nodes;
-use daemons::{Activity, Daemon};
+use daemons::{Activity, Daemon, Ends, Messages};
 use meters::Meter;
 use quorate_core::automaton::evaluate::Test;
 use quorate_core::automaton::{Nanos, NodeSet, Registry, State, Step};
@@ -34,7 +37,16 @@ pub(super) struct Scene<'a, const W: usize> {
     /// By service: the nodes of each step of a request.
     routes: Vec<Option<Vec<NodeSet<W>>>>,
     utilisations: Vec<f64>,
-    harm: Option<(Vec<RunningLoss>, Option<bool>)>,
+    harm: Option<Harm>,
+}
+
+/// The harm to data so far.
+#[derive(PartialEq)]
+struct Harm {
+    /// The lost writes of each system that tracks them.
+    losses: Vec<RunningLoss>,
+    /// Whether there is a split brain. `None` if nothing in the model could detect one.
+    split_brain: Option<bool>,
 }
 
 impl<'a, const W: usize> Scene<'a, W> {
@@ -83,7 +95,15 @@ impl<'a, const W: usize> Scene<'a, W> {
                 frame["votes"][index.to_string()] = sides;
             }
         }
-        let (state, registry) = (step.state(), self.model.registry());
+        self.update_routes(step.state(), frame);
+        self.update_utilisations(step.state(), now, frame);
+        self.update_harm(chronicle, now, frame);
+    }
+
+    /// Writes the nodes at which clients enter each service, and the calls that follow. For a service
+    /// that is not up, it shows the nodes that still serve reads.
+    fn update_routes(&mut self, state: &State<W>, frame: &mut Value) {
+        let registry = self.model.registry();
         for (service, last) in self.model.services().iter().zip(&mut self.routes) {
             let reads = service
                 .read_only
@@ -96,32 +116,44 @@ impl<'a, const W: usize> Scene<'a, W> {
                 |route| route.steps.clone(),
             );
             if last.as_ref() != Some(&steps) {
-                frame["serving"][&service.name] = numbers(steps[0]);
+                let entry_nodes = steps[0];
+                frame["serving"][&service.name] = numbers(entry_nodes);
                 if let Some(route) = route {
                     frame["calls"][&service.name] = json!(route.calls());
                 }
                 *last = Some(steps);
             }
         }
-        let day = &self.scenario.load.day;
-        let factor = day[(now.0 / HOUR.0) as usize % day.len()];
+    }
+
+    /// Writes the utilisation of each node under the demand of the current hour.
+    fn update_utilisations(&mut self, state: &State<W>, now: Nanos, frame: &mut Value) {
+        let hourly_factors = &self.scenario.load.day;
+        let factor = hourly_factors[(now.0 / HOUR.0) as usize % hourly_factors.len()];
         let utilisations = load::utilisations(self.model, state, factor);
         if utilisations != self.utilisations {
             frame["utilisation"] = rounded_json(json!(utilisations));
             self.utilisations = utilisations;
         }
+    }
+
+    /// Writes lost writes and split brain, which the `chronicle` of incidents or a daemon's role reports.
+    fn update_harm(&mut self, chronicle: &Chronicle<'_, W>, now: Nanos, frame: &mut Value) {
         let mut roles = self.activities.iter().flat_map(|activity| &activity.roles);
         let is_split = chronicle.has_split_brain() || roles.any(|(_, role)| role.split_brain);
-        let harm = (
-            chronicle.running_losses(),
-            (is_split || self.detects_split_brain()).then_some(is_split),
-        );
+        let harm = Harm {
+            losses: chronicle.running_losses(),
+            split_brain: (is_split || self.detects_split_brain()).then_some(is_split),
+        };
         if self.harm.as_ref() != Some(&harm) {
-            frame["harm"] = describe_harm(&harm.0, harm.1, now);
+            frame["harm"] = describe_harm(&harm, now);
             self.harm = Some(harm);
         }
     }
 
+    /// Whether the model would notice a split brain, so that the board may say that there is none. That
+    /// takes a system whose replicated writes are tracked, or a protocol with a *narrator*, which
+    /// reports its incidents to the chronicle.
     fn detects_split_brain(&self) -> bool {
         let is_protocol = |name: &str| self.scenario.protocols.iter().any(|spec| spec.name == name);
         !self.model.replicated().is_empty()
@@ -161,18 +193,23 @@ impl<'a, const W: usize> Scene<'a, W> {
                 .is_none_or(|old| old.messages != activity.messages)
                 && let Some(spec) = self.daemons[index].protocol
             {
-                let [heartbeats, requests] = [0, 1].map(|kind| self.pairs(&spec.name, kind));
+                let heartbeats = self.pairs(&spec.name, |messages| messages.heartbeats);
+                let requests = self.pairs(&spec.name, |messages| messages.vote_requests);
                 frame["messages"][&spec.name] =
                     json!({ "heartbeats": heartbeats, "vote_requests": requests });
             }
         }
     }
 
-    /// Senders and receivers of one kind of a protocol's messages.
-    fn pairs(&self, protocol: &str, kind: usize) -> Vec<[u16; 2]> {
+    /// The sorted, distinct `[sender, receiver]` pairs of the kind of a protocol's messages that `kind` picks.
+    fn pairs(
+        &self,
+        protocol: &str,
+        kind: fn(&Messages<Ends<NodeSet<W>>>) -> Ends<NodeSet<W>>,
+    ) -> Vec<[u16; 2]> {
         let mut pairs = Vec::new();
         for (daemon, activity) in self.daemons.iter().zip(&self.activities) {
-            let [senders, receivers] = activity.messages[kind];
+            let Ends { senders, receivers } = kind(&activity.messages);
             let is_match = daemon.protocol.is_some_and(|spec| spec.name == protocol);
             for from in senders.when(is_match && senders.len() * receivers.len() <= MAX_PAIRS) {
                 for to in receivers.without(from) {
@@ -198,6 +235,7 @@ fn serving<const W: usize>(test: &Test<W>, state: &State<W>, registry: &Registry
     match test {
         _ if !test.holds(state) => NodeSet::EMPTY,
         Test::Any(set) | Test::AtLeast(set, _) | Test::Holds(set, _) => {
+            // An external set is filled by an outside dependency, so its members are no serving nodes.
             set.value(state).when(!set.is_external(registry))
         }
         Test::And(parts) | Test::Or(parts) => {
@@ -215,7 +253,11 @@ fn serving<const W: usize>(test: &Test<W>, state: &State<W>, registry: &Registry
                 of,
             )
         }
+        // In `count(a & b) >= n`, the nodes that serve are those in all of the signals; other arithmetic is
+        // treated alike, as an approximation. An upper bound or an equality is not met by having nodes,
+        // so it names none.
         Test::Compare(_, comparison, _) if comparison.sign().starts_with('>') => {
+            // Skip the sets that only announce changes of a level (an integer of the model).
             let sets = signals(test)
                 .into_iter()
                 .filter(|id| registry.level_behind(*id).is_none());
@@ -227,7 +269,10 @@ fn serving<const W: usize>(test: &Test<W>, state: &State<W>, registry: &Registry
     }
 }
 
-fn describe_harm(systems: &[RunningLoss], split_brain: Option<bool>, now: Nanos) -> Value {
+/// Sums the losses of all systems, with those still running counted up to `now`. If no system tracks
+/// its writes, the figures are unknown and not zero.
+fn describe_harm(harm: &Harm, now: Nanos) -> Value {
+    let systems = &harm.losses;
     let (mut losses, mut lost, mut rate) = (0, 0.0, 0.0);
     for loss in systems {
         losses += loss.count;
@@ -237,11 +282,13 @@ fn describe_harm(systems: &[RunningLoss], split_brain: Option<bool>, now: Nanos)
     let is_known = !systems.is_empty();
     json!({
         "losses": is_known.then_some(losses), "lost_s": is_known.then_some(lost),
-        "losing": rate, "split_brain": split_brain,
+        "losing": rate, "split_brain": harm.split_brain,
     })
 }
 
-/// The groups of nodes that fail together and are no components.
+/// The failure domains for the board to outline: regions, zones, and the nodes of each shock (a
+/// correlated failure). It omits shared components, such as sites and switches, which the board draws
+/// already, and groups of no or all nodes, whose outline would tell nothing.
 pub fn domains(scenario: &Scenario) -> Value {
     let mut domains = Vec::new();
     let mut add = |kind: &str, name: &str, nodes: &[usize]| {

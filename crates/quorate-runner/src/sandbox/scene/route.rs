@@ -1,4 +1,5 @@
-//! The nodes through which the requests of a service with a `path` pass.
+//! The nodes through which the requests of a service with a `path` pass: from the clients to
+//! optional load balancers, to the first servers, and from those to each further service they call.
 
 use super::{MAX_PAIRS, serving};
 use quorate_core::automaton::evaluate::Test;
@@ -8,11 +9,19 @@ use quorate_core::scenario::path;
 pub(super) struct Route<const W: usize> {
     /// All empty while the service is down.
     pub steps: Vec<NodeSet<W>>,
-    /// The step of the first servers, which call each further one.
+    /// The index in `steps` of the first servers, which call each further step.
     servers: usize,
 }
 
-/// The condition of a path has one part for each step, in any order (`scenario/read/clients.rs`). None without a path.
+/// The route of a service whose up-condition is `test`; none if it has no path.
+///
+/// That condition is a conjunction in any order, so each part is recognised by the signals (named sets
+/// of nodes) that it reads:
+/// - `entry`: the load balancers;
+/// - `target`: the first servers;
+/// - `served` (a request gets through the whole path) and `net.clients` (the nodes that clients can
+///   reach): requirements on the steps above, which add no step of their own;
+/// - none of these: a further service that the first servers call.
 pub(super) fn of<const W: usize>(
     service: &str,
     test: &Test<W>,
@@ -33,10 +42,10 @@ pub(super) fn of<const W: usize>(
     let [entry, target, served] = ["entry", "target", "served"].map(qualified);
     let balancers = parts.iter().find(|part| reads(part, &entry));
     let servers = parts.iter().find(|part| reads(part, &target))?;
-    let of_clients = [entry.as_str(), &target, &served, "net.clients"];
+    let path_signals = [entry.as_str(), &target, &served, "net.clients"];
     let calls = parts
         .iter()
-        .filter(|part| !of_clients.iter().any(|name| reads(part, name)));
+        .filter(|part| !path_signals.iter().any(|name| reads(part, name)));
     let steps = balancers.into_iter().chain([servers]).chain(calls);
     Some(Route {
         steps: steps
