@@ -1,4 +1,11 @@
-//! The level at which a forecast drew its inputs, as results record it.
+//! The level at which a forecast drew its uncertain inputs, as results record it.
+//!
+//! An *incident* lasts from a fault until the cluster is *healthy* again: it has recovered in full,
+//! which takes longer than for the service to be up. Most inputs only scale a rate, a duration or a
+//! probability, so each simulated incident can draw its own values within one model. That is preferred,
+//! because it gives far more draws for the same work. It assumes that the cluster is usually healthy,
+//! and that the downtime is a smooth function of the inputs. Otherwise each draw gets a model of its
+//! own.
 
 use serde::{Deserialize, Serialize};
 
@@ -16,24 +23,27 @@ pub enum DrawLevel {
     Model,
 }
 
-/// Why inputs were drawn per model.
+/// Why inputs were drawn per model, instead of the cheaper way, per incident.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum LevelReason {
-    /// Each model is solved exactly.
+    /// Each model is solved exactly, so no incidents are sampled.
     Solved,
-    /// They change more than rates, durations and probabilities.
+    /// The inputs change more than the rates, durations and probabilities that an incident can scale.
     ChangesModel,
-    /// The downtime changes abruptly with them.
+    /// The downtime changes abruptly with the inputs, which a smooth fit to incidents would miss.
     Threshold,
-    /// Much of the downtime lies at inputs that leave the cluster often unhealthy.
+    /// Much of the downtime lies at inputs that leave the cluster often unhealthy, whereas incidents
+    /// start from a healthy one.
     OftenUnhealthy,
-    /// Some faults stay unrepaired while the cluster is healthy.
+    /// Some faults stay unrepaired while the cluster counts as healthy, so the state from which an
+    /// incident starts depends on the inputs too.
     LatentFaults,
-    /// Some outages last for much of the horizon.
+    /// Some outages last for much of the horizon, so they are no brief, separate incidents.
     PermanentOutages,
-    /// The mean comes from inputs far beyond the percentiles.
+    /// The mean is many times the value at the central inputs. It comes from extreme inputs, at which
+    /// one shared model is a poor approximation.
     Skewed,
 }
 
@@ -50,7 +60,9 @@ pub struct InputLevel {
     /// With both levels, the inputs that were drawn per model.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub per_model: Vec<String>,
-    /// The share of the time that is not healthy, weighted by downtime, if incidents drew inputs.
+    /// If incidents drew inputs: the share of the time in which the cluster is not healthy, averaged
+    /// over the draws with their downtime as weight. The smaller it is, the better the assumption
+    /// holds.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub unhealthy_share: Option<f64>,
 }

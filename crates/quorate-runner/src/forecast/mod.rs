@@ -1,6 +1,15 @@
 //! A forecast: the distribution of a service's expected unavailability over the uncertain inputs,
 //! and the decisions that follow from it. The [`forecaster`](crate::estimators::forecaster) computes it.
 //!
+//! A forecast has two parts:
+//!
+//! - Its [`Mean`] is a weighted average of simulations at drawn inputs, the *points*.
+//! - Its [`Response`] is a regression of the unavailability on the inputs. It is evaluated at a fixed set
+//!   of equally likely draws, the *plausible cases*, which give the percentiles and probabilities. It takes
+//!   each input as a standard normal *score*, which is 0 at the central value.
+//!
+//! A forecast that was read from a file has neither part, only the figures that they gave.
+//!
 //! See docs/explanation/methods.md#forecasts.
 
 mod harm;
@@ -25,9 +34,11 @@ pub(crate) use response::{Cases, Response};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A forecast whose ends differ by less than this on the log scale has no input worth naming.
+/// A forecast whose ends differ by less than this on the log scale, about 5%, has no input worth
+/// naming.
 const MIN_WIDTH: f64 = 0.05;
-/// Earlier releases stored no interval, and gave a mean this factor when they read it.
+/// Earlier releases stored no interval of the mean, and assumed one of this factor to each side when
+/// they read a result. Keeping it keeps the verdicts on their results.
 const EARLIER_MARGIN: f64 = 1.1;
 /// The confidence level of [`Forecast::sampling_error`].
 pub const FORECAST_CONFIDENCE: f64 = 0.95;
@@ -47,8 +58,10 @@ pub struct Forecast {
     /// The 95% confidence interval of `mean`. Results of earlier releases have none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mean_interval: Option<[f64; 2]>,
+    /// The sample behind the mean.
     #[serde(skip)]
     average: Option<Arc<Mean>>,
+    /// The regression behind the percentiles.
     #[serde(skip)]
     response: Arc<Response>,
 }
@@ -74,6 +87,9 @@ impl From<SavedForecast> for Forecast {
             mean_interval,
         }: SavedForecast,
     ) -> Forecast {
+        // A missing mean is that of the lognormal distribution with this median and 95th percentile,
+        // whose score is `UPPER_SCORE`. The cap keeps a very wide range from giving a mean beyond its
+        // end.
         let sigma = libm::log(high / median) / UPPER_SCORE;
         let of_lognormal = (median * libm::exp(0.5 * sigma * sigma)).min(high);
         Forecast {
@@ -124,6 +140,7 @@ impl Forecast {
         }
     }
 
+    /// This forecast with the cases and percentiles of another response. The mean stays.
     fn with_response(&self, response: Arc<Response>) -> Forecast {
         let [low, median, high] = response.percentiles;
         Forecast {
@@ -145,8 +162,9 @@ impl Forecast {
         self.response.harm.as_ref()
     }
 
-    /// Both forecasts, with cases whose differences are as precise as possible. Their order does not
-    /// affect those, and their means stay as they are.
+    /// Both forecasts, with cases whose differences are as precise as possible: one is expressed as the
+    /// other plus their fitted difference, so that their common errors cancel. The means stay as they
+    /// are.
     #[doc(hidden)]
     pub fn pair(&self, other: &Forecast) -> [Forecast; 2] {
         let beside = |this: &Forecast, reference: &Forecast| match this
@@ -156,6 +174,7 @@ impl Forecast {
             Some(response) => this.with_response(response),
             None => this.clone(),
         };
+        // The lower median picks the reference, so the order of the arguments does not matter.
         if self.median <= other.median {
             [self.clone(), beside(other, self)]
         } else {
@@ -166,12 +185,14 @@ impl Forecast {
     /// The relative error of its ends, at about 95% confidence.
     #[doc(hidden)]
     pub fn sampling_error(&self) -> f64 {
+        // `noise` is that error on the log scale.
         libm::expm1(self.response.noise)
     }
 
     /// The factor by which its percentiles may be too high or too low.
     #[doc(hidden)]
     pub fn margin(&self, confidence: f64) -> f64 {
+        // The error is normal on the log scale, so it grows with the normal quantile of the confidence.
         let score = |confidence: f64| normal_quantile(0.5 + 0.5 * confidence);
         let widths = score(confidence) / score(FORECAST_CONFIDENCE);
         libm::pow(1.0 + self.sampling_error(), widths)
@@ -220,6 +241,7 @@ impl Forecast {
     /// Whether its width is neither negligible nor within the sampling error of its ends.
     #[doc(hidden)]
     pub fn has_significant_width(&self) -> bool {
+        // Each of the two ends may be off by `noise`, on the log scale.
         self.high > self.low * libm::exp(MIN_WIDTH.max(2.0 * self.response.noise))
     }
 
@@ -234,10 +256,11 @@ impl Forecast {
     #[doc(hidden)]
     pub fn central(&self) -> f64 {
         let centre = vec![0.0; self.response.cases.ranges.len()];
-        self.response.at(None, &centre)
+        self.response.value(&centre)
     }
 
-    /// The forecast if one input were known to have its central value.
+    /// The forecast if one input were known to have its central value. Its mean has no sampled
+    /// interval.
     #[doc(hidden)]
     pub fn if_known(&self, input: &str) -> Forecast {
         let fixed = self.response.if_known(input);
@@ -252,7 +275,7 @@ impl Forecast {
         }
     }
 
-    /// The probability that the expected unavailability is at most `limit`.
+    /// The probability that the expected unavailability is at most `limit`. NaN without cases.
     #[doc(hidden)]
     pub fn probability_within(&self, limit: f64) -> f64 {
         let within = self.cases().iter().filter(|value| **value <= limit);
@@ -264,6 +287,7 @@ impl Forecast {
     #[doc(hidden)]
     pub fn probability_better(&self, other: &Forecast) -> f64 {
         let win = |(this, other): (&f64, &f64)| {
+            // Values that differ only by rounding are a tie.
             if (this - other).abs() <= 1e-9 * this {
                 0.5
             } else {

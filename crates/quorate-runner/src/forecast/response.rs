@@ -1,8 +1,21 @@
-//! A measure as a function of the inputs, and its distribution over the plausible cases.
+//! The *response* of a design: its unavailability, or a share of bad requests, as a function of the
+//! uncertain inputs. Its values at a fixed set of equally likely draws, the *plausible cases*, give the
+//! percentiles of a forecast. An input is given as a *score* on the standard normal scale, where 0 is
+//! its central value.
 //!
-//! The noise of single points would widen that distribution, so a surface smooths them. If it fails
-//! its check, it only orders the cases, and their values are the quantiles of the points. If incidents
-//! draw all inputs, there are no points to fit, and the response is a sum of their power laws.
+//! The inputs were sampled at two levels. A *point* is a draw of some inputs that gets a model of its
+//! own. Within that model, each simulated *incident* (from a fault until the cluster is healthy again)
+//! draws the other inputs. The result of a point is therefore a mean over the inputs that incidents
+//! draw.
+//!
+//! 1. The noise of single points would widen the distribution, so a regression *surface* smooths them.
+//! 2. Each cause's part of the surface is multiplied by its *shape*: power laws with a mean of 1,
+//!    fitted to the incidents, that give the dependence on the inputs which incidents draw.
+//! 3. If the surface fails its check, it only orders the cases, and their values are the quantiles of
+//!    the points.
+//!
+//! If incidents draw all inputs, there are no points to fit, and the response is the sum of their power
+//! laws. Every fit has bootstrap *replicates*, which give its sampling error.
 
 use super::observed::{self, Differences, Observed, Repeat};
 use super::points::{Point, Series};
@@ -19,7 +32,11 @@ const PERCENTILES: [f64; 3] = [0.05, 0.5, 0.95];
 /// The sampling error of a percentile is the mean error of the cases within this rank of it. That
 /// averages about 200 of the 4,096 cases.
 const NEIGHBOURHOOD: f64 = 0.025;
-/// The paired responses that each response keeps.
+/// That error needs little precision, so it takes only every fourth replicate and every second of those
+/// cases, to save evaluations.
+const REPLICATE_STRIDE: usize = 4;
+const CASE_STRIDE: usize = 2;
+/// The size of each response's cache of paired responses. Each entry holds values for all cases.
 const KEPT_PAIRS: usize = 4;
 
 /// The uncertain inputs of one design, and their values in the cases that all designs share.
@@ -50,7 +67,8 @@ impl Cases {
         (all, positions)
     }
 
-    /// The [joined](Self::joined) inputs that only one design has, or whose ranges differ in width.
+    /// The [joined](Self::joined) inputs that only one design has, or whose ranges differ in width. The
+    /// same score has another effect in each design there. `positions` is as `joined` returns it.
     fn changed_in(&self, other: &Cases, positions: &[usize]) -> Vec<usize> {
         let sigma_in_other = |input: usize| {
             let index = positions.iter().position(|position| *position == input)?;
@@ -64,28 +82,40 @@ impl Cases {
     }
 }
 
+/// Maps the scores of the inputs to a share of the time or of the requests.
 #[derive(Clone, Default)]
 struct Function {
     surface: Surface,
-    /// If the surface only orders the cases: its values in them, ascending, and what each stands for.
-    quantiles: Vec<(f64, f64)>,
-    /// The difference from the design to which `surface` belongs, if that is another one.
+    /// Empty unless the surface only orders the cases. Then it has one entry for each case, ascending.
+    quantiles: Vec<RankedValue>,
+    /// Zero, except in a paired response. There `surface` is that of a reference design, and this is
+    /// the difference from it.
     offset: Surface,
 }
 
-/// Far less than any real difference, but enough to order the cases in which a surface is flat.
+/// A value of a surface, and the quantile of the points that has the same rank.
+#[derive(Clone)]
+struct RankedValue {
+    of_surface: f64,
+    of_points: f64,
+}
+
+/// A factor that changes a value far less than any real difference, but enough to order the cases in
+/// which a surface is flat.
 fn tie_break(scores: &[f64]) -> f64 {
     1.0 + 1e-9 * scores.first().unwrap_or(&0.0)
 }
 
 impl Function {
+    /// The share at these scores, by the fit itself or by one of its bootstrap replicates.
     fn at(&self, replicate: Option<usize>, scores: &[f64]) -> f64 {
         let [mut value, offset] = [&self.surface, &self.offset].map(|surface| match replicate {
             Some(replicate) => surface.replicate(replicate, scores),
             None => surface.value(scores),
         });
         if !self.quantiles.is_empty() {
-            // The quantiles are those of the points, within which the shape varies.
+            // The quantiles are those of points, which average over the shape. So the shape is divided
+            // out before the look-up, and multiplied in again after it.
             let (shaped, of_point) = (self.surface.value(scores), self.surface.of_point(scores));
             let shape = if shaped > 0.0 { shaped / of_point } else { 1.0 };
             value = shape * self.quantile(value / shape, scores);
@@ -93,19 +123,22 @@ impl Function {
         (value + offset).clamp(0.0, 1.0)
     }
 
-    /// The mean over the inputs that incidents draw, without any offset.
+    /// The result that a point with these scores should have: the mean over the inputs that incidents
+    /// draw. It leaves out the offset.
     fn of_point(&self, scores: &[f64]) -> f64 {
         self.quantile(self.surface.of_point(scores), scores)
             .min(1.0)
     }
 
-    /// What a value of the surface stands for.
+    /// The quantile of the points that has the rank of this value of the surface. Without quantiles,
+    /// the value itself.
     fn quantile(&self, value: f64, scores: &[f64]) -> f64 {
         let Some((_, below_last)) = self.quantiles.split_last() else {
             return value;
         };
         let key = value * tie_break(scores);
-        self.quantiles[below_last.partition_point(|(bound, _)| *bound < key)].1
+        // The search leaves out the last entry, so that a value beyond all entries gets that one.
+        self.quantiles[below_last.partition_point(|ranked| ranked.of_surface < key)].of_points
     }
 }
 
@@ -137,9 +170,11 @@ impl std::fmt::Debug for Response {
     }
 }
 
-/// The response of some causes to the inputs that incidents draw.
+/// The shape of the parts of a surface that have these `indices`. `causes` has the identifier of each
+/// part's cause, which is also that of the stratum in which its incidents were sampled.
 fn shape_of(harm: Option<&HarmSample>, causes: &[u64], indices: &[usize]) -> PowerLaws {
     let strata = BTreeSet::from_iter(indices.iter().map(|index| causes[*index]));
+    // `scalings` lists the rates and durations that incidents draw. Without any, there is no shape.
     let harm = harm.filter(|harm| !harm.scalings.is_empty());
     harm.map_or_else(PowerLaws::default, |harm| harm.response_of(&strata))
 }
@@ -157,7 +192,11 @@ impl Response {
         }
     }
 
-    /// For a design with inputs that were drawn per model.
+    /// For a design with inputs that were drawn per point.
+    ///
+    /// `series` has the result of each point, and `harm` their incidents. `is_exact` says that the
+    /// results were solved, and so have no noise to smooth. `repeat` evaluates a point again, which
+    /// tells whether the surface misses it by noise or by a wrong form.
     pub fn fit(
         points: &[Point],
         series: &Series,
@@ -182,7 +221,14 @@ impl Response {
             );
             keys.order_by(f64::total_cmp);
             let (values, effective) = observed::quantiles(points, series, keys.len());
-            function.quantiles = keys.into_iter().zip(values).collect();
+            function.quantiles = keys
+                .into_iter()
+                .zip(values)
+                .map(|(of_surface, of_points)| RankedValue {
+                    of_surface,
+                    of_points,
+                })
+                .collect();
             effective_points = Some(effective);
         }
         Response {
@@ -192,7 +238,8 @@ impl Response {
         }
     }
 
-    /// With `effective_points`, the error is that of a quantile of so many; otherwise that of the fit.
+    /// Evaluates the function in all cases, and finds the percentiles and their sampling error. If the
+    /// values are quantiles of the points, `effective_points` is their effective sample size.
     fn new(function: Function, cases: Arc<Cases>, effective_points: Option<f64>) -> Response {
         let count = cases.scores.len();
         // A block of consecutive Sobol points covers the space, so each replicate gets one.
@@ -214,21 +261,25 @@ impl Response {
         let negligible = (1e-3 * percentiles[2]).max(f64::MIN_POSITIVE);
         let log_ratio = |a: f64, b: f64| libm::log((a + negligible) / (b + negligible));
         let error = |fraction: f64| {
+            // The standard error of a sample quantile: half the distance between the quantiles that lie
+            // one binomial standard error to each side.
             if let Some(points) = effective_points {
                 let error = (fraction * (1.0 - fraction) / points).sqrt();
                 return 0.5 * log_ratio(quantile(fraction + error), quantile(fraction - error));
             }
             let near = &order[rank(fraction - NEIGHBOURHOOD)..rank(fraction + NEIGHBOURHOOD)];
             // The errors of single cases mostly cancel; only what they share moves a percentile.
-            let shifts = Moments::from_iter((0..REPLICATES).step_by(4).map(|replicate| {
-                let errors = near.iter().step_by(2).map(|case| {
-                    log_ratio(
-                        function.at(Some(replicate), &cases.scores[*case]),
-                        values[*case],
-                    )
-                });
-                Moments::from_iter(errors).mean()
-            }));
+            let shifts =
+                Moments::from_iter((0..REPLICATES).step_by(REPLICATE_STRIDE).map(|replicate| {
+                    let errors = near.iter().step_by(CASE_STRIDE).map(|case| {
+                        log_ratio(
+                            function.at(Some(replicate), &cases.scores[*case]),
+                            values[*case],
+                        )
+                    });
+                    Moments::from_iter(errors).mean()
+                }));
+            // The root mean square about zero, since each shift is already a deviation from the fit.
             (shifts.sum_of_squares() / shifts.count() as f64).sqrt()
         };
         let noise = 2.0 * error(PERCENTILES[0]).max(error(PERCENTILES[2]));
@@ -241,6 +292,11 @@ impl Response {
             noise,
             ..Response::default()
         }
+    }
+
+    /// The fitted value at these scores.
+    pub(super) fn value(&self, scores: &[f64]) -> f64 {
+        self.function.at(None, scores)
     }
 
     /// The value at these scores, or that of a bootstrap replicate.
@@ -261,8 +317,9 @@ impl Response {
         Response::new(self.function.clone(), Arc::new(cases), None)
     }
 
-    /// The `reference` plus the fitted difference from it. None if the separate fits are closer to
-    /// the observed differences.
+    /// This response as the `reference` plus the fitted difference from it, so that the errors which
+    /// both share cancel in a comparison. None if they cannot be paired, or the separate fits are
+    /// closer to the observed differences.
     pub(super) fn paired_with(&self, reference: &Arc<Response>) -> Option<Arc<Response>> {
         let mut kept = self.paired.lock().unwrap_or_else(PoisonError::into_inner);
         let key = Arc::downgrade(reference);
@@ -274,9 +331,11 @@ impl Response {
         kept[0].1.clone()
     }
 
+    /// The uncached result of [`Self::paired_with`].
     fn fit_difference(&self, reference: &Response) -> Option<Response> {
         let (cases, positions) = reference.cases.joined(&self.cases);
         let offset = match (&self.observed, &reference.observed) {
+            // Neither design has points, so the difference comes from their incidents.
             (None, None) => {
                 let (this, other) = self.harm.as_ref().zip(reference.harm.as_ref())?;
                 let changed = reference.cases.changed_in(&self.cases, &positions);
@@ -291,7 +350,9 @@ impl Response {
         Some(Response::new(function, Arc::new(cases), None))
     }
 
-    /// `cases` has the inputs of both designs, and `positions` locates this design's among them.
+    /// Fits a surface to the differences at the points that both designs share. It counts only if it
+    /// predicts them at least as well as the two separate fits do. `cases` has the inputs of both
+    /// designs, and `positions` locates this design's among them.
     fn difference_at_points(
         &self,
         reference: &Response,
@@ -302,9 +363,10 @@ impl Response {
         let Differences {
             by_cause: differences,
             causes,
-            sums,
+            sums: sums_of_both,
         } = this.minus(other, positions)?;
-        // A difference has the shape of its cause in the design that has more of it.
+        // A difference has the shape of its cause in the design that has more of it. Differences are
+        // fitted cause by cause, so `indices` has just one entry.
         let shapes = |indices: &[usize]| {
             if differences.parts[indices[0]].iter().sum::<f64>() > 0.0 {
                 shape_of(self.harm.as_ref(), &causes, indices).at_positions(positions)
@@ -314,11 +376,14 @@ impl Response {
         };
         let sigmas = Vec::from_iter(cases.ranges.iter().map(Range::sigma));
         let offset = Surface::of_differences(&differences, &sigmas, &shapes);
+        // Each error is relative to the size of both designs at its point, so that the points with the
+        // most downtime do not decide alone.
         let error = |predict: &dyn Fn(&[f64]) -> f64| -> f64 {
             let errors = differences.points.iter().enumerate().map(|(at, scores)| {
                 let observed: f64 = differences.parts.iter().map(|part| part[at]).sum();
                 let predicted = predict(scores);
-                (observed - predicted).abs() / (sums[at] + predicted.abs()).max(f64::MIN_POSITIVE)
+                (observed - predicted).abs()
+                    / (sums_of_both[at] + predicted.abs()).max(f64::MIN_POSITIVE)
             });
             errors.sum()
         };

@@ -1,8 +1,16 @@
-//! The difference between two designs as a function of the inputs, from the incidents of both.
+//! The difference between two designs as a function of the uncertain inputs, from the incidents of
+//! both.
 //!
-//! Each stratum adds its paired difference, which has little noise, with the shape that it has in the
-//! design with more of it. Where the designs give one of its inputs different ranges, it also adds
-//! the change of shape, so that the better design can depend on that input.
+//! An *incident* lasts from a fault until the cluster is healthy again. Incidents are sampled in
+//! *strata*, one for each kind of cause, and two designs use the same random numbers in the same
+//! stratum. Requests that fail while the cluster is healthy lie outside all incidents, and count as one
+//! more stratum, [`Measure::OUTSIDE`].
+//!
+//! Each stratum adds its paired difference, which has little noise. Its *shape*, the way in which it
+//! varies with the inputs, is a sum of power laws. The shape is taken from the design that has more
+//! harm in the stratum, because that harm makes the difference. Where the designs give one of its
+//! inputs different ranges, the stratum also adds the change of shape, so that the better design can
+//! depend on that input.
 
 use super::{HarmSample, Weighted};
 use crate::forecast::points::Measure;
@@ -10,7 +18,8 @@ use quorate_engine::estimate::surface::PowerLaws;
 use std::collections::BTreeMap;
 
 /// Two designs are compared at their common incidents of a stratum if its means differ by less than
-/// this fraction. Otherwise the whole samples tell more.
+/// this fraction. Otherwise little noise would cancel, and the whole samples tell more. The value is a
+/// heuristic.
 const SIMILAR: f64 = 0.25;
 
 /// The estimate of one stratum, and its number of samples in each replication.
@@ -35,15 +44,21 @@ impl<'a> Strata<'a> {
         Strata { harm, incidents }
     }
 
+    /// The harm of one stratum as a function of the inputs.
     fn response(&self, stratum: u64) -> PowerLaws {
         let incidents = self.incidents.get(&stratum).cloned().unwrap_or_default();
-        self.harm.fit(incidents, stratum == Measure::OUTSIDE)
+        // The harm outside incidents is in no list of incidents, so the fit has to add it.
+        let with_outside = stratum == Measure::OUTSIDE;
+        self.harm.fit(incidents, with_outside)
     }
 }
 
 impl HarmSample {
-    /// Its response minus the other's. `positions` locates its inputs among those of both designs, of
-    /// which the `changed` ones have another width in each, or exist in only one.
+    /// This design's harm minus the other's, as a function of the inputs of both.
+    ///
+    /// The joint list of inputs begins with the other's, which therefore keep their indices.
+    /// `positions` has the index in that list of each input of this design. The `changed` inputs have a
+    /// range of another width in each design, or exist in only one.
     pub fn minus(&self, other: &HarmSample, positions: &[usize], changed: &[usize]) -> PowerLaws {
         let (these, others) = (Strata::of(self), Strata::of(other));
         let own_response = |stratum: u64| these.response(stratum).at_positions(positions);
@@ -76,7 +91,7 @@ impl HarmSample {
             values.or_insert_with(|| vec![0.0; replications])[replication] += value;
         };
         for (harm, rival, sign) in [(self, other, 1.0), (other, self, -1.0)] {
-            for each in harm.beside(rival, replications) {
+            for each in harm.common_incidents(rival, replications) {
                 add(each.incident.stratum, each.replication, sign * each.value);
             }
             for each in harm.outside(replications).contributions {
@@ -86,9 +101,13 @@ impl HarmSample {
         by_stratum
     }
 
-    /// The incidents that `other` has too, so that the causes which both share cancel with their noise.
-    fn beside(&self, other: &HarmSample, replications: usize) -> Vec<Weighted<'_>> {
-        let [these, others] = [self, other].map(|sample| sample.sample_sizes(replications));
+    /// The incidents of the first `replications`, cut down to those that `other` has sampled too, so
+    /// that the causes which both share cancel with their noise.
+    ///
+    /// A stratum stays whole if the other design lacks it or has a dissimilar mean. An incident without
+    /// a `position`, its index in the sample of its stratum, cannot be paired and stays too.
+    fn common_incidents(&self, other: &HarmSample, replications: usize) -> Vec<Weighted<'_>> {
+        let [these, others] = [self, other].map(|sample| sample.strata_samples(replications));
         let shared = self.weighted(replications).filter_map(|mut sample| {
             let stratum = sample.incident.stratum;
             let rival = others
@@ -99,6 +118,7 @@ impl HarmSample {
                 if position.index >= limit {
                     return None;
                 }
+                // The incidents that remain also stand for those that were dropped.
                 sample.value *=
                     f64::from(position.samples) / f64::from(limit.min(position.samples));
             }
@@ -107,7 +127,8 @@ impl HarmSample {
         shared.collect()
     }
 
-    fn sample_sizes(&self, replications: usize) -> BTreeMap<u64, StratumSample> {
+    /// The mean and the sample sizes of each stratum, which decide where two designs can be paired.
+    fn strata_samples(&self, replications: usize) -> BTreeMap<u64, StratumSample> {
         let mut strata = BTreeMap::new();
         for sample in self.weighted(replications) {
             let stratum = strata.entry(sample.incident.stratum);

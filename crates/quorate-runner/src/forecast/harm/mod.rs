@@ -1,5 +1,19 @@
-//! One measure of one service, incident by incident. Its response to the inputs that incidents draw,
-//! its [`difference`] from another design, and the effect of a changed rate all follow from these.
+//! A sample of the *harm* to one service, its downtime or its failed or slow requests, incident by
+//! incident. The harm as a function of the uncertain inputs, its [`difference`] from another design,
+//! and the effect of a changed rate all follow from this one sample.
+//!
+//! - An *incident* lasts from a fault until the cluster is healthy again. It is sampled in a *stratum*,
+//!   which stands for one kind of cause. Requests that fail in a healthy cluster lie *outside*
+//!   incidents.
+//! - Each incident draws its own values of the inputs. A *score* is such a value on the standard normal
+//!   scale, where 0 is the central value.
+//! - A *scaling* is the factor that the inputs put on a rate or a duration; it is 1 at the central
+//!   values. The `causes` of an incident are the scalings of the rates of its faults, beginning with
+//!   the first fault.
+//!
+//! The harm of incidents with the same causes is close to a power law in the inputs. The *response*,
+//! the harm as a function of the inputs, is therefore fitted as a sum of one law for each class of
+//! incidents.
 
 mod difference;
 
@@ -10,20 +24,25 @@ use quorate_engine::estimate::surface::{Contribution, Group, PowerLaws, Prior};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// Courses with a smaller share, of the mean and at the central values, are pooled by their initiator.
+/// A class is too small for a law of its own if it has less than this share of the harm, both of the
+/// mean and at the central values. This heuristic trades noisy fits against laws that mix causes.
 const MIN_SHARE: f64 = 0.005;
-/// The bounds of the scores between which the power laws are checked: the outer tenths, and three more parts.
+/// The bounds of the scores between which the power laws are checked: the outer tenths of the
+/// probability, and three bins between them.
 const BINS: [f64; 6] = [f64::NEG_INFINITY, -1.28, -0.45, 0.45, 1.28, f64::INFINITY];
-/// The laws fail if they miss a part by this fraction, and by this many standard errors more.
+/// The laws fail if they miss a bin by this fraction plus [`STANDARD_ERRORS`]. The fraction tolerates a
+/// slight bend, and the standard errors tolerate noise.
 const MAX_MISS: f64 = 0.15;
 const STANDARD_ERRORS: f64 = 3.0;
-/// A rare fault is taken to stay rare at up to this multiple of its rate.
+/// A rare fault is taken to stay rare, so that its harm is proportional to its rate, at up to this
+/// multiple of the rate.
 const MAX_FACTOR: f64 = 2.0;
 
 /// The incidents of one replication.
 #[derive(Clone, Default)]
 pub(crate) struct Replication {
-    /// What a second of harm in it adds to its estimate: the weight of its point, over the horizon.
+    /// What a second of harm in it adds to its estimate: the likelihood ratio of the inputs that its
+    /// model has drawn, divided by the horizon.
     pub weight: f64,
     pub incidents: Arc<[Incident]>,
     /// The part of its estimate that lies outside incidents.
@@ -32,12 +51,12 @@ pub(crate) struct Replication {
 
 #[derive(Clone)]
 pub(crate) struct HarmSample {
-    /// By the number of their point.
+    /// In the order of their random numbers, so that they pair with those of another design.
     pub replications: Vec<Replication>,
     pub scalings: Arc<[Scaling]>,
     /// For each scaling, the factor on its rate in this design over that in the simulated one.
     pub factors: Vec<f64>,
-    /// The rates whose factor may differ from 1.
+    /// The rates of faults that seldom meet another fault. Only their factors may differ from 1.
     pub rare_rates: Vec<ScalingId>,
     /// The service's index in the model.
     pub service: usize,
@@ -56,12 +75,21 @@ struct Weighted<'a> {
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct IncidentClass<'a> {
     causes: &'a [ScalingId],
-    /// None for a pool of small courses.
+    /// None for a pool of small classes, whose `causes` is only their common first cause.
     stratum: Option<u64>,
 }
 
+/// The harm of one class of incidents.
+struct ClassSize {
+    /// Its mean over the inputs.
+    mean: f64,
+    /// Its approximate value with all inputs at their central values.
+    central: f64,
+}
+
 impl HarmSample {
-    /// The harmful incidents of the first replications, as an estimate of the mean.
+    /// The harmful incidents of the first `replications`, each with what it adds to their mean. The
+    /// harm is proportional to the rate of each cause, so the factors on those rates multiply.
     fn weighted(&self, replications: usize) -> impl Iterator<Item = Weighted<'_>> {
         let first = self.replications[..replications].iter().enumerate();
         let all = first.flat_map(move |(replication, run)| {
@@ -114,7 +142,10 @@ impl HarmSample {
         sum / total
     }
 
+    /// The share of the time in which the cluster is in an incident, averaged over the drawn inputs
+    /// with the harm as weight. Incidents may draw their own inputs only where this is small.
     pub fn unhealthy_share(&self) -> f64 {
+        // It is one minus an approximate healthy share, so the floor keeps it a valid share.
         self.mean_of(|incident| incident.inputs.unhealthy_share)
             .max(0.0)
     }
@@ -132,6 +163,8 @@ impl HarmSample {
         self.fit(samples.collect(), strata.contains(&Measure::OUTSIDE))
     }
 
+    /// Fits one power law to each class of these samples. `with_outside` adds the harm outside
+    /// incidents.
     fn fit(&self, samples: Vec<Weighted<'_>>, with_outside: bool) -> PowerLaws {
         let mut groups = self.groups(samples);
         if with_outside {
@@ -153,35 +186,35 @@ impl HarmSample {
         }
     }
 
+    /// Divides the samples into the groups that each get a power law: by their causes and stratum, with
+    /// the small classes pooled by their first cause.
     fn groups<'a>(&self, samples: Vec<Weighted<'a>>) -> Vec<Group<'a>> {
-        let mut courses: BTreeMap<IncidentClass<'a>, Vec<Weighted<'a>>> = BTreeMap::new();
+        let mut classes: BTreeMap<IncidentClass<'a>, Vec<Weighted<'a>>> = BTreeMap::new();
         for sample in samples {
-            let course = IncidentClass {
+            let class = IncidentClass {
                 causes: &sample.incident.inputs.causes,
                 stratum: Some(sample.incident.stratum),
             };
-            courses.entry(course).or_default().push(sample);
+            classes.entry(class).or_default().push(sample);
         }
-        let size = |(course, samples): (&IncidentClass<'_>, &Vec<Weighted<'_>>)| {
-            let mean: f64 = samples.iter().map(|sample| sample.value).sum();
-            let factors = course
-                .causes
+        let sizes = Vec::from_iter(
+            classes
                 .iter()
-                .map(|id| self.scalings[id.index()].mean);
-            (mean, mean / factors.product::<f64>())
-        };
-        let (means, centrals): (Vec<f64>, Vec<f64>) = courses.iter().map(size).unzip();
-        let (mean, central): (f64, f64) = (means.iter().sum(), centrals.iter().sum());
+                .map(|(class, samples)| self.size(class, samples)),
+        );
+        let mean: f64 = sizes.iter().map(|size| size.mean).sum();
+        let central: f64 = sizes.iter().map(|size| size.central).sum();
         let mut pooled: BTreeMap<IncidentClass<'a>, Vec<Weighted<'a>>> = BTreeMap::new();
-        for (index, (mut course, samples)) in courses.into_iter().enumerate() {
-            if means[index] < MIN_SHARE * mean && centrals[index] < MIN_SHARE * central {
-                course.causes = course.causes.get(..1).unwrap_or_default();
-                course.stratum = None;
+        for ((mut class, samples), size) in classes.into_iter().zip(sizes) {
+            // A class that is small in the mean may still matter at the central values, and vice versa.
+            if size.mean < MIN_SHARE * mean && size.central < MIN_SHARE * central {
+                class.causes = class.causes.get(..1).unwrap_or_default();
+                class.stratum = None;
             }
-            pooled.entry(course).or_default().extend(samples);
+            pooled.entry(class).or_default().extend(samples);
         }
-        let group = |(course, samples): (&IncidentClass<'_>, &Vec<Weighted<'a>>)| Group {
-            priors: self.priors(course, samples),
+        let group = |(class, samples): (&IncidentClass<'_>, &Vec<Weighted<'a>>)| Group {
+            priors: self.priors(class, samples),
             contributions: Vec::from_iter(samples.iter().map(|sample| Contribution {
                 replication: sample.replication,
                 value: sample.value,
@@ -191,16 +224,27 @@ impl HarmSample {
         pooled.iter().map(group).collect()
     }
 
-    /// A course is proportional to its causes. Its durations, and the further causes in a pool, may
-    /// have any effect.
-    fn priors(&self, course: &IncidentClass<'_>, samples: &[Weighted<'_>]) -> Vec<Prior> {
+    fn size(&self, class: &IncidentClass<'_>, samples: &[Weighted<'_>]) -> ClassSize {
+        let mean: f64 = samples.iter().map(|sample| sample.value).sum();
+        // The harm is proportional to the factor of each cause, which is 1 at the central values.
+        let mean_factors = class.causes.iter().map(|id| self.scalings[id.index()].mean);
+        ClassSize {
+            mean,
+            central: mean / mean_factors.product::<f64>(),
+        }
+    }
+
+    /// What is known in advance about the exponent of each input in the law of a class. The harm is
+    /// proportional to the rates of its causes, so their exponents (`slopes`) add up. Its durations, and
+    /// the further causes in a pool, may have any effect, so their inputs are left open to the fit.
+    fn priors(&self, class: &IncidentClass<'_>, samples: &[Weighted<'_>]) -> Vec<Prior> {
         let mut priors = vec![Prior::default(); samples[0].incident.inputs.scores.len()];
         let slopes = |id: &ScalingId| &self.scalings[id.index()].slopes;
-        for (input, slope) in course.causes.iter().flat_map(slopes) {
+        for (input, slope) in class.causes.iter().flat_map(slopes) {
             priors[*input].slope += slope;
         }
         for inputs in samples.iter().map(|sample| &sample.incident.inputs) {
-            let further = &inputs.causes[course.causes.len()..];
+            let further = &inputs.causes[class.causes.len()..];
             for (input, _) in inputs.durations.iter().chain(further).flat_map(slopes) {
                 priors[*input].is_open = true;
             }
@@ -226,6 +270,8 @@ impl HarmSample {
             bins.iter().zip(BINS.windows(2)).any(|(bin, bounds)| {
                 let predicted = laws.mean_between(*input, bounds[0], bounds[1]);
                 let share = normal_below(bounds[1]) - normal_below(bounds[0]);
+                // The laws include the harm outside incidents, of which a bin has its probability's
+                // share.
                 let observed = bin.sums.iter().sum::<f64>() + share * outside;
                 // A bin may lack a rare incident of the largest size.
                 let lacking = if observed < predicted { largest } else { 0.0 };
@@ -259,7 +305,8 @@ impl Bin {
         self.squares += sample.value * sample.value;
     }
 
-    /// Of its sum: as for independent incidents, or between replications if that is larger.
+    /// The standard error of its sum: as for independent incidents, or from the spread between
+    /// replications if that is larger, because the incidents of one replication may be dependent.
     fn standard_error(&self) -> f64 {
         let between =
             quorate_engine::estimate::Moments::from_iter(self.sums.iter().copied()).variance();
