@@ -5,6 +5,10 @@
 //!    command share it, so that they get the same effort and random numbers.
 //! 3. [`Plan::new`] picks the methods for one scenario, because they differ in [`applicability`].
 //!
+//! An uncertain input is a *range*. A design's result, its *record*, has means at the central values of all
+//! ranges, and a *forecast* of the means over the ranges. *Incident sampling* simulates only the periods
+//! from a fault until the cluster is healthy again.
+//!
 //! See docs/contributing/algorithms.md#engine-selection.
 
 pub mod applicability;
@@ -97,9 +101,17 @@ impl Plan {
     }
 }
 
+/// Chooses incident sampling where it suits, and otherwise by what the caller needs:
+///
+/// - `Alone`: one design, with the best method that the user's options allow.
+/// - `Compared` and `Point` (of a sweep): simulation runs that pair with those of other designs.
+/// - `Baseline`: the unchanged design, against which changes are measured.
+/// - `Periods`: the downtime of single months, for service level objectives.
+/// - `Claim` and `UndecidedClaim`: the first and second pass of a check of stated availabilities.
 fn central_method(task: &Task, scenario: &Scenario) -> CentralMethod {
     // Incident sampling cuts the simulation short, so it is not for those who read all its runs.
     let needs_all_runs = matches!(task.purpose, Purpose::Point | Purpose::Periods);
+    // `refines` means that the user leaves the method for the means open.
     if task.refines()
         && !needs_all_runs
         && applicability::starts_with_incidents(scenario, &task.config)
@@ -121,10 +133,15 @@ fn central_method(task: &Task, scenario: &Scenario) -> CentralMethod {
             with_yearly_downtime: task.purpose == Purpose::Alone,
         },
     };
-    let is_left_open = task.choice.engine == Engine::Auto && !task.choice.counted;
+    let has_fixed_sample_size = task.choice.counted;
+    let is_left_open = task.choice.engine == Engine::Auto && !has_fixed_sample_size;
     match task.purpose {
         Purpose::Alone if is_left_open => CentralMethod::Automatic,
+        // The first pass has left the claim undecided, so it now gets the best method, whatever was
+        // requested.
         Purpose::UndecidedClaim => CentralMethod::Automatic,
+        // The first pass covers many designs and must be cheap. A small chain is cheap too, and its
+        // exact answer decides a claim that no sample could, so it overrides the request.
         Purpose::Claim => CentralMethod::AutomaticIfSolvable {
             states: Budget::AMONG_MANY.states,
             otherwise: requested,

@@ -72,7 +72,9 @@ pub enum RareMethod {
 }
 
 impl EngineName {
-    /// Its name in the results of runs that are compared.
+    /// The engine that the results of compared designs name. `Auto` gives `simulate`, because
+    /// comparisons start from simulation runs that pair with each other; other engines only refine
+    /// single means later.
     pub fn in_results(self) -> &'static str {
         match self {
             EngineName::Auto | EngineName::Simulate => EngineKind::Simulate.name(),
@@ -91,10 +93,12 @@ pub struct Request {
     pub level: Preset,
     pub years: Option<f64>,
     pub horizon_ns: Option<u64>,
+    /// The relative error at which sampling stops.
     pub rel_err: Option<f64>,
     pub max_replications: Option<u64>,
     pub engine: EngineName,
     pub method: Option<RareMethod>,
+    /// The largest Markov chain that is solved.
     pub states: Option<usize>,
 }
 
@@ -113,10 +117,12 @@ impl Request {
             Some(_) if self.engine == EngineName::Rare => RARE_REPLICATIONS.min(run.replications),
             _ => run.replications,
         };
+        // A number of runs wins over years, and both win over the preset.
         let replications = self
             .replications
             .or(from_years)
             .unwrap_or(self.level.of(from_file.min(cap)));
+        // Only a run that aims at a precision grows, so `max_replications` applies to no other.
         let limit = match (self.sample_size(), self.max_replications) {
             (SampleSize::ForPrecision, Some(limit)) => limit,
             (size, _) => size.limit(replications),
@@ -130,7 +136,7 @@ impl Request {
         }
     }
 
-    /// The engine, and whether the user fixed the sample size.
+    /// The engine, and whether the user gave a number of runs or years.
     pub fn asked(&self) -> Result<EngineChoice, RunError> {
         if self.method.is_some() && self.engine != EngineName::Rare {
             let message = "a method can only be chosen for the engine `rare`".to_owned();
@@ -151,6 +157,12 @@ impl Request {
         Ok(EngineChoice { engine, counted })
     }
 
+    /// Who decides how much is simulated:
+    ///
+    /// - `ForPrecision`: sampling goes on until it reaches the user's relative error.
+    /// - `Fixed`: exactly the configured replications are run. A named engine implies this too, because
+    ///   no other method may then take their place.
+    /// - `Open`: the replications only set the effort, which Quorate may spend on a better method.
     fn sample_size(&self) -> SampleSize {
         if self.rel_err.is_some() {
             SampleSize::ForPrecision
@@ -161,6 +173,7 @@ impl Request {
         }
     }
 
+    /// Whether the user gave the number of runs, directly or as simulated years.
     fn is_counted(&self) -> bool {
         self.replications.is_some() || self.years.is_some()
     }

@@ -1,4 +1,8 @@
 //! A request with its defaults filled in, and what the caller needs the result for.
+//!
+//! A *record* is the result of one design. An uncertain input is a *range*, and a *forecast* gives the
+//! means over the ranges. To *refine* a simulated mean is to replace it by a more precise one from
+//! another engine.
 
 use super::applicability;
 use super::budget::Budget;
@@ -6,6 +10,9 @@ use super::engine::{Engine, EngineChoice};
 use super::request::{Preset, Request};
 use crate::execution::{RunConfig, RunError};
 use quorate_core::scenario::Scenario;
+
+/// Only searches among many variants cap the scenario's number of replications.
+const NO_REPLICATION_CAP: u64 = u64::MAX;
 
 /// What a record has to contain beside its means. Those are the same for every purpose, unless the
 /// user fixes the sample size.
@@ -20,11 +27,13 @@ pub enum Purpose {
     /// Precise central values, from which the effects of changes are measured. They are refined also
     /// with a fixed sample size.
     Baseline,
-    /// The months of all the configured replications; refined like a baseline.
+    /// The months of all the configured replications. The means are refined also with a fixed sample
+    /// size, but not if the user names an engine.
     Periods,
-    /// As for a comparison, but a small Markov chain is solved in full, also with a fixed sample size.
+    /// The check of a stated availability: as for a comparison, but a small Markov chain is solved in
+    /// full, also with a fixed sample size.
     Claim,
-    /// Like `Claim`, with any chain that `run` would solve.
+    /// The second attempt at a claim, which solves any chain that the command `run` would solve.
     UndecidedClaim,
 }
 
@@ -35,7 +44,7 @@ pub(crate) struct Task {
     pub config: RunConfig,
     pub budget: Budget,
     pub purpose: Purpose,
-    /// Whether a large design may go without its forecast.
+    /// Whether a few plain runs may replace the forecast of a large design, which would take minutes.
     pub is_quick: bool,
     /// Whether some design has a range, and the caller reads the means over the ranges.
     pub needs_forecast: bool,
@@ -44,7 +53,7 @@ pub(crate) struct Task {
 impl Task {
     /// The `first` design of the command supplies the defaults of the request.
     pub fn new(request: &Request, first: &Scenario, purpose: Purpose) -> Result<Task, RunError> {
-        let config = request.effort(first, u64::MAX);
+        let config = request.effort(first, NO_REPLICATION_CAP);
         Ok(Task {
             choice: request.asked()?,
             budget: Budget {
@@ -52,7 +61,9 @@ impl Task {
                 ..Budget::ALONE
             },
             purpose,
-            // The row of a sweep states its replications in advance.
+            // That shortcut changes the number of runs. So it is not for the row of a sweep, which
+            // states its replications in advance. It also needs `takes_incidents`: the user has left
+            // the sample size open, and a realistic failure profile makes the runs slow.
             is_quick: request.level == Preset::Quick
                 && purpose != Purpose::Point
                 && applicability::takes_incidents(first, &config),
@@ -75,7 +86,8 @@ impl Task {
         }
     }
 
-    /// This task with its budgets scaled to this many replications.
+    /// This task with this many replications. Its budgets for sampling grow by the same whole factor,
+    /// so that refinement keeps up with the sample; they never shrink.
     #[must_use]
     pub fn sized(&self, replications: u64) -> Task {
         let times = (replications / self.config.replications).max(1);
@@ -93,12 +105,16 @@ impl Task {
         }
     }
 
-    /// Whether other engines may improve on the means. Users who name an engine, a sample size or a
-    /// precision get just that.
+    /// Whether other engines may improve on the means. As a rule, users who name an engine, a sample
+    /// size or a precision get just that. Two purposes are exceptions.
     pub fn refines(&self) -> bool {
         let is_auto = self.choice.engine == Engine::Auto;
         match self.purpose {
+            // The effect of every change is measured against these means, so they must be precise
+            // whatever the options say.
             Purpose::Baseline => true,
+            // The sample size is here the number of months to look at, and does not ask for a plain
+            // mean. A named engine still does.
             Purpose::Periods => is_auto,
             _ => is_auto && !self.choice.counted && self.config.relative_error.is_none(),
         }
