@@ -1,4 +1,7 @@
 //! Assembles the record of a design from the values of its estimators and experiments.
+//!
+//! The *record* is the whole result of a design. An uncertain input is a *range*. Figures "at the
+//! central values" take each range at its centre, and a *forecast* averages over the ranges.
 
 use super::failover::Crashes;
 use super::forecasts::ForecastResult;
@@ -11,7 +14,8 @@ use std::collections::BTreeMap;
 /// Which warnings about the design itself a record lists.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct DesignWarnings {
-    /// Those from reading the scenario, and the note that it is a static model.
+    /// Those from reading the scenario, and the note that it is a static k-of-n model, in which nothing
+    /// reacts to a failure.
     pub of_scenario: bool,
     /// What the model assumes about an overload, if one occurred.
     pub of_overload: bool,
@@ -20,6 +24,7 @@ pub(crate) struct DesignWarnings {
 /// The crash trials by service, or the warnings that say why there are none.
 pub(crate) type FailoverResult = Result<BTreeMap<String, Crashes>, Vec<Diagnostic>>;
 
+/// The RPO, RTO and permanent loss of each data set, with the warnings about them.
 #[derive(Default)]
 pub(crate) struct RecoveryResult {
     pub data_sets: Vec<DisasterRecovery>,
@@ -47,7 +52,9 @@ impl RunOutcome {
         let was_overloaded =
             (record.load.as_ref()).is_some_and(|load| load.overload.estimate > 0.0);
         if warnings.of_overload && was_overloaded {
-            record.diagnose(scenario.overload_warnings(f64::INFINITY));
+            // These warnings apply at any utilisation above 1, so the true peak is not needed.
+            let peak_utilisation = f64::INFINITY;
+            record.diagnose(scenario.overload_warnings(peak_utilisation));
         }
         match parts.failover {
             Some(Ok(mut crashes)) => {
@@ -69,12 +76,14 @@ impl RunOutcome {
         self
     }
 
-    /// A run at the central values with its words, which are only right once its means are final.
+    /// A run at the central values with its labels and the sentences on its main causes of downtime.
+    /// This must follow any refinement of the means, which can change those causes.
     #[must_use]
     pub(crate) fn described(self, scenario: &Scenario, warnings: DesignWarnings) -> RunOutcome {
         let record = self.in_words(scenario);
         if warnings.of_scenario {
             let of_scenario = scenario.diagnostics.iter().cloned();
+            // `of` adds the note on a static k-of-n model, if the scenario is one.
             record.with_diagnostics(of_scenario).of(scenario)
         } else {
             record

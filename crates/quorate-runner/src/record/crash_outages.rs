@@ -1,4 +1,7 @@
 //! The outages after a sample of crashes, their figures, and whether they meet a limit.
+//!
+//! A crash ends in an *automatic* failover, or is *manual*: it needs an operator or a repair. A limit
+//! is a number of seconds, optionally with the share of all crashes that must stay within it.
 
 use super::target::TargetStatus;
 use quorate_core::scenario::question::FailoverLimit;
@@ -8,16 +11,17 @@ use quorate_engine::estimate::{
 };
 use serde::{Deserialize, Serialize};
 
-/// A limit without a share applies to this share of the automatic failovers.
+/// A bare limit, one without a share, applies to this share of the automatic failovers.
 const BARE_SHARE: f64 = 0.99;
-/// It is missed if more than this share of the failovers fails, because it says nothing about those.
+/// A bare limit is also missed if more than this share of the crashes is manual, because it says
+/// nothing about those.
 pub const MAX_MANUAL_SHARE: f64 = 0.1;
 /// A sample doubles until its verdict is certain, and each look can err. At this confidence, all looks
 /// together call a missed limit met in under 1% of the cases.
 const VERDICT_CONFIDENCE: f64 = 0.998;
 
-/// What all crashes of the active node come to, whether or not they end in a failover. With ranges, each
-/// figure is taken over the plausible inputs. Times are in seconds.
+/// What all crashes of the active node come to, whether or not they end in a failover. If inputs are uncertain,
+/// each figure is taken over their plausible values. Times are in seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct FailoverFigures {
@@ -72,7 +76,8 @@ fn ascending(times_s: &[f64]) -> Vec<f64> {
     sorted
 }
 
-/// None if the sample is too small for a high quantile, or that is infinite.
+/// The quantile with this `rank`, from 0 to 1. None if it is infinite, or if the sample is too small to
+/// bound it. A median is given for any sample.
 fn quantile(times_s: &[f64], rank: f64, confidence: f64) -> Option<Estimate> {
     let is_known = rank == 0.5 || supports(times_s.len() as u64, rank);
     let quantile = sample_quantile(&ascending(times_s), rank, confidence);
@@ -122,13 +127,11 @@ impl CrashOutages {
             &self.manual_s
         };
         let is_known = !times_s.is_empty() && times_s.iter().all(|time_s| time_s.is_finite());
-        is_known.then(|| {
-            rare_total(
-                &Moments::from_iter(times_s.iter().copied()),
-                0.0,
-                confidence,
-            )
-        })
+        // `rare_total` gives the mean with a gamma interval. It needs an assumed size only to bound a
+        // sample that is all zeros, and these are the lengths of real outages.
+        let assumed_largest_s = 0.0;
+        let times_s = Moments::from_iter(times_s.iter().copied());
+        is_known.then(|| rare_total(&times_s, assumed_largest_s, confidence))
     }
 
     /// The share of all crashes whose outage lasts at most this long.
@@ -136,6 +139,8 @@ impl CrashOutages {
         share_beyond(&self.all_s(), seconds, confidence).complement()
     }
 
+    /// Whether the outages meet the limit. A bare limit has two conditions, and `max` takes the worse
+    /// verdict.
     pub fn status(&self, limit: FailoverLimit) -> TargetStatus {
         let status = |times_s: &[f64], required: f64| {
             TargetStatus::of(

@@ -13,11 +13,13 @@ pub struct LostWrites {
 }
 
 impl LostWrites {
-    /// The losses of a whole design: the maximum over its services, which share replicated systems
-    /// and so cannot be added up.
+    /// The losses of a whole design: those of the service that loses writes most often. Services share
+    /// replicated systems, so their losses cannot be added up.
     #[doc(hidden)]
     pub fn most_frequent(of_services: impl Iterator<Item = LostWrites>) -> Option<LostWrites> {
         of_services
+            // An interval without an upper end comes from a sample that tells nothing, such as a run
+            // without replications. That is no figure to report.
             .filter(|lost| lost.data_loss_events.high.is_finite())
             .max_by(|a, b| {
                 a.data_loss_events

@@ -1,4 +1,9 @@
-//! The headline figures of a service: the means over the ranges, or without any the central estimates.
+//! The headline figures of a service, which reports show and targets are judged by.
+//!
+//! An uncertain input is a *range*. If a design has ranges, the headline is the mean over them, which a
+//! *forecast* gives. Otherwise it is the *central* estimate, with every input at its central value. The
+//! field `expected` of a service has the causes, risks and lost writes behind the forecast's mean. The
+//! forecast of a variant or of an older result may lack it.
 
 use super::causes::Causes;
 use super::crash_outages::FailoverFigures;
@@ -13,15 +18,16 @@ use quorate_core::sort::Sort;
 use quorate_engine::estimate::Estimate;
 
 impl ServiceOutcome {
-    /// The share of time or of requests at the central values, and its forecast.
+    /// The unavailability at the central values, and its forecast. With `by_requests`, the share of
+    /// failed requests instead, unless the engine did not compute it, which NaN marks.
     #[doc(hidden)]
     pub fn measured(&self, by_requests: bool) -> (Estimate, Option<&Forecast>) {
         let failed = self.failed_share_with_outages();
         if by_requests && !failed.estimate.is_nan() {
-            (
-                failed,
-                self.request_forecast.as_ref().or(self.forecast.as_ref()),
-            )
+            // Requests get their own forecast only if the scenario describes them. Otherwise they fail
+            // just while the service is down, so the forecast of the downtime is theirs too.
+            let forecast = self.request_forecast.as_ref().or(self.forecast.as_ref());
+            (failed, forecast)
         } else {
             (self.unavailability, self.forecast.as_ref())
         }
@@ -48,12 +54,15 @@ impl ServiceOutcome {
         self.unbounded_without_forecast(self.expected_share(by_requests))
     }
 
-    /// Whether a bad share of this service meets the good share that is required.
+    /// Whether a bad share, such as the unavailability, meets a `target`, such as an availability of
+    /// 0.999.
     #[doc(hidden)]
     pub fn status(&self, share: Estimate, target: f64) -> TargetStatus {
         TargetStatus::of(&self.unbounded_without_forecast(share), target)
     }
 
+    /// The mean over the ranges can be far above the central value. Without a forecast, the upper limit
+    /// therefore becomes 1, so that no target counts as met.
     fn unbounded_without_forecast(&self, mut share: Estimate) -> Estimate {
         if self.lacks_forecast() {
             share.high = 1.0;
@@ -63,7 +72,8 @@ impl ServiceOutcome {
 }
 
 impl StoreLosses {
-    /// The stores of these services, each once, with the most frequent losses first.
+    /// The replicated systems (stores) of these services, with the most frequent losses first. Services
+    /// share stores, so each is listed once.
     #[doc(hidden)]
     pub fn of_services<'a>(services: impl Iterator<Item = &'a ServiceOutcome>) -> Vec<StoreLosses> {
         let mut stores = Vec::<StoreLosses>::new();
@@ -78,8 +88,11 @@ impl StoreLosses {
     }
 }
 
-/// These explain the headline: the mean over the ranges, or without a forecast the central estimate.
+/// These figures explain the headline. They are those over the ranges if the service has `expected`, and
+/// else the central ones.
 impl ServiceOutcome {
+    /// The yearly downtime that [`Self::expected_causes`] and [`Self::expected_risks`] divide up. It
+    /// must match them, so a forecast without `expected` does not count here.
     #[doc(hidden)]
     pub fn expected_s_per_year(&self) -> Estimate {
         let forecast = self.expected.as_ref().and(self.forecast.as_ref());
@@ -107,6 +120,7 @@ impl ServiceOutcome {
     /// The acknowledged writes that each of its replicated systems loses; with ranges, over them.
     #[doc(hidden)]
     pub fn expected_stores(&self) -> &[StoreLosses] {
+        // If the forecast did not count lost writes, its empty list would hide the central losses.
         let expected = self
             .expected
             .as_ref()

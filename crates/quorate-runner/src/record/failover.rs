@@ -43,9 +43,12 @@ pub struct FailoverPhases {
 /// What crashes of single nodes do to one service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Crashes {
+    /// The times of the crashes that end in a failover, with every uncertain input at its central
+    /// value.
     #[serde(flatten)]
     pub failover: FailoverTime,
-    /// None in the results of earlier releases.
+    /// The figures of all crashes, including those that need an operator or a repair, with the
+    /// uncertain inputs drawn from their ranges. None in the results of earlier releases.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected: Option<FailoverFigures>,
     /// The crashes behind `expected`.
@@ -57,7 +60,8 @@ pub struct Crashes {
     /// The crashes of the active node; 0 if no node can be replaced.
     #[serde(skip)]
     pub count: u64,
-    /// Whether the service can stay down after a crash although no failover failed by chance.
+    /// Whether the design itself has a fatal crash: one that leaves the service down even with the
+    /// random failures of failovers switched off. Such a design does not tolerate the loss of a node.
     #[serde(skip)]
     pub is_any_fatal: bool,
     /// The failover times in seconds, ascending.

@@ -1,4 +1,8 @@
 //! The forecasts of a design, and how they enter the record of its run at the central values.
+//!
+//! An uncertain input is a *range*. A *forecast* is the distribution of a figure over the ranges,
+//! whereas the run has each range at its centre. A *variant* is a changed design that is only compared
+//! with the original.
 
 use super::breakdown::Breakdown;
 use super::run::{EngineKind, RunOutcome};
@@ -35,7 +39,9 @@ pub struct ServiceForecast {
     /// What the mean of `unavailability` consists of; none for a variant.
     pub expected: Option<Breakdown>,
     pub(crate) engine: EngineKind,
+    /// The number of draws of the inputs behind the mean.
     pub(crate) points: usize,
+    /// Whether each simulated incident drew its own inputs, or each draw got a model.
     pub(crate) drawn: InputLevel,
 }
 
@@ -52,10 +58,12 @@ impl ServiceForecast {
 }
 
 impl RunOutcome {
-    /// This record with these forecasts, in place of any earlier ones.
+    /// This record with these forecasts. Complete ones replace any earlier ones of their services;
+    /// otherwise only a warning is added.
     #[doc(hidden)]
     #[must_use]
     pub fn with_forecasts(mut self, result: ForecastResult) -> RunOutcome {
+        // Even without a forecast, readers must know that the central figures are not the means.
         for (_, service) in &mut self.services {
             service.has_ranges = true;
         }
@@ -66,6 +74,8 @@ impl RunOutcome {
             }
             ForecastResult::LeftOut(warning) => self.with_first_diagnostics(warning),
         };
+        // A comparison may have copied one service under the name `main`. That copy needs the forecast
+        // too.
         record.with_main_renewed()
     }
 
@@ -75,6 +85,7 @@ impl RunOutcome {
                 add_to_service(service, result, self.confidence);
             }
         }
+        // The warnings about earlier forecasts no longer apply.
         self.edit_diagnostics(|all| all.retain(|earlier| !is_about_forecast(earlier)));
         self.further_events += forecasts.events;
         self.with_diagnostics(forecasts.diagnostics)
@@ -103,8 +114,10 @@ fn add_to_service(service: &mut ServiceOutcome, result: ServiceForecast, confide
         objective.expected_missed_share = missed.map(|(share, _)| share.expected(confidence));
     }
     service.latency_forecast = result.missed_latency;
+    // `claimed` is the availability that the scenario states. It is judged by what users experience:
+    // the failed requests if they clearly exceed the downtime, and else the downtime.
     let judged = service.experienced_forecast().zip(service.claimed);
-    // `1 - claimed` has lost digits.
+    // `1 - claimed` has lost digits, so a little slack lets an exact result meet its own value.
     service.claim_probability = judged.map(|(forecast, claimed)| {
         forecast.probability_within((1.0 - claimed) * (1.0 + 1e-6) + f64::EPSILON)
     });

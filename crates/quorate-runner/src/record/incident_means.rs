@@ -1,4 +1,12 @@
 //! The means from incident sampling, and the rules by which they replace those of a run.
+//!
+//! *Incident sampling* injects each kind of fault into a healthy cluster, and simulates until it is
+//! healthy again. Its means are usually more precise than those of a *plain* run, an ordinary
+//! simulation. A service keeps its sample of incidents, so that *variants*, changed designs with the
+//! same random numbers, can be paired with it.
+//!
+//! Incidents are sampled as the first choice (`refine`), as the last resort (`refine_last`), or to
+//! check importance splitting (`correct_splitting`).
 
 use super::breakdown::Breakdown;
 use super::data_loss::LostWrites;
@@ -28,8 +36,11 @@ pub struct IncidentEstimates {
     pub(crate) events: u64,
 }
 
+/// The means of one service.
 pub struct IncidentMeans {
     pub unavailability: Estimate,
+    /// The share of requests that fail if they arrive evenly. Under a stated demand, `sample` has that
+    /// share.
     pub(crate) failed: Estimate,
     pub(crate) read_only: Estimate,
     pub outages_per_year: Estimate,
@@ -71,6 +82,7 @@ impl IncidentEstimates {
             return outcome.diagnose(notes);
         }
         replace_losses_of_systems(outcome, &self.losses);
+        // Warnings about the means that were replaced no longer apply.
         outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !refined.contains(name)));
         outcome.incident_count.get_or_insert(self.incidents);
         let note = Diagnostic::note(INCIDENTS_NOTE).services(&refined);
@@ -80,8 +92,8 @@ impl IncidentEstimates {
         outcome.diagnose([note].into_iter().chain(notes));
     }
 
-    /// Replaces the means that the other engines have left imprecise. Variants of such a design are not
-    /// sampled by incidents, so nothing pairs with these.
+    /// Replaces the means that the other engines have left imprecise. A service whose downtime stays
+    /// can still get better figures for its requests or its lost writes.
     pub(super) fn refine_last(mut self, outcome: &mut RunOutcome) {
         let (mut for_requests, mut for_losses) = (Vec::new(), Vec::new());
         self.services.retain_mut(|(name, means)| {
@@ -97,6 +109,9 @@ impl IncidentEstimates {
                 means.replace_lost_writes(service);
                 for_losses.push(name.clone());
             }
+            // The risk table (the downtime by kind of incident) is reported only where incidents are
+            // the first choice. Here it would come and go with the precision that other engines happen
+            // to reach.
             means.breakdown.risks.clear();
             is_better
         });
@@ -107,21 +122,24 @@ impl IncidentEstimates {
             replace_losses_of_systems(outcome, &self.losses);
             outcome.diagnose([Diagnostic::note("losses-by-incidents").services(&for_losses)]);
         }
-        // This warning is about the design, not about the estimate that is replaced.
+        // `refine` drops the warnings about replaced means. The one that no operator restarts a lost
+        // cluster is about the design, so it is set aside and put back.
         let mut kept = Vec::new();
         outcome.edit_diagnostics(|all| {
             kept.extend(all.extract_if(.., |warning| warning.is("no-operator-bootstraps")))
         });
         self.refine(outcome);
         outcome.diagnose(kept);
+        // Variants of such a design are not sampled by incidents, so nothing pairs with these samples.
         outcome
             .services
             .iter_mut()
             .for_each(|(_, service)| service.incidents = None);
     }
 
-    /// Corrects the means of splitting that lie below these. Significantly higher ones take their
-    /// place, and others widen their intervals.
+    /// Corrects the means of splitting that lie below these: splitting misses the outages that it does
+    /// not steer towards, so it errs only downwards. Significantly higher means take their place, and
+    /// others widen their intervals.
     pub(super) fn correct_splitting(self, outcome: &mut RunOutcome) {
         for (name, means) in self.services {
             let sampled = means.unavailability;
@@ -146,6 +164,8 @@ impl IncidentEstimates {
     }
 }
 
+/// Replaces the lost writes of each replicated system, except where the sample has none and so bounds
+/// nothing.
 fn replace_losses_of_systems(outcome: &mut RunOutcome, sampled: &[LostWrites]) {
     let pairs = outcome.data_loss.iter_mut().zip(sampled);
     for ((_, system), losses) in pairs.filter(|(_, losses)| is_observed(losses)) {
@@ -153,8 +173,9 @@ fn replace_losses_of_systems(outcome: &mut RunOutcome, sampled: &[LostWrites]) {
     }
 }
 
-/// A sample without any failure bounds nothing. The widths are relative, because the lower of two
-/// equally precise estimates has the narrower interval, and taking it would be a bias.
+/// Whether the sampled estimate is at least as precise. A sample without any failure bounds nothing.
+/// The widths are relative, because the lower of two equally precise estimates has the narrower
+/// interval, and taking it would be a bias.
 fn improves(sampled: &Estimate, plain: &Estimate) -> bool {
     sampled.estimate > 0.0
         && sampled.half_width() * plain.estimate <= plain.half_width() * sampled.estimate
@@ -200,10 +221,12 @@ impl IncidentMeans {
         }
     }
 
+    /// Puts these means into the service. An optional figure is replaced only if the service has it.
     fn replace_in(self, service: &mut ServiceOutcome) {
         self.replace_lost_writes(service);
         service.put_downtime(self.unavailability);
         service.unavailability_method = Some(MeanMethod::Incidents);
+        // With a demand, `refine_requests` decides this figure.
         if service.load.is_none() {
             service.request_availability = self.failed.complement();
         }

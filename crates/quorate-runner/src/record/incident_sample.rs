@@ -1,4 +1,8 @@
 //! What a result keeps of its incidents, for paired differences.
+//!
+//! *Incident sampling* injects each kind of fault into a healthy cluster, and simulates until it is
+//! healthy again. A *variant* is a changed design. It is sampled with the same plan and random numbers,
+//! so most of the noise cancels in the difference of each replication.
 
 use crate::execution::RunConfig;
 use quorate_engine::engine::incidents::{Allocation, BadRequests, IncidentTotals};
@@ -17,12 +21,13 @@ const ERROR_OF_DOWNTIME: f64 = 0.005;
 /// incidents.
 #[derive(Debug)]
 pub struct IncidentPlan {
+    /// The small first sample, from which the work is allocated to the kinds of faults.
     pub(crate) pilot: Arc<[IncidentTotals]>,
     /// Events of the incidents of the first stage.
     pub(crate) events: f64,
     /// The allocation and the replications of each stage.
     pub(crate) stages: Vec<(Allocation, u64)>,
-    /// Whether it is the beginning of another plan.
+    /// Whether it has only the first replications of another plan, for an early look at a difference.
     pub(crate) is_interim: bool,
 }
 
@@ -40,7 +45,8 @@ pub struct IncidentSample {
 }
 
 impl IncidentSample {
-    /// The sample of bad requests; none without a demand, or if it has none and so gives no bound.
+    /// The sample of one kind of bad requests. None if the service has no demand, or if no request was
+    /// bad, since such a sample gives no bound.
     pub(crate) fn requests(&self, kind: BadRequests) -> Option<&IncidentSample> {
         self.requests
             .get(kind as usize)
@@ -50,12 +56,15 @@ impl IncidentSample {
     /// This share minus the other's, replication by replication.
     pub fn minus(&self, other: &IncidentSample) -> Estimate {
         let is_interim = self.plan.is_interim || other.plan.is_interim;
+        // Different lengths mean different plans, which do not pair. An interim sample is shorter too,
+        // but pairs with the beginning of the other.
         if self.shares.len() != other.shares.len() && !is_interim {
             return independent_difference(&self.mean, &other.mean);
         }
         let paired = self.shares.iter().zip(&other.shares).map(|(a, b)| a - b);
         let unobserved_s = self.unobserved_s().max(other.unobserved_s());
         let unobserved = unobserved_s / self.config.horizon.seconds();
+        // The mean of the differences, with an interval that allows for one unobserved incident.
         open_difference(paired, unobserved, self.config.confidence).clamped(-1.0, 1.0)
     }
 
@@ -70,6 +79,9 @@ impl IncidentSample {
     /// The unavailability of a `variant`: its own, or this one plus their difference if that is more
     /// precise.
     pub fn mean_of(&self, variant: &IncidentSample) -> Estimate {
+        // The variant is this mean minus the difference. Their errors are added as if independent,
+        // which is an approximation. A result that may be zero or negative is of no use as an
+        // unavailability.
         let shifted = independent_difference(&self.mean, &self.minus(variant));
         if shifted.low > 0.0 && shifted.half_width() < variant.mean.half_width() {
             shifted
@@ -78,11 +90,14 @@ impl IncidentSample {
         }
     }
 
-    /// The events of a plan for `config`, relative to its own.
+    /// The factor on the work of this sample's plan that suits `config`. The configured replications
+    /// only set the effort of incident sampling, and the minimum work of a plan grows with their square
+    /// root, so this factor does too.
     pub(crate) fn relative_effort(&self, config: &RunConfig) -> f64 {
         (config.replications as f64 / self.config.replications as f64).sqrt()
     }
 
+    /// The seconds by which one unobserved incident could change a difference from this sample.
     pub fn unobserved_s(&self) -> f64 {
         UNPAIRED * self.largest_s
     }

@@ -1,6 +1,10 @@
 //! The sentence that says why a service is down: its largest root cause, the condition that fails,
 //! and what the service waits for.
 //!
+//! A *root cause* is the event that begins an outage. A *condition* is a part of the expression that says
+//! when the service is up, often a *signal* of a protocol, such as `db.writable`. A *wait* is a delay that
+//! prolongs the outage. The phrases are looked up by key, in English (`en`) and Korean (`ko`).
+//!
 //! The share that it quotes is that of the root cause, which does not depend on how the service's
 //! expression is written.
 
@@ -40,6 +44,7 @@ impl Evidence<'_> {
     pub fn sentence(&self) -> Option<Text> {
         let root = words::common().subjects.get(self.kind)?;
         let root = causes::with_subject(root, self.subject);
+        // A wait is named only if it makes up most of this root cause's downtime.
         let dominates = |(_, share): &&(Text, f64)| *share > 0.5 * self.share;
         let wait = self.wait.as_ref().filter(dominates).map(|(text, _)| text);
         let short_wait = wait.map(without_settings);
@@ -60,7 +65,9 @@ impl Evidence<'_> {
             values.extend(wait.map(|text| ("wait", text)));
             self.phrase(key, &values)
         };
-        // If both do not fit, a wait is preferred only if it names a setting or an operator.
+        // From the fullest to the shortest. If the condition and the wait do not fit together, the
+        // condition is kept, unless the wait says more: it names its settings or its operator in
+        // parentheses, and so differs from `short_wait`, and it is not the obvious wait for a repair.
         let choices = [
             (condition, wait),
             (condition, short_wait),
@@ -91,6 +98,7 @@ impl Evidence<'_> {
         if scenario.nodes.len() == 1 {
             return Some(self.phrase("main_only_server", &[]));
         }
+        // The signal explains these outages only if it is false during most of them.
         self.certain_condition()?;
         let direct = weakness(scenario, cause);
         // A weakness further upstream is the reason only if every server is part of it.
@@ -110,8 +118,10 @@ impl Evidence<'_> {
         Some(self.phrase(key, &[("weakness", &weakness)]))
     }
 
-    /// An outage counts for the failure that came last, so overlapping crashes include those during
-    /// a site outage. Sites are separate root causes, and can matter although none is the largest.
+    /// The sentence for overlapping crashes that also names the outages of sites, if those add over
+    /// half as much downtime. An outage counts for the failure that came last, so overlapping crashes
+    /// include those during a site outage. Each site is a separate root cause, so together they can
+    /// matter although none is the largest.
     fn with_sites(&self, scenario: &Scenario, roots: &[RootCause]) -> Option<Text> {
         let is_site = |root: &&RootCause| {
             root.kind == "component"
@@ -169,7 +179,10 @@ fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
         .single_points
         .iter()
         .find(|point| applies(point, protocol, signal))?;
+    // Only a parameter that the scenario sets itself counts, not a default.
     let is_set = |path: &String| protocol.parameters.is_own(path);
+    // Every server is a single point of failure if the protocol runs on all of them, and no parameter
+    // in `limited_by` is set. Those confine the weakness to some members.
     let is_any =
         protocol.nodes.len() == scenario.nodes.len() && !point.limited_by.iter().any(is_set);
     let system = words.names.get(conditions::system_of(protocol));
@@ -177,6 +190,8 @@ fn weakness(scenario: &Scenario, signal: &str) -> Option<(Text, bool)> {
     Some((point.text.with(&values), is_any))
 }
 
+/// Whether a protocol has this single point of failure from its catalogue. The entry lists the signals
+/// that it stops, and may require a number of nodes, and parameters that are empty or not set.
 fn applies(point: &SinglePoint, protocol: &ProtocolSpec, signal: &str) -> bool {
     let parameters = &protocol.parameters;
     let is_empty = |path: &String| match parameters.get(path).map(|entry| &entry.item.value) {
@@ -219,11 +234,15 @@ fn columns(text: &str) -> usize {
 }
 
 impl RunOutcome {
-    /// This record with its labels, the text of each failed condition, and the main causes.
+    /// This record with what reports need from the scenario to describe each service: its label,
+    /// whether load is the only reason for requests to fail while it is up, the text of each failed
+    /// condition, and the main cause.
     #[must_use]
     pub(crate) fn in_words(mut self, scenario: &Scenario) -> RunOutcome {
         for (name, service) in &mut self.services {
             service.label = scenario.labels.get(name).cloned();
+            // `success` is an optional share of requests that succeed. It fails the others at any load,
+            // so a report must not blame them on overload.
             service.fails_only_by_load = scenario
                 .services
                 .iter()
@@ -252,6 +271,7 @@ pub(crate) fn describe(
     causes.main_cause = main_cause(scenario, name, causes, attribution.first());
 }
 
+/// The most specific sentence that applies. `failed` is the condition that is false longest.
 fn main_cause(
     scenario: &Scenario,
     name: &str,

@@ -46,12 +46,14 @@ impl RunOutcome {
         let repeated = self.repeated_service().and_then(|name| self.service(name));
         if let Some((result, main)) = repeated.cloned().zip(self.service_mut(MAIN)) {
             *main = result;
+            // As in `repeat_as_main`, the copy has no display name.
             main.label = None;
         }
         self
     }
 
-    /// Without a `stated` service, the least available one is taken.
+    /// Appends a copy of the `stated` service as `main`, with a note that names it. Without a stated
+    /// one, the least available service is taken, with a warning that this is a guess.
     fn repeat_as_main(&mut self, stated: Option<&str>) {
         let worst = least_available(
             self.services
@@ -63,8 +65,12 @@ impl RunOutcome {
             return;
         };
         let (name, mut result) = self.services[index].clone();
+        // The label is the display name of one design's service. `main` stands for a different service
+        // in each design, so reports show it under that common name.
         result.label = None;
         self.services.push((MAIN.to_owned(), result));
+        // Each replication has one entry for each service, and paired differences need one for the
+        // copy.
         for row in &mut self.per_replication {
             row.services.extend(row.services.get(index).copied());
         }
@@ -87,7 +93,9 @@ impl RunOutcome {
         repeated.unwrap_or(service)
     }
 
-    /// This result with `main` alone, which takes over the remarks on the service that it repeats.
+    /// This result for display, with `main` alone, which takes over the diagnostics of the service that
+    /// it repeats. The entries of single replications are not cut down, so it is not for paired
+    /// differences.
     #[doc(hidden)]
     pub fn only_main(&self) -> RunOutcome {
         let mut only = self.clone();

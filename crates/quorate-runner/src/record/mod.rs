@@ -1,13 +1,16 @@
-//! The result of evaluating a design, a [`RunOutcome`]. It is plain data: reading it simulates nothing.
+//! The *record*: the result of evaluating a design, a [`RunOutcome`]. It is plain data: reading it
+//! simulates nothing.
 //!
 //! Only this module changes a record, and always by taking one and returning another:
 //!
-//! 1. An engine builds the record of its run at the central values.
-//! 2. `refinement` puts in better means from other engines, where the first are imprecise.
-//! 3. `assembly` adds the words, the forecasts and the results of experiments. The words come after
-//!    the refinement because they name its largest cause.
-//! 4. `selection` and [`main_service`] derive the records that a command shows, and `stored` completes
-//!    one that was saved.
+//! 1. An engine simulates or solves the design with each uncertain input at its central value, and
+//!    builds the record of that run.
+//! 2. `refinement` replaces imprecise means by better ones from other engines.
+//! 3. `assembly` adds the sentence on each service's largest cause of downtime, the forecasts (the
+//!    means over the uncertain inputs), and the results of experiments such as injected crashes. It
+//!    comes after step 2, because better means can change which cause is the largest.
+//! 4. `selection` and [`main_service`] derive the records that a command shows, such as one with fewer
+//!    services. `stored` fills in what a record lacks that was read from a file.
 
 pub(crate) mod approximation_error;
 pub(crate) mod assembly;

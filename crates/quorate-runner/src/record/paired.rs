@@ -2,6 +2,12 @@
 //! in the differences of paired replications. If the mean of a run was refined by another engine,
 //! the difference is that of two independent estimates.
 //!
+//! A run has two kinds of samples that can be paired: its *rows*, the totals of each simulated replication,
+//! and its *incidents*, a stratified sample of faults that may have replaced the mean of the rows.
+//!
+//! A sample may lack a rare, long outage. `open_difference` therefore widens the interval of a mean
+//! difference by one unobserved outage. Its assumed length, `unseen_s`, is that of the slowest repair.
+//!
 //! Reference: Law, Simulation Modeling and Analysis, 5th edition, 2015.
 
 use super::run::{EngineKind, RunOutcome};
@@ -15,7 +21,8 @@ use quorate_engine::estimate::{
 /// Relative tolerance for sums of the same numbers in a different order.
 const ROUNDING: f64 = 1e-9;
 
-/// Minimum sample size for judging a change.
+/// Minimum sample size for judging a change. This and the thresholds below are heuristics, which trade
+/// simulation time against the risk of stopping too early.
 pub const FEWEST: u64 = 48;
 /// Size of a pilot run, which suffices if [`is_even`] holds.
 pub const GLANCE: u64 = 12;
@@ -29,6 +36,12 @@ const MIN_EFFECTIVE_SHARE: f64 = 0.95;
 const CONCLUSIVE: f64 = 0.5;
 /// An effect below this fraction of the downtime is negligible.
 const NEGLIGIBLE: f64 = 0.1;
+/// The first replications are representative if later, longer outages add at most this fraction of the
+/// downtime. Half of a negligible effect leaves a margin for the error of the effect that was seen.
+const MAX_UNREPRESENTED: f64 = NEGLIGIBLE / 2.0;
+/// Minimum sample size for giving a change up as futile. That verdict extrapolates to all replications,
+/// so it takes a larger sample than others; the factor is a heuristic.
+const FEWEST_FOR_FUTILITY: u64 = 2 * FEWEST;
 /// Runs count as equal if their replications differ by at most this fraction of the downtime.
 const EQUAL: f64 = 0.01;
 
@@ -66,6 +79,8 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     let (a, b) = (Side::of(a, service)?, Side::of(b, service)?);
     let [of_a, of_b] = [&a, &b].map(|side| side.outcome.load.as_ref()?.latency_objective.as_ref());
     let both = [of_a?, of_b?];
+    // The rows do not have the misses, but the objective keeps them for each month, as seconds of full
+    // outage. Those months are always simulated, whichever engine made the rows, so they always pair.
     let [runs_a, runs_b] = both.map(|slo| slo.months.replications().map(|run| run.iter().sum()));
     let by_rows = of_pairs(&a, &b, runs_a.zip(runs_b));
     Some(of_requests(
@@ -76,7 +91,9 @@ pub fn missed_share(a: &RunOutcome, b: &RunOutcome, service: &str) -> Option<Est
     ))
 }
 
-/// The difference of two shares of requests, paired by the sample that gave both.
+/// The difference of two shares of requests, `a` minus `b`. It is paired by incidents if those gave
+/// both shares, and else it is `by_rows`. The unpaired difference wins if it is narrower, as when the
+/// shares are more precise than the rows.
 fn of_requests(
     sides: [&Side<'_>; 2],
     kind: BadRequests,
@@ -109,7 +126,8 @@ fn by_rows(a: &Side<'_>, b: &Side<'_>) -> Estimate {
     of_pairs(a, b, a.down_s().zip(b.down_s()))
 }
 
-/// The mean difference of seconds in each replication, as a share of the horizon.
+/// The mean difference of seconds in each replication, as a share of the horizon. Either design may
+/// have the unobserved outage, so the longer one counts.
 fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>) -> Estimate {
     let horizon_s = a.run.horizon_years * Nanos::SECONDS_PER_YEAR;
     let paired = pairs.map(|(x, y)| x - y);
@@ -118,8 +136,8 @@ fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>)
     difference.scaled(1.0 / horizon_s).clamped(-1.0, 1.0)
 }
 
-/// Whether a saving is conclusive: measured precisely, negligible beside the unavailability
-/// `before`, or significantly negative.
+/// Whether a saving is conclusive, so that more replications would not change the advice: measured
+/// precisely, negligible beside the unavailability `before`, or significantly negative.
 pub fn is_clear(saved: &Estimate, before: f64) -> bool {
     let extent = (saved.high - saved.estimate).max(saved.estimate - saved.low);
     let is_negligible = saved.low <= 0.0 && extent <= NEGLIGIBLE * before;
@@ -147,6 +165,7 @@ pub struct Seen {
 pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Option<Seen> {
     let (a, b) = (Side::of(before, service)?, Side::of(first, service)?);
     let (was, is): (Vec<f64>, Vec<f64>) = a.down_s().zip(b.down_s()).unzip();
+    // `Concentration` gives a warning if the total rests on only a few replications.
     let has_seen_enough = a.is_even() || Concentration::of(&was).diagnostic().is_none();
     if !(a.is_sample_mean() && has_seen_enough) {
         return None;
@@ -161,9 +180,12 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
     let is_clear =
         has_no_effect && are_representative(&was, &all) || is_clear(&saved, down.estimate);
     let down = remaining(down, &saved, &b.outcome.unavailability);
-    // Once the common outages are gone, the rare ones remain, which a pilot run does not show.
-    let open = (down.high - down.estimate).min(saved.estimate - saved.low);
-    let is_precise = first.replications >= FEWEST || open <= NEGLIGIBLE * down.estimate;
+    // Once the common outages are gone, the rare ones remain, which a pilot run does not show. So a
+    // pilot suffices only if the remaining downtime can be little higher than it seems. Its own
+    // interval bounds that error, and so does the amount by which the saving may be lower; the tighter
+    // bound counts.
+    let possible_excess = (down.high - down.estimate).min(saved.estimate - saved.low);
+    let is_precise = first.replications >= FEWEST || possible_excess <= NEGLIGIBLE * down.estimate;
     Some(Seen {
         down,
         saved,
@@ -176,21 +198,25 @@ pub fn first_look(before: &RunOutcome, first: &RunOutcome, service: &str) -> Opt
 fn are_representative(first_s: &[f64], all_s: &[f64]) -> bool {
     let worst_s = first_s.iter().copied().fold(0.0, f64::max);
     let beyond_s: f64 = all_s.iter().map(|down| (down - worst_s).max(0.0)).sum();
-    beyond_s <= NEGLIGIBLE / 2.0 * all_s.iter().sum::<f64>()
+    beyond_s <= MAX_UNREPRESENTED * all_s.iter().sum::<f64>()
 }
 
 /// Futility rule: whether the effect is too small to become significant with all replications,
 /// whose interval still allows for an unobserved outage. `all_s` has the downtimes of all
 /// replications without the change, `changed_s` those of the first ones with it.
 fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -> bool {
-    if (changed_s.len() as u64) < 2 * FEWEST {
+    if (changed_s.len() as u64) < FEWEST_FOR_FUTILITY {
         return false;
     }
     let saved_s = all_s.iter().zip(changed_s).map(|(was, is)| was - is);
-    // Without that allowance, but with the skew of a few large differences.
+    // The effect seen so far, without the allowance but with the skew of a few large differences. A
+    // length of exactly zero would leave the interval unbounded if no replication gained, or none lost.
     let seen = open_difference(saved_s, f64::MIN_POSITIVE, confidence);
+    // The allowance that remains with all replications. No smaller effect can become significant.
     let resolution_s = unseen_share(unseen_s, all_s.len(), confidence);
-    // A possible benefit is judged by its upper bound, a harm by its estimate.
+    // A possible benefit is judged by its upper bound, so that none is missed. A harm is not worth
+    // recommending either way, so its estimate suffices. The half width shows that the sample is
+    // precise enough to tell.
     [seen.high, -seen.estimate, seen.half_width()]
         .iter()
         .all(|effect| *effect <= resolution_s)
@@ -244,6 +270,7 @@ impl<'a> Side<'a> {
         self.run.engine_kind() == EngineKind::Simulate && !self.run.per_replication.is_empty()
     }
 
+    /// Whether a pilot run would contain many outages, spread almost equally over its replications.
     fn is_even(&self) -> bool {
         let outages =
             self.outcome.outages_per_year.estimate * self.run.horizon_years * GLANCE as f64;

@@ -1,4 +1,8 @@
 //! RPO, RTO and permanent loss of a data set, and whether they meet their targets. Field names are JSON keys.
+//!
+//! A *data set* is data whose copies and backups the scenario describes. A *store* is a replicated
+//! system that holds data. An uncertain input is a *range*: figures hold either at the central values
+//! of the ranges, or as means over them.
 
 use super::target::TargetStatus;
 use quorate_core::diagnostic::{Diagnostic, message};
@@ -9,7 +13,8 @@ use serde::{Deserialize, Serialize};
 /// A cause that is rarer than this, per year, does not decide the RPO and the RTO.
 pub(crate) const NEGLIGIBLE_PER_YEAR: f64 = 1e-4;
 
-/// Smaller changes are within the error of the drills and the formulas.
+/// A figure is worse only if it grows by more than this factor. Smaller changes are within the error of
+/// the simulated disasters and the formulas.
 const MATERIAL_FACTOR: f64 = 1.25;
 
 /// The recovery of one data set. Its field names are JSON keys.
@@ -182,7 +187,9 @@ impl DisasterCause {
             (per_year.low < per_year.high).then_some([per_year.low, per_year.high]);
     }
 
-    /// The RPO of failovers has its own frequency, and that of one server is the least that users expect.
+    /// Whether no threshold on the rate applies to it. The RPO of failovers is already defined by a
+    /// frequency, once in a century. And users expect any RPO to cover at least the loss of one server,
+    /// with or without a replica.
     fn counts_however_rare(&self) -> bool {
         matches!(
             self.cause,
@@ -195,9 +202,11 @@ impl DisasterCause {
         self.per_year_interval.unwrap_or([self.per_year; 2])
     }
 
-    /// Whether it decides an objective, or may do so. The time of a failover has targets of its own.
+    /// Whether it decides an objective, or may do so within the interval of its rate.
     fn counts_for(&self, objective: Objective, negligible_per_year: f64) -> bool {
         if self.counts_however_rare() {
+            // These causes have no RTO. The time of a failover, also after the loss of a server, has
+            // targets of its own, and an only copy has no backup to restore.
             return objective == Objective::Rpo;
         }
         let [_, most] = self.rates_per_year();
@@ -210,6 +219,8 @@ impl DisasterCause {
         least < negligible_per_year && !self.counts_however_rare()
     }
 
+    /// Whether this cause meets a target. Only an RPO can have an interval; an unknown end decides
+    /// nothing.
     pub(crate) fn status(&self, objective: Objective, target_s: f64) -> TargetStatus {
         let interval_s = self.rpo_interval_s.filter(|_| objective == Objective::Rpo);
         match interval_s.unwrap_or([objective.of(self); 2]) {
@@ -247,17 +258,21 @@ impl DisasterRecovery {
     /// The expected share of it that is lost for good within a year. None for a service.
     #[doc(hidden)]
     pub fn share_destroyed(&self) -> Option<Estimate> {
-        // The central causes give the mix of whole and partial losses, as they do for a design without a record.
+        // A loss may take only a part of the data, so the probability is scaled by the mean part. That
+        // mix is taken at the central values, so that it agrees with the figure of a design whose
+        // losses are calculated from its scenario alone.
         let weight = |cause: &DisasterCause| cause.per_year * cause.permanent_loss;
         let taken = |cause: &DisasterCause| weight(cause) * cause.share_lost.unwrap_or(1.0);
         let causes = self.causes.iter();
+        // An only copy belongs to another store, and is no part of this data set's permanent loss.
         let causes = causes.filter(|cause| cause.cause != DisasterKind::OnlyCopy);
         let (taken, all): (f64, f64) = (causes.clone().map(taken).sum(), causes.map(weight).sum());
         let share = if all > 0.0 { taken / all } else { 1.0 };
         (!self.is_of_service()).then(|| self.expected_permanent_loss().scaled(share))
     }
 
-    /// Whether a store has one copy and no backup.
+    /// Whether a store has one copy and no backup: another store of its services, or the data set
+    /// itself.
     #[doc(hidden)]
     pub fn has_single_copy(&self) -> bool {
         let is_alone = self
@@ -279,12 +294,14 @@ impl DisasterRecovery {
             let mut causes = self.deciding(Objective::Rpo);
             let cause = causes.find(|cause| cause.cause == DisasterKind::NodeFailures)?;
             let warning = Diagnostic::warning("disaster-few-copies").value("copies", facts.copies);
+            // The mean years between two events, to two significant digits.
             let years = |per_year: f64| range::rounded(1.0 / per_year, 2) as u64;
             warning
                 .value("years", years(cause.per_year))
                 .value("covered_years", years(facts.negligible_per_year))
         };
-        // A template's data set also answers for the other stores of its services, such as a cache.
+        // The default data set of a built-in design also answers for the other stores of its services,
+        // such as a cache. The warning then names the store at risk.
         let store = self
             .deciding(Objective::Rpo)
             .find_map(|cause| cause.store.as_ref());
@@ -315,7 +332,8 @@ impl DisasterRecovery {
         self.causes.iter().find_map(|cause| cause.share_lost)
     }
 
-    /// The RPO of these very figures, with its interval. What is unknown or unprotected is infinite.
+    /// The RPO with its interval, from its own fields and not from `expected`. The worst cause sets
+    /// each end. What is unknown or unprotected is infinite.
     #[doc(hidden)]
     pub fn rpo_estimate_s(&self) -> Estimate {
         let exact = Estimate::exact(self.rpo_s.unwrap_or(f64::INFINITY), 0.95);
@@ -330,10 +348,12 @@ impl DisasterRecovery {
         longest.map_or(exact, |[low, high]| Estimate { low, high, ..exact })
     }
 
+    /// The causes that decide an objective, in the figures that verdicts use.
     fn deciding(&self, objective: Objective) -> impl Iterator<Item = &DisasterCause> {
         self.judged().own_deciding(objective)
     }
 
+    /// The same among its own causes, whether or not it has `expected`.
     fn own_deciding(&self, objective: Objective) -> impl Iterator<Item = &DisasterCause> {
         self.causes
             .iter()
@@ -372,6 +392,8 @@ impl DisasterRecovery {
         [self.rpo_target_s, self.rto_target_s][objective as usize]
     }
 
+    /// The worst verdict of the deciding causes. A miss stays undecided if its cause may be too rare to
+    /// count.
     #[doc(hidden)]
     pub fn status(&self, objective: Objective, target_s: f64) -> TargetStatus {
         self.deciding(objective)
@@ -407,7 +429,8 @@ impl DisasterRecovery {
         exceeds(lost_now, lost_before) || Objective::BOTH.into_iter().any(is_longer)
     }
 
-    /// Whether it is further from a target that it misses than an earlier design was.
+    /// Whether it is a step back from an earlier design: the verdict on a target is worse, or a target
+    /// is not met and the protection is worse in any respect.
     #[doc(hidden)]
     pub fn breaks_targets_of(&self, before: &DisasterRecovery) -> bool {
         self.targets().any(|(objective, target_s, status)| {

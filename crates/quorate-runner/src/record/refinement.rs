@@ -1,4 +1,8 @@
 //! Puts better means from another engine into the record of a run. Distributions stay as they were.
+//!
+//! The run is a plain simulation. The other engines are the exact solver of Markov chains, importance
+//! splitting, a longer simulation, and *incident sampling*, which injects each kind of fault into a
+//! healthy cluster. An *absorbing failure* is the loss of a whole cluster that no operator restarts.
 
 use super::incident_means::IncidentEstimates;
 use super::run::{EngineKind, RunOutcome, restrict_warnings};
@@ -87,6 +91,7 @@ impl RunOutcome {
         better.services.retain(|(name, _)| services.contains(name));
         let note = refinement_note(&better, engine);
         let is_refined = |name: &String| note.services.contains(name);
+        // Each service keeps the warnings of the engine whose means it ends up with.
         restrict_warnings(&mut better.diagnostics, is_refined);
         self.edit_diagnostics(|all| restrict_warnings(all, |name| !is_refined(name)));
         let warnings = better.diagnostics.into_iter().filter(is_warning);
@@ -96,7 +101,9 @@ impl RunOutcome {
                 continue;
             };
             // A steady-state mean ignores the initial transient, which lasts about one repair.
-            let transient = service.months.unseen_s / horizon.seconds();
+            // The simulation has stored the slowest repair as the length of an unobserved outage.
+            let slowest_repair_s = service.months.unseen_s;
+            let transient = slowest_repair_s / horizon.seconds();
             service.take_means(means);
             if engine == EngineKind::Solve {
                 let error = service.unavailability.estimate * (ROUNDING + transient);
@@ -108,6 +115,7 @@ impl RunOutcome {
 
 /// The note that says where the means of the services in `better` come from.
 fn refinement_note(better: &RunOutcome, engine: EngineKind) -> Diagnostic {
+    // A probability too small for a float is solved as zero with a positive upper bound.
     let underflows = |(_, service): &(String, ServiceOutcome)| {
         service.unavailability.estimate == 0.0 && service.unavailability.high > 0.0
     };
@@ -153,7 +161,8 @@ pub(crate) fn with_exact_means(simulated: RunOutcome, exact: RunOutcome) -> RunO
         tally_means: exact.tally_means,
         ..simulated
     };
-    // Warnings about the simulated means no longer apply.
+    // Warnings about the simulated means no longer apply. These two are about the run and the design:
+    // it was stopped early, or the primary role keeps changing nodes.
     outcome.edit_diagnostics(|all| {
         all.retain(|note| note.is("run-interrupted") || note.is("primary-keeps-moving"))
     });
@@ -162,6 +171,7 @@ pub(crate) fn with_exact_means(simulated: RunOutcome, exact: RunOutcome) -> RunO
 }
 
 impl ServiceOutcome {
+    /// The exact result, with the distributions and the other figures that only a simulation has.
     fn with_exact_means(self, exact: ServiceOutcome) -> ServiceOutcome {
         ServiceOutcome {
             outage_s: self.outage_s,

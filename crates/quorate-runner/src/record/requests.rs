@@ -1,5 +1,8 @@
-//! Request availability of services with a demand. Only simulation and incident sampling model load,
-//! so the results of other engines are completed from a simulation.
+//! Request availability of services with a *demand*, a stated stream of requests. Only simulation and
+//! incident sampling model load, so the results of other engines are completed from a simulation.
+//!
+//! A *forecast* is the distribution of a figure over the uncertain inputs; its `high` end is the 95th
+//! percentile. The other figures hold at the central values of those inputs.
 //!
 //! See docs/contributing/algorithms.md#load.
 
@@ -10,8 +13,8 @@ use quorate_core::diagnostic::Diagnostic;
 use quorate_core::scenario::Scenario;
 use quorate_engine::estimate::Estimate;
 
-/// Withdraws the request availability of every service with a demand: without queues it would
-/// ignore overload.
+/// Marks the request availability of every service with a demand as unknown. This is for the result of
+/// an engine that has no queues, whose figure would ignore overload.
 pub(crate) fn withdrawn(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutcome {
     for (name, service) in &mut outcome.services {
         let mut specs = scenario.services.iter();
@@ -23,17 +26,17 @@ pub(crate) fn withdrawn(mut outcome: RunOutcome, scenario: &Scenario) -> RunOutc
 }
 
 impl ServiceOutcome {
-    /// The share of requests that fail. Where it comes from plain simulation, and that has missed
-    /// outages which another engine has found, it is raised to the downtime.
+    /// The share of requests that fail. The downtime may come from a better engine, which has found
+    /// outages that the simulation of the requests missed. The share is then raised to the downtime.
     #[doc(hidden)]
     pub fn failed_share_with_outages(&self) -> Estimate {
         let failed = self.load.as_ref().map(|load| load.failed_share);
         let failed = failed.unwrap_or(self.request_availability.complement());
         let down = self.unavailability;
-        if failed.estimate >= down.estimate
-            || failed.relative_half_width() <= 1.0
-            || failed.estimate.is_nan()
-        {
+        // A share may truly lie below the downtime, since requests can wait out an outage. So it is
+        // taken to lack outages only if its error is larger than itself. NaN means not computed.
+        let is_measured = failed.relative_half_width() <= 1.0;
+        if failed.estimate >= down.estimate || is_measured || failed.estimate.is_nan() {
             return failed;
         }
         Estimate {
@@ -71,8 +74,9 @@ impl RunOutcome {
         self.with_diagnostics([note])
     }
 
-    /// `None` unless clearly more requests of `service` fail than its downtime explains.
-    /// Overload is only recognised once the record is assembled.
+    /// `None` unless clearly more requests of `service` fail than its downtime explains. Overload is
+    /// recognised only in a finished result, because `fails_only_by_load` is copied from the scenario
+    /// at the end.
     #[doc(hidden)]
     pub fn excess_failures(&self, service: &str) -> Option<ExcessFailures> {
         let service = self.service(service)?;
@@ -86,7 +90,9 @@ impl RunOutcome {
         let undetected = service.load.as_ref()?.failed_while_up;
         Some(ExcessFailures {
             share: excess / failed,
-            // Queues also lose requests below capacity, so overload must last long enough.
+            // Overload is blamed if the scenario has no rule that fails requests at any load, if it
+            // lasts long enough (queues also lose requests below capacity), and if undetected servers
+            // explain less than a tenth.
             is_overload: service.fails_only_by_load
                 && overloaded >= excess
                 && undetected < 0.1 * excess,
@@ -106,13 +112,14 @@ impl RunOutcome {
 }
 
 impl ServiceOutcome {
-    /// Whether the share of failed requests is significantly above the unavailability, and at least
-    /// twice as large.
+    /// Whether the share of failed requests is significantly above the unavailability, and over twice
+    /// as large. The factor is a heuristic that keeps small differences out of reports.
     #[doc(hidden)]
     pub fn exceeds_downtime(failed: &Estimate, down: &Estimate) -> bool {
         // Rounding error of a share that was stored as its complement: a few times `f64::EPSILON`.
         const ROUNDING: f64 = 1e-15;
-        // A run in which nothing fails has no bound on its downtime.
+        // A run in which nothing fails has no bound on its downtime below 1, which nothing could
+        // exceed.
         let bound = if down.high < 1.0 {
             down.high
         } else {
@@ -140,7 +147,8 @@ impl ServiceOutcome {
         self.failures_beyond_downtime().is_some() || self.forecast_beyond_downtime().is_some()
     }
 
-    /// The forecast of what users see, which decides a claim.
+    /// The forecast of what users see: failed requests if they exceed the downtime, and else the
+    /// downtime. A stated availability is judged by it.
     #[doc(hidden)]
     pub fn experienced_forecast(&self) -> Option<&Forecast> {
         self.forecast_beyond_downtime().or(self.forecast.as_ref())

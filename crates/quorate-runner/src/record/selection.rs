@@ -1,4 +1,5 @@
-//! The same record under another name, with fewer services, or in the form that a check of engines needs.
+//! Derives a record, the result of a design, from another: under another name, with fewer services, or
+//! in the form that `quorate verify` needs to check that the intervals of all engines overlap.
 
 use super::incident_means::IncidentEstimates;
 use super::run::RunOutcome;
@@ -12,7 +13,9 @@ impl RunOutcome {
         RunOutcome { scenario, ..self }
     }
 
-    /// This record for a design that differs only in its prices and targets, and so has the same figures.
+    /// This record for a design that differs only in its prices and targets, and so has the same
+    /// figures and needs no simulation. `fingerprint` is the hash that identifies that design. Without
+    /// an `rpo_target_s`, the targets stay as they are.
     #[doc(hidden)]
     #[must_use]
     pub fn for_twin(mut self, fingerprint: String, rpo_target_s: Option<f64>) -> RunOutcome {
@@ -34,7 +37,8 @@ impl RunOutcome {
         self
     }
 
-    /// This record with these diagnostics in place of its own.
+    /// This record with these diagnostics in place of its own, for a preview whose warnings would soon
+    /// be obsolete.
     #[doc(hidden)]
     #[must_use]
     pub fn with_only_diagnostics(self, diagnostics: Vec<Diagnostic>) -> RunOutcome {
@@ -44,7 +48,9 @@ impl RunOutcome {
         }
     }
 
-    /// This empty record with the means of incident sampling alone, in the services of a `plain` run.
+    /// Fills this empty record with the means of incident sampling, which injects each kind of fault
+    /// into a healthy cluster, so that they can be checked like those of any engine. That method has
+    /// only some figures, so each service starts as a copy from a `plain` simulation.
     #[doc(hidden)]
     #[must_use]
     pub fn with_incident_means(
@@ -65,7 +71,9 @@ impl RunOutcome {
         self
     }
 
-    /// This record with the ends of its intervals for downtime and outages moved outwards by this fraction.
+    /// This record with the ends of its intervals for downtime and outages moved outwards by this
+    /// fraction. That allows for a known bias when engines are checked: one that estimates the steady
+    /// state differs from those that start with everything up.
     #[doc(hidden)]
     #[must_use]
     pub fn widened_by(mut self, fraction: f64) -> RunOutcome {

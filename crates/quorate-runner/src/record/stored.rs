@@ -1,5 +1,9 @@
 //! Completes a record that was read from a saved result. Earlier releases wrote fewer keys, and kept
 //! some figures only in their diagnostics; nothing else reads a figure from those.
+//!
+//! A *record* is the result of one design. A *static k-of-n model*, also called "arithmetic", has nodes
+//! that fail and are repaired, and no software that reacts. Comparisons show it but do not rank it, so
+//! it must be recognised in old results too.
 
 use super::causes::CauseShare;
 use super::causes::{Causes, UNKNOWN};
@@ -15,6 +19,7 @@ use serde_json::Value;
 /// What a saved result says outside its record.
 pub struct StoredContext {
     pub diagnostics: Vec<Diagnostic>,
+    /// Whether the design has uncertain inputs.
     pub has_ranges: bool,
     /// Whether its release marked static k-of-n models.
     pub marks_static_models: bool,
@@ -48,8 +53,12 @@ impl RunOutcome {
         }
     }
 
-    /// This record with another mean in a forecast. Earlier releases decided by paired means, which only
-    /// their decision has stored.
+    /// This record with another mean in a service's forecast over the uncertain inputs: that of the
+    /// failed requests if `by_requests`, and else that of the downtime.
+    ///
+    /// A saved comparison has a record of each design, and a section with the choice among them.
+    /// Earlier releases chose by means that they had adjusted for pairing, and saved those only in that
+    /// section. Putting them back lets the same choice follow from the records.
     #[doc(hidden)]
     #[must_use]
     pub fn with_stored_mean(mut self, service: &str, by_requests: bool, mean: f64) -> RunOutcome {
@@ -66,13 +75,16 @@ impl RunOutcome {
         self
     }
 
+    /// The value with this key in the first diagnostic with this code.
     fn noted(&self, code: &str, key: &str) -> Option<&Value> {
         let note = self.diagnostics.iter().find(|note| note.is(code))?;
         note.values.get(key)
     }
 }
 
-/// Derives the sentence on the main cause, unless it was stored.
+/// Derives the sentence on the main cause of downtime, unless it was stored. It names the largest root
+/// cause, the event that begins the outages. If that is unknown, it names only the first of
+/// `attribution`, the part of the service's up-condition that was false longest.
 pub fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], service: Text) {
     if causes.main_cause.is_some() {
         return;
@@ -113,7 +125,8 @@ pub fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], service: 
     causes.main_cause = evidence.sentence();
 }
 
-/// Whether all its downtime is attributed to nodes, and it has no failover.
+/// Whether an unmarked result seems to be a static model: all its downtime is attributed to nodes, and
+/// it has no failover.
 fn looks_arithmetic(outcome: &RunOutcome) -> bool {
     let mut services = outcome.services.iter().map(|(_, service)| service);
     !outcome.services.is_empty()
@@ -126,6 +139,7 @@ fn looks_arithmetic(outcome: &RunOutcome) -> bool {
         })
 }
 
+/// Whether the text of a condition, which is all that a saved result has of it, refers to nodes alone.
 fn names_only_nodes(cause: &str) -> bool {
     const WORDS: [&str; 6] = ["any", "all", "count", "majority", "and", "or"];
     let is_part = |c: char| c.is_alphanumeric() || c == '_' || c == '.';
