@@ -110,7 +110,9 @@ pub fn sweep(points: &dyn Points, store: &Store<'_>, host: &dyn Host) -> Result<
     sweep_assuming(points, store, host, Size::DEFAULT, &Assumed::default)
 }
 
-/// [`sweep()`] with the assumptions of the points, which are computed only if there is a folder.
+/// [`sweep()`] with the *assumptions* of the points: which causes of failure they model. If only
+/// machines fail, `with_scope` says so below each figure. They are computed only if there is a
+/// folder.
 pub(crate) fn sweep_assuming(
     points: &dyn Points,
     store: &Store<'_>,

@@ -137,7 +137,8 @@ pub(crate) enum Purpose<'a> {
     Other,
 }
 
-/// Finished points by their index, on the disk if there is a folder.
+/// Finished points by their index. Their rows collect in a `Spool`, which moves from memory to a
+/// temporary file when it grows. They are saved for good only if there is a folder.
 pub struct Store<'a> {
     columns: &'a Columns,
     pub(super) plans: &'a [Plan],
@@ -338,6 +339,7 @@ impl<'a> Store<'a> {
         self.has_changed = true;
         self.put(index, rows).map_err(|error| {
             save_error(
+                // Without a folder, only the spool's temporary file can have failed.
                 &self.folder.clone().unwrap_or_else(std::env::temp_dir),
                 &error,
             )

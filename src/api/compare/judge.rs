@@ -27,8 +27,8 @@ use quorate_runner::record::RunOutcome;
 use std::collections::BTreeMap;
 
 /// A comparison of more designs than this leaves its close calls as they are; undecided targets are always simulated
-/// further. A longer list of sizes reaches larger designs, which are often in the close call, and a sharper forecast of
-/// those would take longer than all the rest. The limit is a heuristic.
+/// further. Designs are usually one cluster at growing sizes, so a longer list has larger ones. These are often in the
+/// close call, and a sharper forecast of them would take longer than all the rest. The limit is a heuristic.
 const MAX_DESIGNS_WITH_REFINED_CLOSE_CALLS: usize = 4;
 
 /// Decides among designs that have the same conditions and goals.
@@ -195,6 +195,8 @@ pub(super) fn criteria<'a>(
         // The price list has prices of lost data, and an example price of downtime for a user who states none.
         listed_prices: costs.outage_prices(),
         currency: &costs.currency,
+        // The prices of machines are built-in examples, unless the user gives a price list (`cost`) or the price of a
+        // server.
         has_example_prices: options.cost.is_none()
             && scenarios().all(|scenario| scenario.criteria.server_cost_per_year.is_none()),
     }

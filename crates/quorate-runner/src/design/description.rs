@@ -435,6 +435,7 @@ fn includes(scenario: &Scenario) -> Vec<String> {
         ),
         ("failed_failovers", failed_failovers),
         ("gray_failures", scenario.gray.occurring().next().is_some()),
+        // State changes that the scenario itself defines, such as the stages of wear of a part.
         ("transitions", !scenario.transitions.is_empty()),
     ];
     let present = all.into_iter().filter(|(_, is_present)| *is_present);
@@ -444,6 +445,8 @@ fn includes(scenario: &Scenario) -> Vec<String> {
 /// Whether a scenario is a static k-of-n model: nothing in it reacts to a failure. One with zones or
 /// dependencies does not count as static either, because those describe a real design.
 pub fn is_static_model(scenario: &Scenario) -> bool {
+    // Request queues that are simulated through time react to a failure, because their overload can
+    // stop a service. So do the scenario's own state changes (`transitions`).
     if scenario.follows_queues() {
         return false;
     }

@@ -169,8 +169,9 @@ impl Inventory {
             .any(|group| group.name == name)
     }
 
-    /// Whether a figure has to say which group of servers it is about. Single servers are the members
-    /// of one cluster, as in an import.
+    /// Whether a figure has to say which group of servers it is about. That takes several groups, one of them with
+    /// several servers. A scenario that was generated from configuration files lists each member of its one cluster as
+    /// a group of its own, and has no tiers.
     pub fn has_tiers(&self) -> bool {
         self.with_role(Role::Server).count() > 1
             && self.with_role(Role::Server).any(|group| group.count > 1)
@@ -207,10 +208,10 @@ impl Inventory {
         )
     }
 
-    /// The number of servers that can stand in for each other, by which a report tells whether any
-    /// survives the loss of one. It is the size of the declared cluster; or else that of the first
-    /// group of several servers, which is taken for the design's cluster. If there are only single
-    /// servers and container hosts, they are all taken for one cluster, as in an import.
+    /// The number of servers that can stand in for each other, by which a report tells whether any survives the loss of
+    /// one. It is the size of the declared cluster; or else that of the first group of several servers, which is taken
+    /// for the design's cluster. If there are only single servers and container hosts, they are taken for the members
+    /// of one cluster, listed one by one.
     pub fn servers(&self) -> u64 {
         if self.members() > 0 {
             return self.members();

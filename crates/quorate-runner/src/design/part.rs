@@ -51,6 +51,8 @@ impl Read {
             Quantity::OfService(_, name)
             | Quantity::Lengths(_, name, _)
             | Quantity::Tally(name) => name,
+            // Utilisations and the times in the course of a fault script come from experiments on
+            // the whole scenario, not from the slice.
             Quantity::Load(..) | Quantity::Course(..) => return,
         };
         self.names.insert(name.text.clone());
@@ -64,7 +66,8 @@ impl Read {
             scenario.clone()
         };
         (kept.counts_data_loss, kept.traces_causes) = (false, self.causes);
-        // With a demand, no service can be dropped: requests of one wait for those of another.
+        // A criterion without names stands for all measures. With a demand, no service can be
+        // dropped: requests of one wait for those of another.
         if self.names.is_empty() || kept.has_demand() {
             return kept;
         }

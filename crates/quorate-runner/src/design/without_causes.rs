@@ -11,8 +11,9 @@ use quorate_model::model::{build, with_width};
 /// The purpose under which the model registers the timer of a transition. The timer's component is the
 /// name of the transition.
 const TRANSITION_TIMER: &str = "happens";
-/// The repair time of a part that never fails at random. Its value is arbitrary; it replaces the
-/// scenario's so that this has no influence on what remains.
+/// The repair time of a component or dependency that never fails at random, in seconds. It is never
+/// drawn, because injected faults bring their own duration. It is short so that it does not count
+/// as the model's slowest repair, which widens confidence intervals.
 const PLACEHOLDER_REPAIR: Distribution = Distribution::Deterministic { value: 1.0 };
 
 /// The names of the random transitions (state changes that the scenario itself defines) that need no

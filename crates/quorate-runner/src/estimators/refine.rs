@@ -27,8 +27,8 @@ use quorate_model::model::measure::Condition;
 use quorate_model::model::{Model, build, with_width};
 use std::sync::Arc;
 
-/// Largest order of the cut sets that are searched. The first order tells whether splitting can help. The second is
-/// cheap, and leaves only larger clusters to the bound on absorbing failures.
+/// Largest order of the cut sets that are searched. Order 1 tells whether splitting can help. Order 2 is cheap, and
+/// gives a closer estimate of the shortest cut set.
 const CUT_ORDER: usize = 2;
 /// Splitting is checked only below this unavailability (six nines). The faults in quick succession that
 /// it can miss are too rare to matter above it.
@@ -190,6 +190,7 @@ impl<'a> Refiner<'a> {
         if self.scenario.protocols.is_empty() || rare.is_empty() || split.interrupted {
             return Ok(None);
         }
+        // Only the downtime is checked, so this part has no requests and lost writes, unlike that of `for_incidents`.
         let part = restricted_to(self.scenario, &rare);
         self.second_opinion(&part, &rare, IncidentRole::CheckOfSplitting)
     }
@@ -231,6 +232,8 @@ impl<'a> Refiner<'a> {
             Ok(ShortestCut {
                 service: part.services[index].name.clone(),
                 order,
+                // Splitting finds the loss of a cluster of up to `order` members by itself, so the bound covers only
+                // larger clusters.
                 absorbing_bound: absorbing::unavailability_bound(
                     part,
                     &whole,

@@ -73,6 +73,7 @@ impl<'a> Savings<'a> {
         if adaptive && config.replications / PILOT_DIVISOR >= paired::FEWEST {
             pilot.replications /= PILOT_DIVISOR;
         }
+        // After an interruption, no further work starts.
         let needs_pilot = !record.interrupted
             && record
                 .services
@@ -96,6 +97,8 @@ impl<'a> Savings<'a> {
         })
     }
 
+    /// Without a pilot run, only the ranked service is simulated. Its result here is then provisional:
+    /// `ChangeEvaluator` judges it again, and allows for means that were replaced.
     fn pilot_run(&self) -> &RunOutcome {
         self.pilot_run.as_ref().unwrap_or(self.record)
     }
@@ -162,6 +165,7 @@ impl<'a> Savings<'a> {
         let (simulated, replications) = if !affected.is_empty() {
             self.by_simulation(scenario, &affected, progress)?
         } else if !sampled.is_empty() {
+            // The incidents were sampled with the baseline's effort, which is stated in replications.
             (Vec::new(), self.record.replications)
         } else {
             (Vec::new(), 0)
@@ -265,6 +269,7 @@ impl<'a> Savings<'a> {
         let is_even = |name: &str| name != self.ranked && paired::is_even(self.pilot_run(), name);
         let is_adaptive = self.pilot.replications < self.config.replications;
         if !is_adaptive
+            // So short a run could not reach a precision that the user has asked for.
             || self.config.relative_error.is_some()
             || !affected.iter().any(|name| is_even(name))
         {

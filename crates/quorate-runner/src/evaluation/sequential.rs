@@ -55,7 +55,8 @@ impl ChangeEvaluator<'_> {
         // None if outages are too rare for the replications so far to show a change.
         let interim = |run: &RunOutcome| paired::first_look(self.before, run, self.service);
         let is_clear = |seen: &paired::Seen| seen.is_clear && decides(&seen.down);
-        // In that case stop too: refinement will do better than more replications.
+        // The run stops when the saving is clear. It also stops if `interim` sees too few outages,
+        // because refinement will then do better than more replications.
         let can_stop =
             &|run: &RunOutcome| !is_complete(run) && interim(run).as_ref().is_none_or(is_clear);
         let partial = simulate(first.map(|first| InterimAnalysis {
@@ -68,10 +69,10 @@ impl ChangeEvaluator<'_> {
         if stopped_early && let Some(seen) = interim(&run).filter(is_clear) {
             return Ok(self.with_interim(run, &seen));
         }
-        // `paired::FEWEST` is the usual minimum sample for judging a change. A run ends below it when
-        // the baseline's replications hardly vary, which means that outages are frequent and that
-        // methods for rare ones add little. If such a run has gone beyond its first analysis, it has
-        // data that this lacked, so try its plain paired estimate before paying for those methods.
+        // A caller makes the first analysis very early, below the usual minimum sample
+        // `paired::FEWEST`, only if the baseline's downtime is steady. If such a run was extended
+        // and has ended below that minimum, its plain paired estimate often decides. That is tried
+        // first, as a shortcut that saves the cost of refinement.
         let was_extended = first.is_some_and(|first| first < run.replications);
         if was_extended && run.replications < paired::FEWEST {
             let evaluation = self.with_saving(run);

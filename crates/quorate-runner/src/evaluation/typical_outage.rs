@@ -83,7 +83,8 @@ fn median_by_downtime(mut outages: Vec<Typical>) -> Option<Typical> {
     })
 }
 
-/// The longest outage of each of the risk's first incidents that have one.
+/// The longest outage of each of the risk's first incidents that have one. It stands for its incident, since shorter
+/// ones, such as the gap of a failback, would not show the user what the risk is.
 ///
 /// Each replication is simulated twice, once to list its outages and once to classify its incidents.
 /// The same seed and number give the same history, so the two lists can be matched by time.

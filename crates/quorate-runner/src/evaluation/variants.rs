@@ -198,6 +198,8 @@ impl Variants<'_> {
         let effort = IncidentEffort {
             // With the plan of its base, the variant meets the same incidents.
             plan: sample.map(|sample| &sample.plan),
+            // A design without a base is reported in full, with the distributions of its outage and failover times. A
+            // variant needs only its mean.
             with_distributions: base.is_none(),
             ..IncidentEffort::new(Budget::AMONG_MANY)
         };

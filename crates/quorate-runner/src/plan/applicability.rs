@@ -19,8 +19,8 @@ pub fn suits(scenario: &Scenario, config: &RunConfig) -> bool {
     has_realistic_profile && applies(scenario, config)
 }
 
-/// Whether incidents can be sampled. They measure the harm to services, so there must be one. A warm-up
-/// would carry over from one incident to the next.
+/// Whether incidents can be sampled. They measure the harm to services, so there must be one. The
+/// method covers a run from its start, so it cannot leave a warm-up period out of the statistics.
 pub(crate) fn applies(scenario: &Scenario, config: &RunConfig) -> bool {
     !scenario.services.is_empty() && config.warm_up == Nanos::ZERO
 }

@@ -112,8 +112,9 @@ impl Request {
             .years
             .map(|years| (years / horizon.years()).ceil().max(1.0) as u64);
         let from_file = match self.rel_err {
-            // The scenario's sample size is meant for plain simulation; weighted replications need
-            // fewer.
+            // With a requested precision, this number is only the first batch, which grows as
+            // needed. The scenario's is meant for plain simulation, and weighted replications often
+            // need fewer.
             Some(_) if self.engine == EngineName::Rare => RARE_REPLICATIONS.min(run.replications),
             _ => run.replications,
         };

@@ -56,6 +56,8 @@ impl Task {
         let config = request.effort(first, NO_REPLICATION_CAP);
         Ok(Task {
             choice: request.asked()?,
+            // Every record gets the full budget for refinement, so that all commands give the same
+            // means. Only searches among many variants lower it later.
             budget: Budget {
                 states: request.states.unwrap_or(Budget::ALONE.states),
                 ..Budget::ALONE

@@ -142,6 +142,7 @@ impl CrashOutages {
     /// Whether the outages meet the limit. A bare limit has two conditions, and `max` takes the worse
     /// verdict.
     pub fn status(&self, limit: FailoverLimit) -> TargetStatus {
+        // `TargetStatus::of` takes a bad share and a target for the good share, like an unavailability and an SLO.
         let status = |times_s: &[f64], required: f64| {
             TargetStatus::of(
                 &share_beyond(times_s, limit.seconds, VERDICT_CONFIDENCE),

@@ -82,6 +82,7 @@ impl StoreLosses {
                 stores.push(store.clone());
             }
         }
+        // The *usual* losses are all but the rare, very large ones, so they make up nearly the whole frequency.
         let per_year = |store: &StoreLosses| store.usual.per_year.estimate;
         stores.order_by(|a, b| per_year(b).total_cmp(&per_year(a)));
         stores

@@ -67,7 +67,8 @@ impl IncidentEstimates {
                 notes.push(note.service(&name));
                 continue;
             }
-            // Routine incidents get few samples, so the plain run may have seen what these miss.
+            // Samples are allocated by a pilot, so frequent faults that looked harmless there get few. The plain run
+            // has thousands of those, and may have seen a harm that the sample misses.
             if contradicts(&plain, sampled) {
                 sampled.high = plain.high;
                 let warning = Diagnostic::warning("incidents-below-simulation").service(&name);
@@ -84,6 +85,8 @@ impl IncidentEstimates {
         replace_losses_of_systems(outcome, &self.losses);
         // Warnings about the means that were replaced no longer apply.
         outcome.edit_diagnostics(|all| restrict_warnings(all, |name| !refined.contains(name)));
+        // Incidents may be sampled more than once, for different services. The record states the size of the first
+        // sample, and each note that of its own.
         outcome.incident_count.get_or_insert(self.incidents);
         let note = Diagnostic::note(INCIDENTS_NOTE).services(&refined);
         let note = note

@@ -182,7 +182,7 @@ impl Serialize for LatencyDistribution {
     }
 }
 
-/// A saved distribution has its percentiles, without their intervals.
+/// Reads only the percentiles. Their intervals are dropped, because the reports of a saved result do not show them.
 impl<'de> Deserialize<'de> for LatencyDistribution {
     fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
         let quantiles = |Percentiles { p50, p95, p99, .. }| LatencyQuantiles {

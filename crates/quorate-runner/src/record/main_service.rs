@@ -14,7 +14,8 @@ pub(super) const MAIN_SERVICE_NOTE: &str = "compare-main-service";
 const AS_BAD: f64 = 0.99;
 
 /// The index of the least available service, given the downtimes in the order of the scenario. Near
-/// ties go to the first, because a service that combines others comes after them.
+/// ties go to the first. A service that combines others is listed after them, and if it is hardly
+/// worse than one of its parts, that part is the more telling choice.
 pub fn least_available(mut downtimes: impl Iterator<Item = f64> + Clone) -> Option<usize> {
     let worst = downtimes.clone().fold(0.0, f64::max);
     downtimes.position(|downtime| downtime >= AS_BAD * worst)

@@ -26,12 +26,13 @@ pub struct Tolerance {
     pub warning: Option<Diagnostic>,
 }
 
-/// Utilisation of the busiest node at the daily peak; unknown where requests have no server.
+/// Utilisation of the busiest node at the daily peak. It is unknown in a state that leaves some
+/// requests without any server.
 #[derive(Clone, Debug)]
 pub struct PeakUtilisation {
     /// The utilisation with all nodes up.
     pub intact: Option<f64>,
-    /// The utilisation after the loss of one node.
+    /// The utilisation after the worst loss of one node.
     pub one_lost: Option<f64>,
     /// The tier of the busiest node after the loss.
     pub tier: Option<String>,

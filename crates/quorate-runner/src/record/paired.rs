@@ -140,6 +140,8 @@ fn of_pairs(a: &Side<'_>, b: &Side<'_>, pairs: impl Iterator<Item = (f64, f64)>)
 /// precisely, negligible beside the unavailability `before`, or significantly negative.
 pub fn is_clear(saved: &Estimate, before: f64) -> bool {
     let extent = (saved.high - saved.estimate).max(saved.estimate - saved.low);
+    // A significant saving is listed with its size however small it is, so it has to be measured precisely. Only one
+    // that may be zero can be dismissed.
     let is_negligible = saved.low <= 0.0 && extent <= NEGLIGIBLE * before;
     is_negligible || saved.high < 0.0 || extent <= CONCLUSIVE * saved.estimate
 }

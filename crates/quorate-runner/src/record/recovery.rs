@@ -258,9 +258,8 @@ impl DisasterRecovery {
     /// The expected share of it that is lost for good within a year. None for a service.
     #[doc(hidden)]
     pub fn share_destroyed(&self) -> Option<Estimate> {
-        // A loss may take only a part of the data, so the probability is scaled by the mean part. That
-        // mix is taken at the central values, so that it agrees with the figure of a design whose
-        // losses are calculated from its scenario alone.
+        // A loss may take only a part of the data, so the probability is scaled by the mean part. That mix of causes is
+        // taken at the central values, which is simpler and changes little over the ranges.
         let weight = |cause: &DisasterCause| cause.per_year * cause.permanent_loss;
         let taken = |cause: &DisasterCause| weight(cause) * cause.share_lost.unwrap_or(1.0);
         let causes = self.causes.iter();
@@ -305,6 +304,7 @@ impl DisasterRecovery {
         let store = self
             .deciding(Objective::Rpo)
             .find_map(|cause| cause.store.as_ref());
+        // For a service, the warning keeps the name under which the user has set its target.
         let store = store.filter(|_| !self.is_of_service());
         Some(warning.value("data", store.unwrap_or(&self.data)))
     }

@@ -90,9 +90,11 @@ impl RunOutcome {
         let undetected = service.load.as_ref()?.failed_while_up;
         Some(ExcessFailures {
             share: excess / failed,
-            // Overload is blamed if the scenario has no rule that fails requests at any load, if it
-            // lasts long enough (queues also lose requests below capacity), and if undetected servers
-            // explain less than a tenth.
+            // Overload is blamed if all of these hold:
+            // - The scenario has no rule that fails requests at any load.
+            // - The share of the time above capacity is at least the excess, as it must be even if
+            // all requests fail then.
+            // - Undetected servers explain less than a tenth of the excess.
             is_overload: service.fails_only_by_load
                 && overloaded >= excess
                 && undetected < 0.1 * excess,

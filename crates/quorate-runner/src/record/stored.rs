@@ -42,6 +42,8 @@ impl RunOutcome {
         let incidents = self
             .noted(INCIDENTS_NOTE, "incidents")
             .and_then(Value::as_u64);
+        // A comparison may add a copy of one service under the name `main`. Its note names the
+        // service that is *repeated*.
         let repeated = self
             .noted(MAIN_SERVICE_NOTE, "name")
             .and_then(Value::as_str);

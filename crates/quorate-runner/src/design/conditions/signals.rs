@@ -106,6 +106,8 @@ impl<'a> Signal<'a> {
     /// the load of something named `unresponsive`.
     fn of_world(name: &str, first: &str, rest: &'a str) -> Option<Signal<'a>> {
         match first {
+            // The environment adds `SERVICE.failed_failover` to each service whose failover may
+            // fail. Its text is the same for all.
             _ if rest == FAILED_FAILOVER => Signal::lookup(words::common(), FAILED_FAILOVER, ""),
             "load" if rest == "unresponsive" => Signal::lookup(words::common(), name, ""),
             "node" | "net" => Signal::lookup(words::common(), name, ""),

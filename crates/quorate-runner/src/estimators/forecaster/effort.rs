@@ -161,9 +161,12 @@ impl Effort {
             (libm::exp2(libm::round(libm::log2(POINTS * scale))) as usize).max(MIN_POINTS);
         // A lower effort also makes each point smaller, whereas a higher one only adds points.
         let events = (POINT_EVENTS * scale.min(1.0)).max(MIN_SHARE_OF_PLAIN * plain);
-        // The limit on the points follows the `requested` precision even in a costly design, because sampling stops
-        // earlier at the error of the capped `scale`. The limit may be higher still if the configured plain
-        // replications would have taken more work: their number, times the cost of one relative to a point.
+        // The limit on the points only stops a forecast that does not reach its error. It is a heuristic: `POINTS *
+        // GROWTH` at the usual effort, halved for a costly design, and scaled with the requested precision.
+        //
+        // A user who configures many replications accepts a long wait, so the limit may instead grow in proportion to
+        // their number. That is discounted if a replication is cheaper than a point, since many such replications would
+        // not have taken long.
         let relative_replications = requested * requested;
         let relative_cost = (plain / POINT_EVENTS).min(1.0);
         let growth = requested.max(relative_replications * relative_cost);

@@ -159,9 +159,10 @@ impl Levels {
         self.keys[input].is_none()
     }
 
-    /// Marks the quantities that incidents rescale by a tiny change of their values. The result pairs
-    /// each marked value with its scaling, so that the sampler can find it in the model. None if the
-    /// per-model inputs of `part` have added or removed quantities.
+    /// Marks the quantities that incidents rescale by a tiny change of their values. `part` is the scenario of one
+    /// point, cut down to the forecast services in the same way as when the quantities were listed. The result pairs
+    /// each marked value with its scaling, so that the sampler can find it in the model. None if the point's inputs
+    /// have added or removed quantities.
     pub fn mark(&self, part: &mut Scenario, files: &dyn Files) -> Option<IncidentInputs> {
         let Some(dependence) = &self.dependence else {
             return Some(IncidentInputs::default());

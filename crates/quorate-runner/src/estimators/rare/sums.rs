@@ -144,7 +144,8 @@ impl SplittingSum {
     ) -> ServiceOutcome {
         let unavailability = self.unavailability(rule);
         let any_outage = rule.probability(&self.first_outage);
-        // Downtime that was not traced has unknown root causes, whereas no downtime has none.
+        // Without traced outages, the root causes are unknown if the service was down, and an empty
+        // list if it never was.
         let was_down = self.down.sum() > 0.0;
         ServiceOutcome {
             request_availability: rule.share(&self.failed).complement(),

@@ -184,8 +184,9 @@ impl Accumulator {
         self
     }
 
-    /// Continues from the `first` replications, which simulated the same design or a larger part of it.
-    /// Only the services and tallies of this accumulator are kept.
+    /// Continues from the `first` replications. They may have simulated more services: a search tries a change briefly
+    /// on all of them, and then goes on with the one that decides. Only the services and tallies of this accumulator
+    /// are kept.
     ///
     /// `to_trace` starts afresh, because this model needs a traced sample of its own.
     pub(super) fn take_over(&mut self, mut first: Accumulator) {
@@ -215,6 +216,8 @@ impl Accumulator {
                 .eq(self.services.iter().map(|sum| &sum.causes))
         );
         (self.services, self.tallies, self.rounds) = (first.services, first.tallies, first.rounds);
+        // These are indexed by service, but need no filtering: a search drops services only from a model without load
+        // and lost writes.
         (self.load, self.losses, self.rows) = (first.load, first.losses, first.rows);
         (self.replications, self.events) = (first.replications, first.events);
     }
@@ -485,7 +488,8 @@ impl Accumulator {
             (None, Some(_)) => unknown_share(confidence),
             (None, None) => self.share_of_time(&sum.failed),
         };
-        // Downtime that was not traced has unknown root causes, whereas no downtime has none.
+        // Without traced outages, the root causes are unknown if the service was down, and an empty list if it never
+        // was.
         let was_down = sum.cause_s.iter().sum::<f64>() > 0.0;
         let yearly_downtime_s = sum.months.yearly_downtime_s();
         ServiceOutcome {

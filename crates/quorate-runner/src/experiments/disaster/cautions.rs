@@ -13,13 +13,14 @@ use quorate_core::scenario::data_set::DataSet;
 use quorate_core::scenario::{ProtocolSpec, Scenario, units};
 
 /// The warnings for a report that shows only verdicts: the data sets that miss a target because of their backups, and
-/// the [`limits`] of all figures. A miss by replication needs no warning, because the verdict's own figure shows that
-/// loss.
+/// the [`limits`] of all figures. Readers expect a missed RPO to come from the lag of replication, so only a miss with
+/// another remedy, a better backup, is pointed out.
 pub fn cautions(scenario: &Scenario, all: &[DisasterRecovery]) -> Vec<Diagnostic> {
-    let judged = all
+    let with_targets = all
         .iter()
         .filter(|recovery| recovery.targets().next().is_some());
-    let reasons = judged.filter_map(|recovery| recovery.lack_of_backup().or(missed_rpo(recovery)));
+    let reasons =
+        with_targets.filter_map(|recovery| recovery.lack_of_backup().or(missed_rpo(recovery)));
     reasons.chain(limits(scenario, all)).collect()
 }
 

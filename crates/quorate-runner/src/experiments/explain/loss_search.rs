@@ -307,12 +307,15 @@ impl<'a, const W: usize> Search<'a, W> {
             .operators
             .iter()
             .find(|spec| spec.name == name)?;
+        // A script's `operator` command exists only for protocols. An operator who restarts a process is replayed by
+        // firing its timer, like any other event.
         let Target::Protocol(protocol) = &spec.target else {
             return None;
         };
         Some(Action::Operator {
             protocol: Some((protocol.clone(), self.origin.clone())),
             action: (spec.action.clone(), self.origin.clone()),
+            // Without nodes, the protocol chooses where to act, as it does for the scenario's operator.
             nodes: Vec::new(),
         })
     }

@@ -164,6 +164,8 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             .iter()
             .partition(|origin| !origin.differs.is_empty());
         let returned: Vec<&Origin<'m, W>> = seen.iter().chain(&hidden).copied().collect();
+        // Losses are compared only after a return, when all is up again. A killed process is itself a fault, so those
+        // states belong to the search for cut sequences.
         let all_losses = self.find_worse_losses(&returned, for_losses, findings)?;
         let origins: Vec<&Origin<'m, W>> = seen.into_iter().chain(&killed).chain(hidden).collect();
         let all_cuts = self.find_new_cuts(&origins, for_cuts / 2, findings)?;

@@ -280,6 +280,8 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
         let (lost, cuts) = parallel::join(|| self.losses(&starts), || self.cuts(&starts));
         let (lost, cuts) = (lost?, cuts?);
         let is_stopped = || self.progress.stop().load(Ordering::Relaxed);
+        // The losses are *cut short* if some were not tried. That is blamed on the budget only if the user has not
+        // stopped the search, which is reported separately.
         let cut_short = lost.cut_short && !is_stopped();
         // Only physical machines are lost, and they come first among the nodes. A scenario of external dependencies
         // alone has just a placeholder node, which is not lost.

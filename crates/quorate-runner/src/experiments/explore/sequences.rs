@@ -265,7 +265,9 @@ impl<'a> Naming<'a> {
             .collect()
     }
 
-    /// One sequence, after these steps.
+    /// One sequence. If it does not start from the initial state, `before` has the steps that lead to its start, such
+    /// as the loss of a node and its return. Those are its history and do not count as its faults, and the first of
+    /// them gives the script its name.
     pub fn named(&self, sequence: &Sequence, service: &str, before: &[FaultStep]) -> CutSequence {
         let stages = sequence.stages.iter().zip(&sequence.after);
         let stages = stages.map(|(stage, after)| self.step(stage, *after));
@@ -297,6 +299,7 @@ impl<'a> Naming<'a> {
             timeline,
             ends: sequence.worst,
             probability: sequence.probability,
+            // The rule of the software that keeps the service down is found later, by replaying the script.
             reason: None,
         }
     }

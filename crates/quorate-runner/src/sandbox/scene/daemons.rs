@@ -258,7 +258,8 @@ pub(super) fn all<'a, const W: usize>(
     rows
 }
 
-/// The processes that a parameter names. For a list, those that the protocol reads.
+/// The processes that a parameter names. It may also be a list of tables or be left to its default, whose meaning only
+/// the protocol knows. The processes are then those whose signals the protocol reads.
 fn processes_of<'a, const W: usize>(
     model: &Model<W>,
     scenario: &'a Scenario,

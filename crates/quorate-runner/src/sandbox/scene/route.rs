@@ -56,7 +56,9 @@ pub(super) fn of<const W: usize>(
 }
 
 impl<const W: usize> Route<W> {
-    /// Who passes requests to whom, after the users have reached the first step.
+    /// Who passes requests to whom, after the users have reached the first step. The lab draws a
+    /// line for each pair. A step with too many gets no lines, because a selection would suggest
+    /// that the other servers are idle.
     pub fn calls(&self) -> Vec<[u16; 2]> {
         let mut pairs = Vec::new();
         for (index, callees) in self.steps.iter().enumerate().skip(1) {
