@@ -64,7 +64,8 @@ pub struct Plan {
     fingerprints: Fingerprints,
     /// Finds the point however its scenario and values are spelled.
     meaning_key: Option<u64>,
-    /// The swept values, if one is a list or table that a stored row may format differently.
+    /// The swept values, if one is a list or table that a stored row may format differently. A row
+    /// that is found is rewritten in this spelling.
     spelling: Box<[String]>,
 }
 
@@ -102,7 +103,8 @@ impl Plan {
     }
 }
 
-/// The hash of the fingerprints of all points.
+/// The hash of the fingerprints of all points. A study's manifest keeps it, to notice later that
+/// the inputs or the built-in models have changed. It does not identify any point.
 pub(super) fn hash_of(plans: &[Plan]) -> String {
     let bytes = plans
         .iter()

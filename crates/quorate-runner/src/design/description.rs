@@ -321,6 +321,7 @@ impl<'a> System<'a> {
         let is_one_product = CATALOGUE
             .iter()
             .any(|(kind, model)| *kind == spec.kind && presets(model).next().is_none());
+        // `system` is the product's name, which a comma and a description may follow.
         let title = protocol::about(&spec.kind).and_then(|about| about.system.split(',').next());
         let title =
             title.filter(|name| is_one_product && name.split(' ').count() <= MAX_TITLE_WORDS);

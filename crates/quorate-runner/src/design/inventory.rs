@@ -177,7 +177,8 @@ impl Inventory {
             && self.with_role(Role::Server).any(|group| group.count > 1)
     }
 
-    /// The number of cluster members that have a `[[node]]` table of their own.
+    /// The size of the *declared cluster*, or 0 without one. A scenario may list its servers one by one, each as a
+    /// group of its own, and then declare that they form one cluster. Only such groups have a `cluster`.
     fn members(&self) -> u64 {
         let members = self
             .with_role(Role::Server)

@@ -94,7 +94,9 @@ pub fn restricted_to(scenario: &Scenario, services: &[String]) -> Scenario {
     with_services(scenario, services, false)
 }
 
-/// Like [`restricted_to`], but keeps lost writes and requests, which depend on all demands.
+/// Like [`restricted_to`], for incident sampling, which also measures two further things: the
+/// writes that are lost, and the requests that fail. If one of the services has a demand, all
+/// demands are kept, because they compete for the same servers.
 pub(crate) fn for_incidents(scenario: &Scenario, services: &[String]) -> Scenario {
     let has_demand = scenario
         .services

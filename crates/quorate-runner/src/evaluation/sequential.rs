@@ -69,10 +69,11 @@ impl ChangeEvaluator<'_> {
         if stopped_early && let Some(seen) = interim(&run).filter(is_clear) {
             return Ok(self.with_interim(run, &seen));
         }
-        // A caller makes the first analysis very early, below the usual minimum sample
-        // `paired::FEWEST`, only if the baseline's downtime is steady. If such a run was extended
-        // and has ended below that minimum, its plain paired estimate often decides. That is tried
-        // first, as a shortcut that saves the cost of refinement.
+        // A shortcut before step 2, for a small run that has passed its first analysis and then
+        // stopped without a clear interim result. `first_look` is cautious: it may still refuse so
+        // few replications. The plain paired estimate has a valid interval all the same, and if
+        // that decides, the costly refinement is saved. Which runs get this attempt is a heuristic;
+        // the others only take longer.
         let was_extended = first.is_some_and(|first| first < run.replications);
         if was_extended && run.replications < paired::FEWEST {
             let evaluation = self.with_saving(run);

@@ -45,6 +45,9 @@ pub fn outage(
     evaluator: &Evaluator,
     progress: &dyn ProgressObserver,
 ) -> Result<(Typical, Diagnostic), AnalysisError> {
+    // The risks come from the whole design, so that their rows are those that the user has seen. The search is faster
+    // in the *slice*, the scenario cut down to what this service's downtime depends on. Strata and random streams are
+    // identified by name, so the service has the same outages in both.
     let slice = &Read::downtime_of(service).with_causes().of(scenario, files);
     let (run, config) = (
         evaluator.availability(Design::new(scenario, files), progress)?,
@@ -112,6 +115,7 @@ fn candidates<const W: usize>(
             warm_up: Nanos::ZERO,
             end: config.horizon,
         };
+        // The slice always has the service, since a risk of it was found.
         let outages = outage_timeline::outages(&mut event_loop, service.unwrap_or(0), &replication);
         let outages = outages.map_err(failed)?;
         let incidents = classifier.incidents(config.seed, number, config.horizon);

@@ -131,7 +131,9 @@ impl ServiceOutcome {
             .stores
     }
 
-    /// What crashes of the active node come to; with ranges, over them.
+    /// The outage that clients see after a crash of the active node, and how often it needs an operator. These figures
+    /// come from injected crashes, which draw the inputs from their ranges if there are any, and otherwise use the
+    /// central values. None if no crashes were injected.
     #[doc(hidden)]
     pub fn expected_failovers(&self) -> Option<FailoverFigures> {
         self.crashes.as_ref()?.expected

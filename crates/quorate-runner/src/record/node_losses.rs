@@ -36,6 +36,8 @@ pub struct PeakUtilisation {
     pub one_lost: Option<f64>,
     /// The tier of the busiest node after the loss.
     pub tier: Option<String>,
-    /// The resource that these figures are about, `cpu` or `memory`. None if no demand needs memory.
+    /// Which resource of that node is the fuller one after the loss, `cpu` or `memory`. None if
+    /// requests use no memory: the figures are then always about the CPU, and reports need not say
+    /// so.
     pub resource: Option<String>,
 }

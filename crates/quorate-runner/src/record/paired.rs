@@ -211,8 +211,9 @@ fn is_futile(all_s: &[f64], changed_s: &[f64], unseen_s: f64, confidence: f64) -
         return false;
     }
     let saved_s = all_s.iter().zip(changed_s).map(|(was, is)| was - is);
-    // The effect seen so far, without the allowance but with the skew of a few large differences. A
-    // length of exactly zero would leave the interval unbounded if no replication gained, or none lost.
+    // The interval of the effect seen so far. `open_difference` also allows for skew, which is wanted here, whereas its
+    // allowance for an unobserved outage is not. So that outage gets the smallest positive length; zero would mean that
+    // its length is unknown.
     let seen = open_difference(saved_s, f64::MIN_POSITIVE, confidence);
     // The allowance that remains with all replications. No smaller effect can become significant.
     let resolution_s = unseen_share(unseen_s, all_s.len(), confidence);

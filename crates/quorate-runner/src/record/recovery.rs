@@ -332,8 +332,9 @@ impl DisasterRecovery {
         self.causes.iter().find_map(|cause| cause.share_lost)
     }
 
-    /// The RPO with its interval, from its own fields and not from `expected`. The worst cause sets
-    /// each end. What is unknown or unprotected is infinite.
+    /// The RPO with its interval. It reads this value's own figures, so that a sweep can report both: the central RPO
+    /// from `self`, and the one that verdicts use from [`Self::judged`]. The worst cause sets each end. What is unknown
+    /// or unprotected is infinite.
     #[doc(hidden)]
     pub fn rpo_estimate_s(&self) -> Estimate {
         let exact = Estimate::exact(self.rpo_s.unwrap_or(f64::INFINITY), 0.95);

@@ -87,6 +87,8 @@ impl RunOutcome {
             .as_ref()
             .map_or(0.0, |nodes| nodes.overload.estimate);
         // Servers in a load balancer's pool also fail requests until they are detected.
+        // `failed_while_up` counts the failures that follow from the state of the servers, such as
+        // these, and none from queues or overload.
         let undetected = service.load.as_ref()?.failed_while_up;
         Some(ExcessFailures {
             share: excess / failed,

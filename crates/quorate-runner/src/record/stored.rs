@@ -115,6 +115,8 @@ pub fn add_main_cause(causes: &mut Causes, attribution: &[CauseShare], service: 
         });
         return;
     };
+    // The `mechanisms` are what those outages wait for, such as a timeout or a repair, with the
+    // longest first.
     let wait = root.mechanisms.first().filter(|wait| wait.kind != UNKNOWN);
     let evidence = Evidence {
         service,

@@ -52,6 +52,9 @@ impl<'a> Signal<'a> {
             Some(scenario) => Signal::of_scenario(scenario, name, first, rest),
             None => Signal::inferred(first, rest),
         });
+        // Two general texts cover the names that are not found. A single word is a condition that
+        // the scenario defines, and is quoted (`signal`). Otherwise only the system is named
+        // (`unknown`), because its internal state names would mean nothing to a reader.
         let key = if rest.is_empty() { "signal" } else { "unknown" };
         signal.unwrap_or_else(|| Signal::new(words::common(), key, first))
     }

@@ -253,6 +253,7 @@ impl<'m, const W: usize> GroupSearch<'_, '_, 'm, W> {
             return Ok(origins);
         }
         // A difference that the scenario's operators undo does not last, so it is dropped.
+        // So is one whose search ends by the budget or by the user (None), since it is not known to last.
         let stays = |origin: &Origin<'m, W>| {
             let explorer = &mut origin.explorer.clone();
             let is_initial = |states: &QuiescentStates<W>| states.look_like(initial, &visible);

@@ -460,7 +460,8 @@ impl<'a, const W: usize> FailureSearch<'a, W> {
     }
 }
 
-/// The result, or `None` if the search was interrupted or exhausted its budget.
+/// The result, or `None` if the user has stopped the search or its budget is spent. The explorer reports both as
+/// `Interrupted`, and `is_exhausted` tells them apart.
 fn unless_stopped<T>(result: Result<T, ExploreError>) -> Result<Option<T>, RunError> {
     match result {
         Ok(value) => Ok(Some(value)),
