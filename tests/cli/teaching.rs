@@ -79,7 +79,7 @@ fn check_warns_of_a_variation_without_a_wrong_answer() {
         )
         .replace(
             "{% endfor %}",
-            "{% endfor %}\n[[fault]]\nat = '2min'\ndo = 'power_on'\nnodes = ['s1']",
+            "{% endfor %}\n[[fault]]\nat = '2min'\ndo = 'start'\nnodes = ['s1']",
         );
     let ran = with(&folder("teaching-race"), &text, "check mine.toml");
     let warned = |number| {

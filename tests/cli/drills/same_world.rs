@@ -34,13 +34,13 @@ fn a_rival_that_never_meets_a_gray_failure_is_not_said_to_have_a_rule_for_it() {
         std::fs::write(&path, text).unwrap();
         path.display().to_string()
     };
-    let stalls = "do = 'disk', state = 'stalled'";
-    let kafka = design("kafka", stalls);
+    let loss = "do = 'degrade', loss = '20%'";
+    let kafka = design("kafka", loss);
     let is_warned = |fault| {
         cautions(&format!("{kafka} {}", design("galera", fault))).contains("compare-missing-rules")
     };
-    assert!(is_warned(stalls));
-    assert!(!is_warned("do = 'degrade', loss = '20%'"));
+    assert!(is_warned(loss));
+    assert!(!is_warned("do = 'disk', state = 'stalled'"));
 }
 
 #[test]

@@ -76,7 +76,8 @@ pub struct Nodes {
     /// The host of imported containers or instances.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub host: Option<String>,
-    /// The cluster that hosts with a `[[node]]` table each are members of.
+    /// The name of the cluster that this node is a member of, if the scenario lists the members one
+    /// by one. Reports can then count them together.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub cluster: Option<String>,
     pub systems: Vec<String>,

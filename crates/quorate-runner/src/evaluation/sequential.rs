@@ -69,11 +69,11 @@ impl ChangeEvaluator<'_> {
         if stopped_early && let Some(seen) = interim(&run).filter(is_clear) {
             return Ok(self.with_interim(run, &seen));
         }
-        // A shortcut before step 2, for a small run that has passed its first analysis and then
-        // stopped without a clear interim result. `first_look` is cautious: it may still refuse so
-        // few replications. The plain paired estimate has a valid interval all the same, and if
-        // that decides, the costly refinement is saved. Which runs get this attempt is a heuristic;
-        // the others only take longer.
+        // A shortcut before step 2, for a run below the usual minimum sample (`paired::FEWEST`).
+        // `interim` gives None whenever the downtime so far rests on a few replications. So such a
+        // small run can pass its first analysis, and then be stopped by one unusual outage. Having
+        // passed shows that its outages are not rare. Refinement would add little, so the plain
+        // paired estimate is tried first.
         let was_extended = first.is_some_and(|first| first < run.replications);
         if was_extended && run.replications < paired::FEWEST {
             let evaluation = self.with_saving(run);

@@ -21,7 +21,8 @@ const MATERIAL_FACTOR: f64 = 1.25;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct DisasterRecovery {
-    /// The name of the data set, or of a service that states an RPO and needs none.
+    /// The name of the data set. A service with an RPO target whose data the scenario does not describe gets a record
+    /// too, under its own name.
     pub data: String,
     /// The RPO of the worst cause. None if that is unknown, or restores fail too often.
     pub rpo_s: Option<f64>,
@@ -380,6 +381,7 @@ impl DisasterRecovery {
             value => value.unwrap_or(f64::MAX),
         };
         self.deciding(objective)
+            // Unlike `max_by`, this gives a tie to the cause that is listed first.
             .min_by(|a, b| rank(b).total_cmp(&rank(a)))
     }
 
