@@ -23,7 +23,9 @@ const MAX_TITLE_WORDS: usize = 3;
 #[serde(default)]
 pub struct Description {
     pub profile: Option<String>,
-    /// The rates that the scenario sets in place of the profile. A page takes it from the assumptions.
+    /// The failure rates that the scenario sets in place of its profile's. A saved result has them
+    /// in another section, its list of assumptions. So they are left empty here, and the HTML
+    /// report copies them from there for its diagram.
     #[serde(skip)]
     pub own_rates: Option<serde_json::Value>,
     pub nodes: Vec<Nodes>,
