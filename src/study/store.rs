@@ -18,6 +18,7 @@
 
 mod earlier;
 mod load;
+mod previous;
 
 use super::Host;
 use super::fingerprints::{self, Fingerprints, Meanings, OfStudies};

@@ -7,7 +7,7 @@
 //! A merge then finds the points of the rows by their varied values. The rows keep their old
 //! fingerprints, so resuming computes them again.
 
-use super::load::free_name;
+use super::previous::free_name;
 use super::{NAME, Plan, Store, hash_of, key, save_error, values_key};
 use crate::study::fingerprints;
 use crate::study::manifest::Manifest;

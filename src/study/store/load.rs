@@ -11,6 +11,7 @@
 //! if it was found with the rows of several models, so that some were dropped.
 
 use super::earlier::RowOrigin;
+use super::previous::{set_aside, set_aside_files};
 use super::{NAME, Purpose, Store};
 use crate::study::{Host, fingerprints};
 use quorate_analysis::report::files::sweep::Row;
@@ -299,47 +300,4 @@ impl Store<'_> {
             .for_each(|index| self.spool.remove(*index));
         std::mem::take(&mut self.partial_points)
     }
-}
-
-/// The name of the file of an earlier sweep.
-fn name_of(number: usize) -> String {
-    match number {
-        1 => "sweep.previous.csv".to_owned(),
-        _ => format!("sweep.previous-{number}.csv"),
-    }
-}
-
-/// The files of earlier sweeps, by number. A resumed sweep leaves a gap in the numbers.
-fn set_aside_files(folder: &Path) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).into_iter().flatten();
-    let names = entries.filter_map(|entry| entry.ok()?.file_name().into_string().ok());
-    let mut numbers: Vec<usize> = names
-        .filter_map(|name| {
-            let number = name.strip_prefix("sweep.previous")?.strip_suffix(".csv")?;
-            match number {
-                "" => Some(1),
-                _ => number.strip_prefix('-')?.parse().ok(),
-            }
-        })
-        .collect();
-    numbers.order();
-    let paths = numbers.into_iter().map(|n| folder.join(name_of(n)));
-    paths.filter(|path| path.exists()).collect()
-}
-
-/// The first name under which a file can be put aside.
-pub(super) fn free_name(path: &Path, folder: &Path) -> PathBuf {
-    let mut names = (1..).map(|number| folder.join(name_of(number)));
-    let free = names.find(|name| !name.exists() || name == path);
-    free.expect("there is no last number")
-}
-
-/// Gives the file of another sweep the first name that is free, and returns it.
-fn set_aside(path: &Path, folder: &Path) -> Result<PathBuf, Failure> {
-    let name = free_name(path, folder);
-    fs::rename(path, &name).map_err(|error| {
-        let (from, to) = (path.display(), name.display());
-        format!("cannot move {from} to {to}: {error}")
-    })?;
-    Ok(name)
 }

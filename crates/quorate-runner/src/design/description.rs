@@ -446,8 +446,10 @@ fn includes(scenario: &Scenario) -> Vec<String> {
     present.map(|(name, _)| name.to_owned()).collect()
 }
 
-/// Whether a scenario is a static k-of-n model: nothing in it reacts to a failure. One with zones or
-/// dependencies does not count as static either, because those describe a real design.
+/// Whether a scenario is a static k-of-n model, like the arithmetic of a design document: machines
+/// fail and are repaired, alone or together, and the service only counts them. Anything more makes
+/// it a real design: software, people, stored data, VMs, zones, dependencies, and faults that need
+/// one of those to have an effect.
 pub fn is_static_model(scenario: &Scenario) -> bool {
     // Request queues that are simulated through time react to a failure, because their overload can
     // stop a service. So do the scenario's own state changes (`transitions`).

@@ -162,7 +162,7 @@ pub fn at_price(
 ///
 /// Earlier releases decided by paired means, which differ slightly from those in the records, and which only the
 /// decision has stored. Restoring them keeps an old result's figures and choice as they were.
-fn with_saved_means(mut outcome: RunOutcome, saved: &Decision, index: usize) -> RunOutcome {
+fn with_saved_means(outcome: RunOutcome, saved: &Decision, index: usize) -> RunOutcome {
     /// The stored unavailability of a service, as a share of its requests or of the time.
     struct SavedMean<'a> {
         service: &'a str,
@@ -192,10 +192,10 @@ fn with_saved_means(mut outcome: RunOutcome, saved: &Decision, index: usize) -> 
             mean: figures.failed_share.map(|failed| failed.estimate),
         },
     ];
-    for stored in of_others.chain(of_deciding) {
-        if let Some(mean) = stored.mean {
-            outcome = outcome.with_stored_mean(stored.service, stored.by_requests, mean);
-        }
-    }
-    outcome
+    of_others
+        .chain(of_deciding)
+        .fold(outcome, |outcome, stored| match stored.mean {
+            Some(mean) => outcome.with_stored_mean(stored.service, stored.by_requests, mean),
+            None => outcome,
+        })
 }
