@@ -273,6 +273,7 @@ impl Key {
     }
 
     /// Whether the question is about a state, and timing makes each state a right answer.
+    #[cfg(feature = "terminal")]
     pub fn accepts_every_state(&self) -> bool {
         let has_third = self.form.has_read_only && !self.form.yes_no;
         let states = if has_third { 3 } else { 2 };

@@ -447,12 +447,11 @@ fn includes(scenario: &Scenario) -> Vec<String> {
 }
 
 /// Whether a scenario is a static k-of-n model, like the arithmetic of a design document: machines
-/// fail and are repaired, alone or together, and the service only counts them. Anything more makes
-/// it a real design: software, people, stored data, VMs, zones, dependencies, and faults that need
-/// one of those to have an effect.
+/// and their network fail and are repaired, and the service only counts what is up. Each feature
+/// that is tested below goes beyond that, and makes it a real design.
 pub fn is_static_model(scenario: &Scenario) -> bool {
-    // Request queues that are simulated through time react to a failure, because their overload can
-    // stop a service. So do the scenario's own state changes (`transitions`).
+    // Request queues that are simulated through time can stop a service by overload, which no count
+    // of machines shows.
     if scenario.follows_queues() {
         return false;
     }
