@@ -149,6 +149,8 @@ fn slice<const W: usize>(scenario: &Scenario, files: &dyn Files) -> Option<Scena
     let mut part = scenario.clone();
     part.protocols
         .retain(|spec| is_needed(&spec.name) && !irrelevant.contains(&spec.name));
+    // A coverage is a simple stand-in for a protocol: a failover that works with some probability.
+    // An operator can act on either, by its name.
     part.coverages.retain(|spec| is_needed(&spec.name));
     part.signals.retain(|spec| is_needed(&spec.name));
     part.dependencies.retain(|spec| is_needed(&spec.signal()));

@@ -20,6 +20,8 @@ pub(super) fn of_losses(
     if tried.at_once < wanted.at_once {
         add(Diagnostic::note("larger-losses-over-budget"), tried.at_once);
     }
+    // Sequences are never longer than the sets that are lost at once. The note above covers that
+    // cause.
     if tried.in_sequence < wanted.in_sequence.min(tried.at_once) {
         add(
             Diagnostic::note("longer-losses-over-budget"),

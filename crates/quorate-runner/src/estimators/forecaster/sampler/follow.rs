@@ -40,6 +40,7 @@ impl Sampler<'_> {
         // one.
         let suits = match plan.work.method {
             Method::Solve => self.evaluator.is_solvable(),
+            // A sampler starts with incidents whenever its design allows them.
             Method::Incidents { .. } => {
                 matches!(self.initial_work.method, Method::Incidents { .. })
             }
