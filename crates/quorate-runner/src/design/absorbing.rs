@@ -32,8 +32,8 @@ pub(crate) fn is_possible<const W: usize>(
 /// only clusters of more than `order` members; the cut-set search, which tries all combinations of
 /// up to `order` failures, covers smaller ones.
 ///
-/// It takes the cluster that is lost most often. That avoids counting twice a loss of clusters that
-/// share nodes, but makes it a bound for one cluster only: the rates of disjoint ones would add up.
+/// The rates of all such clusters are added (the union bound). A loss of clusters that share nodes
+/// may then count twice, which only loosens the bound.
 pub fn unavailability_bound<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
@@ -54,7 +54,7 @@ pub fn unavailability_bound<const W: usize>(
         .into_iter()
         .filter(|nodes| stays_down(model, service, nodes, config.seed))
         .map(|nodes| all_down_per_s(scenario, nodes));
-    (losses_per_s.fold(0.0, f64::max) * outage_s).min(1.0)
+    (losses_per_s.fold(0.0, |sum, per_s| sum + per_s) * outage_s).min(1.0)
 }
 
 /// Whether the service is still read-only or worse after all `nodes` were lost and have returned.
@@ -132,6 +132,27 @@ up = "any(galera.writable)"
              notices = \"30min\"\nacts = \"30min\"\nprotocol = \"galera\"\naction = \"bootstrap\"\n"
         );
         assert_eq!(share_of(&woken, 2), 0.0);
+    }
+
+    #[test]
+    fn the_bounds_of_two_clusters_add_up() {
+        let cluster = |name: &str| {
+            format!(
+                "[[node]]\nname = '{name}'\ncount = 3\nmtbf = '1000h'\nmttr = '10h'\n\
+                 [process.{name}_server]\non = '{name}'\nready = '{name}_galera.ready'\nrestart = 'on-abnormal'\n\
+                 [protocol.{name}_galera]\nkind = 'galera'\non = '{name}'\nprocess = '{name}_server'\n"
+            )
+        };
+        let bound = |up: &str| {
+            let clusters = cluster("users") + &cluster("orders");
+            share_of(
+                &format!("schema = 1\nname = 'two'\n{clusters}[service.write]\nup = '{up}'"),
+                2,
+            )
+        };
+        let one = bound("any(users_galera.writable)");
+        let both = bound("any(users_galera.writable) and any(orders_galera.writable)");
+        assert!((both / one - 2.0).abs() < 1e-9, "{both} {one}");
     }
 
     #[test]

@@ -42,7 +42,7 @@ impl TimerRule {
         let owner = registry.timer_info(timer).owner.0 as usize;
         let part = model.automata().nth(owner).map_or("", |part| part.name());
         let stream = &registry.timer_streams()[timer.0 as usize];
-        let purpose = Purpose::parse(&stream.purpose, part);
+        let purpose = StreamPurpose::parse(&stream.purpose, part);
         let PartKind {
             kind,
             subject: part_subject,
@@ -99,14 +99,14 @@ impl<'a> PartKind<'a> {
 }
 
 /// The `purpose` of a stream, without its part, peer and index.
-struct Purpose<'a> {
+struct StreamPurpose<'a> {
     /// Empty if the purpose names no subject.
     subject: &'a str,
     timer: &'a str,
 }
 
-impl<'a> Purpose<'a> {
-    fn parse(purpose: &'a str, part: &str) -> Purpose<'a> {
+impl<'a> StreamPurpose<'a> {
+    fn parse(purpose: &'a str, part: &str) -> StreamPurpose<'a> {
         let unprefixed = purpose
             .strip_prefix(part)
             .and_then(|rest| rest.strip_prefix('.'));
@@ -115,7 +115,7 @@ impl<'a> Purpose<'a> {
             Some(timer) => ("", timer),
             None => purpose.rsplit_once('.').unwrap_or(("", purpose)),
         };
-        Purpose { subject, timer }
+        StreamPurpose { subject, timer }
     }
 }
 

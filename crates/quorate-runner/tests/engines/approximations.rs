@@ -321,13 +321,29 @@ fn racing_timeouts_give_an_approximate_interval_with_the_true_value() {
 }
 
 /// A fixed time, and then another state: within a horizon that ends soon after it.
+const LONG_TIMEOUT: &str = "schema = 1\nname = \"soon\"\n[run]\nhorizon = \"10s\"\n[[node]]\nname = \"x\"\n\
+         failure = \"never\"\nrepair = \"1h\"\n[counter.stage]\nlimit = 1\n[transition.ends]\nafter = \"6s\"\n\
+         changes = { stage = 1 }\n[service.s]\nup = \"level(stage) == 0\"\n";
+
+#[test]
+fn a_long_timeout_without_room_for_its_phases_is_not_called_exact() {
+    let scenario = scenario(LONG_TIMEOUT);
+    let limits = Limits {
+        stages: 10_000,
+        exact: true,
+        ..Limits::default()
+    };
+    let effort = scenarios::effort(&scenario);
+    let result = solver::run(&scenario, &NoFiles, &effort, &limits, &scenarios::alone());
+    let refusal = result
+        .expect_err("one phase is no exact timeout")
+        .to_string();
+    assert!(refusal.contains("timeouts that are long"), "{refusal}");
+}
+
 #[test]
 fn a_fixed_timeout_is_approximated_well_within_a_short_horizon() {
-    let outcome = solved(
-        "schema = 1\nname = \"soon\"\n[run]\nhorizon = \"10s\"\n[[node]]\nname = \"x\"\n\
-         failure = \"never\"\nrepair = \"1h\"\n[counter.stage]\nlimit = 1\n[transition.ends]\nafter = \"6s\"\n\
-         changes = { stage = 1 }\n[service.s]\nup = \"level(stage) == 0\"\n",
-    );
+    let outcome = solved(LONG_TIMEOUT);
     let service = &outcome.services[0].1;
     holds(
         "6 of 10 s",

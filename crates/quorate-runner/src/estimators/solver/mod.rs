@@ -419,8 +419,8 @@ impl<'a, const W: usize> Solver<'a, W> {
 
     /// Transient analysis treats every sojourn time as exponential, even a time-out of fixed length (a
     /// *clock*). If time-outs are not short beside the horizon, each becomes an Erlang distribution of
-    /// several phases (`stages`), which has less variance. A chain that would grow too large stays as
-    /// it is.
+    /// several phases (`stages`), which has less variance. A chain that would grow too large keeps
+    /// one phase, and the result says so if that could show in it.
     fn with_long_timeouts_in_phases(
         &self,
         chain: Chain,
@@ -429,21 +429,27 @@ impl<'a, const W: usize> Solver<'a, W> {
     ) -> Result<Chain, SolveError> {
         let total_s = (self.config.warm_up + self.config.horizon).seconds();
         let share_of_horizon = chain.longest_clock_s() / total_s;
-        let threshold = if chain.approximations.is_empty() {
+        // The coarse solution has half the phases, so that the difference shows their error.
+        let stages = limits.stages / if limits.coarse { 2 } else { 1 };
+        let has_room = chain.len() * stages <= MAX_EXPANDED_STATES;
+        let threshold = if has_room && chain.approximations.is_empty() {
             NEGLIGIBLE_IF_EXACT
         } else {
             NEGLIGIBLE_IF_APPROXIMATE
         };
-        // The coarse solution has half the phases, so that the difference shows their error.
-        let stages = limits.stages / if limits.coarse { 2 } else { 1 };
-        if share_of_horizon <= threshold || chain.len() * stages > MAX_EXPANDED_STATES {
+        if share_of_horizon <= threshold {
             return Ok(chain);
         }
-        let reason = Diagnostic::note("long-timeouts").value("phases", limits.stages);
+        let phases = if has_room { limits.stages } else { 1 };
+        let reason = Diagnostic::note("long-timeouts").value("phases", phases);
         if limits.exact {
             return Err(SolveError::refused(reason));
         }
-        let mut chain = chain.with_stages(stages);
+        let mut chain = if has_room {
+            chain.with_stages(stages)
+        } else {
+            chain
+        };
         chain.approximations.push(reason.to_string());
         approximations.push(reason);
         Ok(chain)

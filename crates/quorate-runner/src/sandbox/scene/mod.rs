@@ -37,12 +37,12 @@ pub(super) struct Scene<'a, const W: usize> {
     /// By service: the nodes of each step of a request.
     routes: Vec<Option<Vec<NodeSet<W>>>>,
     utilisations: Vec<f64>,
-    harm: Option<Harm>,
+    harm: Option<HarmToData>,
 }
 
 /// The harm to data so far.
 #[derive(PartialEq)]
-struct Harm {
+struct HarmToData {
     /// The lost writes of each system that tracks them.
     losses: Vec<RunningLoss>,
     /// Whether there is a split brain. `None` if nothing in the model could detect one.
@@ -141,7 +141,7 @@ impl<'a, const W: usize> Scene<'a, W> {
     fn update_harm(&mut self, chronicle: &Chronicle<'_, W>, now: Nanos, frame: &mut Value) {
         let mut roles = self.activities.iter().flat_map(|activity| &activity.roles);
         let is_split = chronicle.has_split_brain() || roles.any(|(_, role)| role.split_brain);
-        let harm = Harm {
+        let harm = HarmToData {
             losses: chronicle.running_losses(),
             split_brain: (is_split || self.detects_split_brain()).then_some(is_split),
         };
@@ -271,7 +271,7 @@ fn serving<const W: usize>(test: &Test<W>, state: &State<W>, registry: &Registry
 
 /// Sums the losses of all systems, with those still running counted up to `now`. If no system tracks
 /// its writes, the figures are unknown and not zero.
-fn describe_harm(harm: &Harm, now: Nanos) -> Value {
+fn describe_harm(harm: &HarmToData, now: Nanos) -> Value {
     let systems = &harm.losses;
     let (mut losses, mut lost, mut rate) = (0, 0.0, 0.0);
     for loss in systems {
