@@ -144,18 +144,23 @@ impl<const W: usize> Automaton<W> for ElectedLeader<W> {
 }
 
 /// The share of time in which a cluster of this size has no leader.
-fn unavailability(nodes: u32) -> Result<Estimate, api::Error> {
+fn unavailability(nodes: u32, options: &RunOptions) -> Result<Estimate, api::Error> {
     own_protocols::register::<ElectedLeaderKind>()?;
     let design = Design::from_text("elected-leader.toml", SCENARIO)?.with("nodes", nodes)?;
-    let run = api::run(&design, &RunOptions::default(), &NoProgress::default())?;
+    let run = api::run(&design, options, &NoProgress::default())?;
     let write = run.outcome.service("write").expect("the scenario has it");
     Ok(write.unavailability)
 }
 
 fn main() -> Result<(), api::Error> {
     for nodes in [2, 3, 4] {
-        let availability = 100.0 * (1.0 - unavailability(nodes)?.estimate);
-        println!("{nodes} nodes: {availability:.3}% available");
+        let percent = unavailability(nodes, &RunOptions::default())?
+            .complement()
+            .scaled(100.0);
+        println!(
+            "{nodes} nodes: {:.3}% available ({:.3} to {:.3})",
+            percent.estimate, percent.low, percent.high
+        );
     }
     Ok(())
 }
@@ -175,7 +180,10 @@ mod tests {
         let no_majority = 3.0 * down.powi(2) * (1.0 - down) + down.powi(3);
         // The leader fails once in 990 h, and each election takes 30 s.
         let electing = 30.0 / (990.0 * 3600.0);
-        let ratio = unavailability(3).unwrap().estimate / (no_majority + electing);
+        // This sample has a standard error of 0.4%.
+        let mut options = RunOptions::default();
+        options.simulation.replications = Some(25_000);
+        let ratio = unavailability(3, &options).unwrap().estimate / (no_majority + electing);
         assert!((ratio - 1.0).abs() < 0.02, "{ratio}");
     }
 

@@ -14,12 +14,13 @@ name = "db"
 count = 3
 
 [process.mariadb]
+ready = "galera.ready"
 
 [protocol.galera]
 kind = "galera"
 
 [service.write]
-up = "any(galera.primary)"
+up = "any(galera.writable)"
 "#;
 
 /// The cluster survives the first loss. The second leaves one of two members, which is no majority.
