@@ -427,6 +427,13 @@ impl EventQueue {
     }
 }
 
+/// Shortens a remaining lifetime that would outlast the clock, so that its timer stays in the queue, beyond the end
+/// of any run. Otherwise the sampled value would decide whether the timer can be forced, which biases the estimate.
+#[inline]
+pub(super) fn within_clock(rest: Nanos, elapsed: Nanos) -> Nanos {
+    rest.min(Nanos(Nanos::NEVER.0 - 1).since(elapsed))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

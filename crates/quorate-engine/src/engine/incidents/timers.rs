@@ -3,7 +3,7 @@
 use super::background::Background;
 use super::inputs::{Draws, ScalingId};
 use crate::automaton::{Delay, Nanos, StreamId, Timer};
-use crate::engine::event_queue::EventQueue;
+use crate::engine::event_queue::{EventQueue, within_clock};
 
 /// How far a running lifetime has advanced.
 struct Age {
@@ -88,8 +88,7 @@ impl Timers {
         let is_background = background.includes(timer, delay, stream);
         let slot = background.slot(timer);
         if let Some(slot) = slot.filter(|_| is_background && background.delays.has_hazard(delay)) {
-            // A life that outlasts the clock has a hazard too, so it must stay in the queue.
-            let drawn = drawn.min(Nanos(Nanos::NEVER.0 - 1).since(self.queue.now()));
+            let drawn = within_clock(drawn, self.queue.now());
             self.lifetimes[slot] = Some(Lifetime { delay, drawn });
             return self.queue.start(timer, drawn);
         }

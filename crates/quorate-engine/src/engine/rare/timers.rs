@@ -4,7 +4,7 @@
 use super::levels::{Levels, NO_EVENT};
 use super::variates::Variates;
 use crate::automaton::{Delay, Driver, Nanos, StreamId, Timer};
-use crate::engine::event_queue::EventQueue;
+use crate::engine::event_queue::{EventQueue, within_clock};
 use crate::engine::memo::Scheduler;
 use std::sync::Arc;
 
@@ -36,12 +36,6 @@ pub(super) struct Age {
     pub floor_s: f64,
     /// Its rate multiplier.
     pub pace: f64,
-}
-
-/// Shortens a remaining lifetime that would outlast the clock, so that its timer stays in the queue, beyond the end
-/// of any run. Otherwise the sampled value would decide whether the timer can be forced, which biases the estimate.
-fn within_clock(rest: Nanos, elapsed: Nanos) -> Nanos {
-    rest.min(Nanos(Nanos::NEVER.0 - 1).since(elapsed))
 }
 
 /// The timers of one trajectory.
