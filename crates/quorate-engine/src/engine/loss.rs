@@ -11,6 +11,7 @@ use super::replay::begin_round;
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet, State, Timer};
 use crate::engine::budget;
 use crate::model::Model;
+use crate::model::measure::Condition;
 use std::sync::atomic::AtomicBool;
 pub use timing::{AttendedOutage, Crash};
 
@@ -29,6 +30,8 @@ pub(super) const FIRST_LOSS: Nanos = Nanos(3_600_000_000_000);
 pub(super) const MAX_REACTION_TIME: Nanos = Nanos(86_400_000_000_000);
 /// Time allowed for a round of maintenance: a week.
 pub const ROUND: Nanos = Nanos(7 * MAX_REACTION_TIME.0);
+/// Time allowed for operators to restart a lost cluster: a month, which is longer than any absence from work.
+const MAX_MANUAL_RECOVERY: Nanos = Nanos(30 * MAX_REACTION_TIME.0);
 /// A service that has recovered and then worked for this long has completed its failover.
 const SETTLED: Nanos = Nanos(300_000_000_000);
 /// Number of events after which a reaction counts as endless.
@@ -78,10 +81,42 @@ pub fn after_return<const W: usize>(
     seed: u64,
 ) -> Result<State<W>, SimulationError> {
     let mut event_loop = EventLoop::new(model, false, MAX_EVENTS).without_queues();
-    let at = lose(&mut event_loop, lost, Loss::InSequence, seed)?;
-    event_loop.obey(at, &Command::Nodes(NodeCommand::Start, lost))?;
-    stabilise(&mut event_loop, at)?;
+    lose_and_return(&mut event_loop, lost, seed)?;
     Ok(event_loop.state().clone())
+}
+
+/// The services that stay read-only or worse after the nodes were lost in sequence and have all returned, although
+/// the operators of the scenario act. An operator may watch something else, or take an action that does not help.
+#[doc(hidden)]
+pub fn services_left_down<const W: usize>(
+    model: &Model<W>,
+    lost: NodeSet<W>,
+    seed: u64,
+) -> Result<Vec<usize>, SimulationError> {
+    let mut event_loop = EventLoop::new(model, false, MAX_EVENTS)
+        .without_queues()
+        .enabling(&timers_of_people(model));
+    let end = lose_and_return(&mut event_loop, lost, seed)? + MAX_MANUAL_RECOVERY;
+    let services = model.services();
+    let mut down = Vec::from_iter(0..services.len());
+    loop {
+        let state = event_loop.state();
+        down.retain(|index| services[*index].read(state).condition >= Condition::ReadOnly);
+        if down.is_empty() || event_loop.advance(end).is_none() {
+            event_loop.failure()?;
+            return Ok(down);
+        }
+    }
+}
+
+/// The random timers of the operators, and those of their working hours.
+fn timers_of_people<const W: usize>(model: &Model<W>) -> Vec<Timer> {
+    let all = (0..).map(Timer).zip(model.registry().timer_streams());
+    all.filter(|(_, stream)| {
+        stream.component == "calendar" || stream.component.starts_with("operator.")
+    })
+    .map(|(timer, _)| timer)
+    .collect()
 }
 
 /// How a service came back after the loss of a node.
@@ -307,6 +342,17 @@ fn lose<const W: usize>(
         at = stabilise(event_loop, at)?;
     }
     Ok(at)
+}
+
+/// Loses the nodes in sequence, and then starts them all. Returns a time by which the cluster is quiescent.
+fn lose_and_return<const W: usize>(
+    event_loop: &mut EventLoop<'_, W>,
+    lost: NodeSet<W>,
+    seed: u64,
+) -> Result<Nanos, SimulationError> {
+    let at = lose(event_loop, lost, Loss::InSequence, seed)?;
+    event_loop.obey(at, &Command::Nodes(NodeCommand::Start, lost))?;
+    stabilise(event_loop, at)
 }
 
 /// Simulates one day after `from` and returns the end time.

@@ -13,19 +13,19 @@ use quorate_core::grouping::distinct;
 use quorate_core::scenario::Scenario;
 use quorate_engine::engine::loss;
 use quorate_model::model::Model;
-use quorate_model::model::measure::Condition;
 
 /// Larger clusters are ignored: their total loss is too unlikely to matter.
 const MAX_MEMBERS: usize = 9;
 
-/// Whether any service has such a state. Order 0 counts clusters of every size.
+/// Whether any service has such a state.
 pub(crate) fn is_possible<const W: usize>(
     scenario: &Scenario,
     model: &Model<W>,
     config: &RunConfig,
 ) -> bool {
-    (0..model.services().len())
-        .any(|service| unavailability_bound(scenario, model, service, 0, config) > 0.0)
+    clusters_larger_than(0, scenario).into_iter().any(|nodes| {
+        all_down_per_s(scenario, nodes) > 0.0 && !left_down(model, nodes, config.seed).is_empty()
+    })
 }
 
 /// Upper bound on the unavailability from a total cluster loss that no operator recovers. Counts
@@ -41,32 +41,25 @@ pub fn unavailability_bound<const W: usize>(
     order: usize,
     config: &RunConfig,
 ) -> f64 {
-    if !scenario.operators.is_empty() {
-        // Any operator is assumed to recover the cluster within hours.
-        return 0.0;
-    }
-    let members = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
-    let clusters =
-        distinct(members.filter(|nodes| (order + 1..=MAX_MEMBERS).contains(&nodes.len())));
     // On average the loss happens in the middle of the horizon.
     let outage_s = 0.5 * config.horizon.seconds();
-    let losses_per_s = clusters
+    let losses_per_s = clusters_larger_than(order, scenario)
         .into_iter()
-        .filter(|nodes| stays_down(model, service, nodes, config.seed))
+        .filter(|nodes| left_down(model, nodes, config.seed).contains(&service))
         .map(|nodes| all_down_per_s(scenario, nodes));
     (losses_per_s.fold(0.0, |sum, per_s| sum + per_s) * outage_s).min(1.0)
 }
 
-/// Whether the service is still read-only or worse after all `nodes` were lost and have returned.
-/// If that experiment fails, e.g. at its limit of events, it has shown no absorbing state: false.
-fn stays_down<const W: usize>(
-    model: &Model<W>,
-    service: usize,
-    nodes: &[usize],
-    seed: u64,
-) -> bool {
-    loss::after_return(model, NodeSet::of_indices(nodes), seed)
-        .is_ok_and(|state| model.services()[service].read(&state).condition >= Condition::ReadOnly)
+/// The nodes of each protocol that has more than this many `members`.
+fn clusters_larger_than(members: usize, scenario: &Scenario) -> Vec<&[usize]> {
+    let clusters = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
+    distinct(clusters.filter(|nodes| (members + 1..=MAX_MEMBERS).contains(&nodes.len())))
+}
+
+/// The services that neither software nor operators bring back after all `nodes` were lost and have returned.
+/// If that experiment fails, e.g. at its limit of events, it has shown no absorbing state.
+fn left_down<const W: usize>(model: &Model<W>, nodes: &[usize], seed: u64) -> Vec<usize> {
+    loss::services_left_down(model, NodeSet::of_indices(nodes), seed).unwrap_or_default()
 }
 
 /// The rate at which all these nodes become down together, if they fail independently.
@@ -132,6 +125,28 @@ up = "any(galera.writable)"
              notices = \"30min\"\nacts = \"30min\"\nprotocol = \"galera\"\naction = \"bootstrap\"\n"
         );
         assert_eq!(share_of(&woken, 2), 0.0);
+    }
+
+    #[test]
+    fn only_an_operator_who_brings_the_service_back_removes_the_bound() {
+        let with_operator = |when: &str, notices: &str, task: &str| {
+            let operator = format!("when = '{when}'\n{notices}\nacts = '30min'\n{task}");
+            share_of(
+                &format!("{THREE}[process.exporter]\n[operator.dba]\n{operator}"),
+                2,
+            )
+        };
+        let (soon, no_primary) = ("notices = '30min'", "not any(galera.primary)");
+        let bootstraps = "protocol = 'galera'\naction = 'bootstrap'";
+        let restarts = "process = 'exporter'\naction = 'restart'";
+        let unattended = share_of(THREE, 2);
+        let watches_elsewhere = with_operator("any(node.up - proc.exporter)", soon, restarts);
+        assert_eq!(watches_elsewhere, unattended);
+        assert_eq!(with_operator(no_primary, soon, restarts), unattended);
+        assert_eq!(
+            with_operator(no_primary, "notices = '10d'", bootstraps),
+            0.0
+        );
     }
 
     #[test]
