@@ -342,6 +342,30 @@ fn a_long_timeout_without_room_for_its_phases_is_not_called_exact() {
 }
 
 #[test]
+fn the_intervals_allow_for_a_long_timeout_without_room_for_its_phases() {
+    let limits = Limits {
+        stages: 10_000,
+        ..Limits::default()
+    };
+    for seconds in [1, 3, 6, 9, 20] {
+        let scenario = scenario(&LONG_TIMEOUT.replace("6s", &format!("{seconds}s")));
+        let effort = scenarios::effort(&scenario);
+        let outcome = solver::run(&scenario, &NoFiles, &effort, &limits, &scenarios::alone());
+        let service = &outcome.expect("a solution").services[0].1;
+        let down = (1.0 - f64::from(seconds) / 10.0).max(0.0);
+        let never_down = f64::from(seconds > 10);
+        holds(
+            &format!("{seconds} of 10 s"),
+            &[
+                ("unavailability", service.unavailability, down),
+                ("up_at_end", service.up_at_end, never_down),
+                ("no_outage", service.no_outage, never_down),
+            ],
+        );
+    }
+}
+
+#[test]
 fn a_fixed_timeout_is_approximated_well_within_a_short_horizon() {
     let outcome = solved(LONG_TIMEOUT);
     let service = &outcome.services[0].1;

@@ -19,6 +19,7 @@ mod bounds;
 mod error;
 mod numbers;
 mod steady;
+mod timeouts;
 
 use super::chain_causes::{CausesWanted, Traced};
 use super::year;
@@ -39,6 +40,7 @@ use quorate_model::model::{Model, build, with_width};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 pub(crate) use steady::steady_state;
+use timeouts::Timeouts;
 
 /// Solves a scenario. Every number is exact, or its interval covers the error of the approximations
 /// that the notes name.
@@ -65,14 +67,6 @@ pub(super) fn try_run(
     // availability of a service with traffic is therefore marked as unknown.
     Ok(requests::withdrawn(outcome?, scenario))
 }
-
-/// Time-outs below this fraction of the horizon change no printed digit of an exact result.
-const NEGLIGIBLE_IF_EXACT: f64 = 1e-6;
-/// The same threshold for a result that is approximate anyway.
-const NEGLIGIBLE_IF_APPROXIMATE: f64 = 1e-3;
-/// Largest state space in which time-outs are expanded into phases. Each phase multiplies the states,
-/// and so the cost of the transient analysis.
-const MAX_EXPANDED_STATES: usize = 4000;
 
 /// A coarse solution ignores interruptions of a time-out that are up to this many times as probable. The
 /// factor is a heuristic: large enough for the error of ignoring them to show.
@@ -119,6 +113,8 @@ struct Solution {
     approximations: Vec<Diagnostic>,
     /// Relative numerical error.
     error: f64,
+    /// The further error from long time-outs that had no room for phases.
+    timeout_error: f64,
     method: &'static str,
     /// Steady-state probability of the states beyond the truncation, if there is one.
     beyond: Option<f64>,
@@ -344,7 +340,8 @@ impl<'a, const W: usize> Solver<'a, W> {
             mut approximations,
         } = generated;
         let is_lumped = chain.len() < states;
-        let chain = self.with_long_timeouts_in_phases(chain, limits, &mut approximations)?;
+        let timeouts = Timeouts::of(&chain, limits);
+        let chain = timeouts.applied_to(chain, limits, &mut approximations)?;
         let stop = self.observer.stop();
         let steady = stationary::long_run_cancellable(&chain, stop)?;
         // A chain is truncated if it exceeds the limits, and refused if the states left out are too
@@ -377,6 +374,7 @@ impl<'a, const W: usize> Solver<'a, W> {
             lumped: chain.len(),
             approximations,
             error: steady.error,
+            timeout_error: timeouts.error(),
             method: steady.method,
             beyond: chain.beyond.map(|state| steady.share[state as usize]),
             approximates_absorption: span.is_some() && !has_transient_solution,
@@ -415,44 +413,6 @@ impl<'a, const W: usize> Solver<'a, W> {
             )?;
         }
         Ok(solved)
-    }
-
-    /// Transient analysis treats every sojourn time as exponential, even a time-out of fixed length (a
-    /// *clock*). If time-outs are not short beside the horizon, each becomes an Erlang distribution of
-    /// several phases (`stages`), which has less variance. A chain that would grow too large keeps
-    /// one phase, and the result says so if that could show in it.
-    fn with_long_timeouts_in_phases(
-        &self,
-        chain: Chain,
-        limits: &Limits,
-        approximations: &mut Vec<Diagnostic>,
-    ) -> Result<Chain, SolveError> {
-        let total_s = (self.config.warm_up + self.config.horizon).seconds();
-        let share_of_horizon = chain.longest_clock_s() / total_s;
-        // The coarse solution has half the phases, so that the difference shows their error.
-        let stages = limits.stages / if limits.coarse { 2 } else { 1 };
-        let has_room = chain.len() * stages <= MAX_EXPANDED_STATES;
-        let threshold = if has_room && chain.approximations.is_empty() {
-            NEGLIGIBLE_IF_EXACT
-        } else {
-            NEGLIGIBLE_IF_APPROXIMATE
-        };
-        if share_of_horizon <= threshold {
-            return Ok(chain);
-        }
-        let phases = if has_room { limits.stages } else { 1 };
-        let reason = Diagnostic::note("long-timeouts").value("phases", phases);
-        if limits.exact {
-            return Err(SolveError::refused(reason));
-        }
-        let mut chain = if has_room {
-            chain.with_stages(stages)
-        } else {
-            chain
-        };
-        chain.approximations.push(reason.to_string());
-        approximations.push(reason);
-        Ok(chain)
     }
 
     /// Computes one measure from the steady state and the span, and adds it to `solved`.

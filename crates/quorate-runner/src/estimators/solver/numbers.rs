@@ -52,7 +52,7 @@ impl<const W: usize> Solver<'_, W> {
             notes.push(note.value("steady_state_unavailability", answer.steady.down));
         }
         let shares: &Shares = span.unwrap_or(&answer.steady);
-        let error = solution.error + self.start_share(span.is_some());
+        let error = self.relative_error(solution, span.is_some());
         let share = |value: f64| self.estimate(value, error, answer.beyond).clamped(0.0, 1.0);
         let plain = |value: f64| self.estimate(value, error, 0.0);
         // Outages in truncated states are assumed to be as long as the others.
@@ -101,7 +101,11 @@ impl<const W: usize> Solver<'_, W> {
             no_outage: answer
                 .no_outage
                 .map_or(unknown_share(self.config.confidence), |value| {
-                    plain(value).clamped(0.0, 1.0)
+                    // A fixed time-out can make an outage certain, so its error is absolute here.
+                    let mut chance = plain(value);
+                    chance.low -= solution.timeout_error;
+                    chance.high += solution.timeout_error;
+                    chance.clamped(0.0, 1.0)
                 }),
             mean_outage_s: mean(shares.down),
             mean_time_between_outages_s: mean(1.0 - shares.down),
@@ -111,6 +115,10 @@ impl<const W: usize> Solver<'_, W> {
             year: solution.years.get(&index).copied(),
             ..ServiceOutcome::of_downtime(unavailability, MeanMethod::Solve)
         }
+    }
+
+    fn relative_error(&self, solution: &Solution, has_span: bool) -> f64 {
+        solution.error + solution.timeout_error + self.start_share(has_span)
     }
 
     /// Relative error of a steady-state mean that is compared with means over the horizon: the
@@ -142,7 +150,7 @@ impl<const W: usize> Solver<'_, W> {
             self.limits.compared || start_matters(mean_of(span), mean_of(&answer.steady), max)
         });
         let levels = span.unwrap_or(&answer.steady);
-        let error = solution.error + self.start_share(span.is_some());
+        let error = self.relative_error(solution, span.is_some());
         // Truncated states may have any value of the tally.
         let truncated = solution.beyond.unwrap_or(0.0);
         let widened = |value: Estimate, max: f64| Estimate {
