@@ -213,6 +213,16 @@ impl PointEvaluator<'_> {
         Some(IncidentTotals::exact(per_second.collect()).scaled(self.config.horizon.seconds()))
     }
 
+    /// The indices in which [`Self::breakdowns`] expects its totals. Even the central point may have others, because
+    /// its model is built from marked values.
+    pub fn layout(&self) -> Result<Layout, RunError> {
+        let part = self.part(self.scenario);
+        with_width!(&part, W => {
+            let (model, sources) = incidents::model::<W>(&part, self.files)?;
+            Ok(Layout::of(&model, &sources))
+        })
+    }
+
     /// Divides the downtime of each service among named causes, from independent estimates of its mean
     /// over the inputs.
     ///

@@ -149,7 +149,7 @@ impl<'a> Sampler<'a> {
             max_events,
             service_indices: evaluator.service_indices(),
             levels,
-            layout: probe.layout,
+            layout: evaluator.layout()?,
             evaluator,
             dimensions,
             effort,
