@@ -198,6 +198,16 @@ fn the_arp_cache_is_a_range_unless_the_scenario_sets_it() {
 }
 
 #[test]
+fn waits_keep_their_names_when_the_range_of_the_arp_cache_spans_the_refresh_period() {
+    let text = succeeds(&["run", "pair", "--replications=10", "--format=json"]);
+    let waits = "waiting for a bad release to be rolled back";
+    assert!(
+        text.contains(&format!("Most of that time is spent {waits}")),
+        "{text}"
+    );
+}
+
+#[test]
 fn a_drain_waits_for_the_switchover_of_cloudnativepg() {
     let design = "scenarios/databases/cloudnativepg.toml";
     let script = "until = '1h'\n[[fault]]\nat = '1min'\ndo = 'maintain'\nname = 'patching'";

@@ -13,7 +13,9 @@
 //! `garp_master_refresh` they alternate.
 
 use super::Keepalived;
-use crate::automaton::{Counter, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer};
+use crate::automaton::{
+    Counter, Delay, Nanos, Node, NodeSet, Registry, SetId, Step, Timer, TimerClass,
+};
 use crate::protocol::ProtocolContext;
 use crate::scenario::error::Result;
 use crate::world::step::StepExt;
@@ -25,18 +27,25 @@ pub struct Caches {
     /// set.
     pub reached: SetId,
     state: Cached,
-    /// The time until the caches expire or are refreshed.
-    stale: Delay,
-    /// Whether `garp_master_refresh` is set.
-    is_refreshed: bool,
+    /// What ends a stale entry; whichever comes first.
+    corrections: Vec<Correction>,
 }
 
 variables! {
     struct Cached {
         /// The node that the caches name. Without one, clients ask by ARP and find any holder.
         named: Counter,
-        expiry: Timer = "arp_cache",
+        /// Runs until the next periodic GARP, or without one until the entry expires.
+        stale: Timer = "arp_cache",
     }
+}
+
+/// An event that turns the caches to another holder.
+struct Correction {
+    timer: Timer,
+    delay: Delay,
+    /// Whether it is the periodic GARP of `garp_master_refresh`, rather than the expiry of the entry.
+    is_refresh: bool,
 }
 
 impl Caches {
@@ -49,17 +58,33 @@ impl Caches {
         let params = ctx.parameters;
         let refresh = params.duration("garp_master_refresh")?;
         let cache = ctx.delay("arp_cache", registry)?;
+        let reached = registry.for_clients(address);
+        let state = Cached::register(ctx.name, registry);
+        let expiry = |timer| Correction {
+            timer,
+            delay: cache,
+            is_refresh: false,
+        };
+        let mut corrections = Vec::new();
+        if refresh == Nanos::ZERO {
+            corrections.push(expiry(state.stale));
+        } else {
+            corrections.push(Correction {
+                timer: state.stale,
+                // The next refresh comes at a uniformly random time within its period.
+                delay: Delay::phase(refresh),
+                is_refresh: true,
+            });
+            let timer = registry.timer(ctx.name, "arp_expiry", TimerClass::Reaction);
+            // An entry that outlasts the period never expires, and running its timer would only add states.
+            if !matches!(cache, Delay::Fixed(lifetime) if lifetime >= refresh) {
+                corrections.push(expiry(timer));
+            }
+        }
         Ok(Caches {
-            reached: registry.for_clients(address),
-            state: Cached::register(ctx.name, registry),
-            is_refreshed: refresh > Nanos::ZERO,
-            // The next refresh comes at a uniformly random time within its period. The model takes
-            // it to come before the caches expire.
-            stale: if refresh > Nanos::ZERO {
-                Delay::phase(refresh)
-            } else {
-                cache
-            },
+            reached,
+            state,
+            corrections,
         })
     }
 }
@@ -91,8 +116,8 @@ impl<const W: usize> Keepalived<W> {
         step.get(self.address) & step.get(self.world.running) & step.get(self.world.clients)
     }
 
-    /// The holders to which the caches turn when they expire or are refreshed.
-    fn successors(&self, step: &Step<'_, W>) -> NodeSet<W> {
+    /// The holders to which the caches turn with this `correction`.
+    fn successors(&self, correction: &Correction, step: &Step<'_, W>) -> NodeSet<W> {
         let (Some(named), answering) = (self.cached_holder(step), self.answering(step)) else {
             return NodeSet::EMPTY;
         };
@@ -103,7 +128,7 @@ impl<const W: usize> Keepalived<W> {
             // announces nothing.
             (answering & self.advertising(step))
                 .without(named)
-                .when(self.caches.is_refreshed)
+                .when(correction.is_refresh)
         } else {
             // The entry leads nowhere, so clients take any holder that answers their ARP request.
             answering
@@ -120,16 +145,17 @@ impl<const W: usize> Keepalived<W> {
         }
     }
 
-    /// Runs the expiry timer while its end would change the caches, and publishes two sets.
+    /// Runs the timer of each correction while its end would change the caches, and publishes two sets.
     ///
     /// `reached` says whether the address works at all, so it can have both holders of a split
     /// brain. `receiver` is the one holder that gets the packets, for services that follow a
     /// request from there to a backend.
     pub(super) fn update_arp_caches(&self, step: &mut Step<'_, W>) {
         let bypassed = self.bypassed_holders(step);
-        let expiry = self.caches.state.expiry;
-        let is_stale = !bypassed.is_empty() || !self.successors(step).is_empty();
-        step.arm_while(expiry, is_stale, self.caches.stale);
+        for correction in &self.caches.corrections {
+            let is_stale = !bypassed.is_empty() || !self.successors(correction, step).is_empty();
+            step.arm_while(correction.timer, is_stale, correction.delay);
+        }
         step.put(self.caches.reached, step.get(self.address) - bypassed);
         let receiver = match self.cached_holder(step) {
             Some(named) => step.get(self.address) & NodeSet::single(named),
@@ -139,14 +165,15 @@ impl<const W: usize> Keepalived<W> {
         step.put(self.signals.receiver, receiver);
     }
 
-    /// If `timer` is that of the caches, turns them to a successor, or empties them if there is
+    /// If `timer` is that of a correction, turns the caches to a successor, or empties them if there is
     /// none. Returns whether it was.
     pub(super) fn on_arp_cache_timer(&self, timer: Timer, step: &mut Step<'_, W>) -> bool {
-        let due = timer == self.caches.state.expiry;
-        if due {
-            let next = self.successors(step).first();
-            step.set_node(self.caches.state.named, next);
-        }
-        due
+        let mut corrections = self.caches.corrections.iter();
+        let Some(due) = corrections.find(|correction| correction.timer == timer) else {
+            return false;
+        };
+        let next = self.successors(due, step).first();
+        step.set_node(self.caches.state.named, next);
+        true
     }
 }
