@@ -120,9 +120,23 @@ fn method_legend(scores: &Scores<'_>, table: &Table, sample: &Row) -> Vec<Diagno
     legend
 }
 
+/// The point of a row, as `PATH=VALUE`.
+fn overrides(paths: &[String], row: &Row) -> Vec<String> {
+    let pairs = paths.iter().zip(row.values());
+    pairs
+        .map(|(path, value)| format!("{path}={value}"))
+        .collect()
+}
+
 fn warn_of_points(summary: &mut Summary, scores: &Scores<'_>) {
-    if scores.points_with_warnings > 0 {
-        summary.caution(&message("sweep-warnings").value("count", scores.points_with_warnings));
+    if let Some(first) = &scores.first_with_warnings {
+        let overrides = overrides(scores.space.columns.paths(), first);
+        let caution = if overrides.is_empty() {
+            message("sweep-warnings")
+        } else {
+            message("sweep-warnings-at").value("settings", overrides)
+        };
+        summary.caution(&caution.value("count", scores.points_with_warnings));
     }
     // There is one scenario for each file, which another profile would change.
     let scenarios = scores.space.scenarios;
@@ -579,10 +593,7 @@ pub(crate) fn reproduced(
             table.rows.iter().map(row).collect(),
         )
     });
-    let pairs = table.columns.paths().iter().zip(first.values());
-    let pairs: Vec<String> = pairs
-        .map(|(path, value)| format!("{path}={value}"))
-        .collect();
+    let pairs = overrides(table.columns.paths(), first);
     if !pairs.is_empty() {
         summary.finding(&message("reproduced-settings").value("settings", pairs));
     }

@@ -180,6 +180,8 @@ pub struct Scores<'a> {
     pub sample: Option<Row>,
     pub finished: usize,
     pub points_with_warnings: usize,
+    /// A row of the first of those points.
+    pub first_with_warnings: Option<Row>,
     pub hides_failed_requests: bool,
     /// Whether some row has a forecast without a mean.
     pub lacks_means: bool,
@@ -206,6 +208,7 @@ impl<'a> Scores<'a> {
             sample: None,
             finished: 0,
             points_with_warnings: 0,
+            first_with_warnings: None,
             lacks_means: false,
             hides_failed_requests,
         };
@@ -226,7 +229,10 @@ impl<'a> Scores<'a> {
     fn begin_point(&mut self, row: &Row, indices: &mut HashMap<Vec<String>, usize>) -> usize {
         self.finished += 1;
         self.lacks_means |= row.lacks_mean();
-        self.points_with_warnings += usize::from(row.has_warnings());
+        if row.has_warnings() {
+            self.points_with_warnings += 1;
+            self.first_with_warnings.get_or_insert_with(|| row.clone());
+        }
         self.sample.get_or_insert_with(|| row.clone());
         if self.conditions.is_empty() {
             return self.settings.len();
