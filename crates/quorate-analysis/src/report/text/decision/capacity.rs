@@ -75,7 +75,7 @@ fn shortfall(design: &DesignFigures) -> Option<Diagnostic> {
     let sentence = match peak.utilisation {
         _ if peak.status == TargetStatus::Undecided => message("decision-peak-unknown"),
         None => message("decision-peak-down"),
-        Some(share) if exceeds(share, peak.limit) => message("decision-peak-above-limit")
+        Some(share) if exceeds(share, peak.limit) => above_limit(design)
             .value("share", numbers::utilisation(share))
             .value("limit", peak.limit),
         Some(_) => message("decision-peak-too-slow"),
@@ -85,6 +85,14 @@ fn shortfall(design: &DesignFigures) -> Option<Diagnostic> {
             .value("design", name(design))
             .value("loss", loss(peak.lost)),
     )
+}
+
+/// The table has today's peak, so the sentence must say if its figure is that of a higher one to come.
+fn above_limit(design: &DesignFigures) -> Diagnostic {
+    match design.utilisation_in_planning_year.zip(design.utilisation) {
+        Some((later, today)) if exceeds(later, today) => message("decision-later-peak-above-limit"),
+        _ => message("decision-peak-above-limit"),
+    }
 }
 
 fn cure(decision: &Decision, design: &DesignFigures) -> Option<Diagnostic> {

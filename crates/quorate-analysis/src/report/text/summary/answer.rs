@@ -88,6 +88,8 @@ pub struct Summary {
     pub(super) found: Vec<Fact>,
     /// Whether lines are kept free for that.
     pub(super) has_room_for_search: bool,
+    /// Topics that the next command covers too. A long summary leaves them out, in this order.
+    pub(super) deferrable: &'static [Topic],
     assumption_style: AssumptionStyle,
 }
 
@@ -103,6 +105,7 @@ impl Summary {
             facts: Vec::new(),
             found: Vec::new(),
             has_room_for_search: false,
+            deferrable: &[],
             assumption_style: AssumptionStyle::Listed,
         }
     }

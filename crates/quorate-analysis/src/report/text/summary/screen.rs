@@ -14,6 +14,8 @@ use quorate_core::sort::Sort;
 const SEARCH_LINES: usize = 3;
 /// The lines for cautions that are not grave. The first is shown however long it is.
 const CAUTION_LINES: usize = 4;
+/// A summary with more lines than this at the width of a pipe leaves out its deferrable topics.
+const MAX_HEIGHT: usize = 30;
 pub(super) const GRID: Grid = Grid::Open;
 
 /// Where a summary is printed.
@@ -39,7 +41,7 @@ impl Summary {
 
     /// All but the [`Self::closing`] lines.
     pub fn opening(&self, screen: Screen) -> String {
-        let sections = self.sections(&self.shown_facts(), screen.width);
+        let sections = self.sections(&self.without_deferred(self.shown_facts()), screen.width);
         let sections = sections.iter().filter(|lines| !lines.is_empty());
         Vec::from_iter(sections.map(|lines| painted(lines, screen))).join("\n")
     }
@@ -67,7 +69,8 @@ impl Summary {
         let required = facts.iter().filter(|fact| fact.shown == Shown::Always);
         let mut required = Vec::from_iter(required.cloned());
         required.order_by_key(|fact| fact.topic);
-        let mut room = SMALL_HEIGHT.saturating_sub(self.height(&required));
+        let of_search = SEARCH_LINES * usize::from(self.has_room_for_search);
+        let mut room = SMALL_HEIGHT.saturating_sub(self.height(&required, SMALL_WIDTH) + of_search);
         facts.retain(|fact| {
             let lines = self.lines_of(fact);
             let fits = fact.shown == Shown::IfRoom && lines <= room;
@@ -75,6 +78,16 @@ impl Summary {
             fits || fact.shown == Shown::Always
         });
         facts.order_by_key(|fact| (fact.topic, fact.shown != Shown::Always));
+        facts
+    }
+
+    /// Removes deferrable topics while the `facts` make the summary too long.
+    fn without_deferred(&self, mut facts: Vec<Fact>) -> Vec<Fact> {
+        for topic in self.deferrable {
+            if self.height(&facts, WIDTH) > MAX_HEIGHT {
+                facts.retain(|fact| fact.topic != *topic);
+            }
+        }
         facts
     }
 
@@ -97,13 +110,12 @@ impl Summary {
         shown
     }
 
-    /// The lines in a small terminal, with those that are still to come.
-    fn height(&self, facts: &[Fact]) -> usize {
-        let sections = self.sections(facts, SMALL_WIDTH);
+    /// The lines at a `width`, with that of the next command.
+    fn height(&self, facts: &[Fact], width: u16) -> usize {
+        let sections = self.sections(facts, width);
         // A blank line follows each section, and the next command takes its place after the last.
         let filled = sections.iter().filter(|lines| !lines.is_empty());
-        let lines: usize = filled.map(|lines| lines.len() + 1).sum();
-        lines + SEARCH_LINES * usize::from(self.has_room_for_search)
+        filled.map(|lines| lines.len() + 1).sum()
     }
 
     fn lines_of(&self, fact: &Fact) -> usize {
@@ -240,6 +252,30 @@ mod tests {
         summary.has_room_for_search = true;
         let early = summary.opening(plain(SMALL_WIDTH));
         assert_eq!(early.lines().count() + SEARCH_LINES + 1, SMALL_HEIGHT);
+    }
+
+    #[test]
+    fn a_long_summary_defers_no_more_topics_than_it_must() {
+        let with_reasons = |count: usize| {
+            let mut summary = summary(Language::English, 4, 0);
+            summary.deferrable = &[Topic::Cause, Topic::Improve];
+            let topics =
+                std::iter::repeat_n(Topic::Why, count).chain([Topic::Cause, Topic::Improve]);
+            for (number, topic) in topics.enumerate() {
+                summary.fact(topic.always(said(&format!("required {number}"))));
+            }
+            let text = summary.render(Some("quorate"), Screen::PIPE);
+            (
+                text.lines().count(),
+                text.contains("Cause:"),
+                text.contains("Improve:"),
+            )
+        };
+        let fitting = MAX_HEIGHT - with_reasons(0).0;
+        assert_eq!(with_reasons(fitting), (MAX_HEIGHT, true, true));
+        assert_eq!(with_reasons(fitting + 1), (MAX_HEIGHT, false, true));
+        assert_eq!(with_reasons(fitting + 2), (MAX_HEIGHT, false, false));
+        assert_eq!(with_reasons(fitting + 3), (MAX_HEIGHT + 1, false, false));
     }
 
     #[test]

@@ -66,8 +66,8 @@ impl Compared<'_> {
 }
 
 /// `shown` is the decision with only the designs of the table.
-pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: &Decision) {
-    for limit in limits(shown) {
+pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: Decision) {
+    for limit in limits_of_choice(shown) {
         summary.grave_caution(&limit);
     }
     let designs = compared.designs;
@@ -117,6 +117,17 @@ pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: &Decisi
     if designs.iter().all(RunOutcome::is_arithmetic) {
         summary.caution(&message("run-static-model"));
     }
+}
+
+/// The limits of the figures, apart from an overload that the table gives as the reason against a design.
+fn limits_of_choice(mut shown: Decision) -> Vec<Diagnostic> {
+    let has_choice = shown.recommended.is_some();
+    for design in &mut shown.designs {
+        if has_choice && design.lacks_capacity() {
+            (design.diagnostics).retain(|warning| !warning.is("decision-tolerance-ignores-load"));
+        }
+    }
+    limits(&shown)
 }
 
 /// Names the designs without uncertainty, if others have a forecast.

@@ -73,6 +73,10 @@ pub(super) fn add(
     add_main_cause(summary, compared, shown);
     summary.add_findings(main_services(compared, decision));
     summary.has_room_for_search = decision.recommended.is_some();
+    // These are for improving the choice, which `advise` does next. After a refuted claim they are the answer.
+    if decision.recommended.is_some() && compared.refuted_design().is_none() {
+        summary.deferrable = &[Topic::Cause, Topic::Improve];
+    }
     summary.found = reversals::brief(decision, language);
 }
 

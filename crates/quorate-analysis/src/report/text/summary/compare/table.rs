@@ -126,8 +126,8 @@ pub(super) fn add(
     }
     let mut table = Table::new(header.collect(), lines);
     let legend = left_out(decision, shown).filter(|_| decision.cases.is_empty());
-    let legend = legend.into_iter().chain(other_nodes(compared, decision));
-    table.legend = Vec::from_iter(legend.map(|text| sentences(&[text], wording)));
+    let legend = Vec::from_iter(legend.into_iter().chain(other_nodes(compared, decision)));
+    table.legend = Vec::from_iter((!legend.is_empty()).then(|| sentences(&legend, wording)));
     // Many designs fit better with a row each.
     if shown.len() > SIDE_BY_SIDE.max(table.rows.len()) {
         table = table.transposed();
