@@ -1,7 +1,7 @@
 //! The recommendation of `compare`, against closed forms and in every presentation.
 
 use super::result;
-use crate::support::program::{folder, run, succeeds};
+use crate::support::program::{folder, run, succeeds, unwrapped};
 use crate::support::shards::shard;
 use quorate::scenario::template::TEMPLATES;
 use serde_json::{Value, json};
@@ -369,6 +369,23 @@ fn a_failover_that_needs_the_power_of_the_failed_node_is_named() {
         text.contains("a crash is tolerated but not a power loss"),
         "{text}"
     );
+}
+
+#[test]
+fn a_stack_dates_a_later_peak_and_describes_the_same_loss_once() {
+    let sizes = "--nodes=2+witness,3";
+    let text = succeeds(&[
+        "compare",
+        "small-stack",
+        sizes,
+        "--effort=quick",
+        "--no-reversals",
+    ]);
+    let text = unwrapped(&text);
+    // The table has today's 87%, and the demand grows by 30% a year.
+    let later_peak = "Within a year, the peak takes 2 + witness to 113%";
+    assert!(text.contains(later_peak), "{text}");
+    assert!(text.contains("pg loses the same 10 ms"), "{text}");
 }
 
 #[test]

@@ -22,12 +22,27 @@ pub(crate) fn stated_large(store: &StoreLosses) -> Option<&LossClass> {
 
 /// What one store loses, as a clause. None if its losses are too rare to estimate.
 pub(crate) fn clause(store: &StoreLosses) -> Option<Diagnostic> {
+    let usual = message("loss-usual").value("is_lag", store.is_lag_assumed);
+    clause_with(usual, store)
+}
+
+/// The clause of a store that follows that of `first`. It does not describe the same usual loss again.
+pub(crate) fn clause_after(first: &StoreLosses, store: &StoreLosses) -> Option<Diagnostic> {
+    let usual_loss = |store: &StoreLosses| (size(&store.usual), store.is_lag_assumed);
+    if usual_loss(store) == usual_loss(first) {
+        clause_with(message("loss-usual-same"), store)
+    } else {
+        clause(store)
+    }
+}
+
+/// `usual` is the wording of the usual loss, without its figures.
+fn clause_with(usual: Diagnostic, store: &StoreLosses) -> Option<Diagnostic> {
     let described = |text: Diagnostic, class: &LossClass| {
         text.value("size", size(class))
             .value("frequency", numbers::frequency(&class.per_year))
     };
-    let usual =
-        described(message("loss-usual"), &store.usual).value("is_lag", store.is_lag_assumed);
+    let usual = described(usual, &store.usual);
     let clause = match stated_large(store) {
         Some(large) if is_known(large) => {
             let large = described(message("loss-large"), large);

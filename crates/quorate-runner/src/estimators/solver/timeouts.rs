@@ -60,6 +60,7 @@ impl Timeouts {
     ) -> Result<Chain, SolveError> {
         let (mut chain, phases) = match self {
             Timeouts::Negligible => return Ok(chain),
+            // The user sees only the note of the full solution, so it has that number of phases.
             Timeouts::InPhases { stages } => (chain.with_stages(stages), limits.stages),
             Timeouts::Exponential { .. } => (chain, 1),
         };
@@ -67,6 +68,8 @@ impl Timeouts {
         if limits.exact {
             return Err(SolveError::refused(reason));
         }
+        // The chain's list tells later steps, such as the distribution of yearly downtime, that it is not exact.
+        // The caller's list becomes the notes of the result.
         chain.approximations.push(reason.to_string());
         approximations.push(reason);
         Ok(chain)
