@@ -8,6 +8,7 @@ use super::causal_trace::CausalTrace;
 use super::critical_path::Wait;
 use super::event_loop::{EventLoop, SimulationError};
 use super::replay::begin_round;
+use crate::automaton::registry::StreamInfo;
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet, State, Timer};
 use crate::engine::budget;
 use crate::model::Model;
@@ -93,9 +94,10 @@ pub fn services_left_down<const W: usize>(
     lost: NodeSet<W>,
     seed: u64,
 ) -> Result<Vec<usize>, SimulationError> {
+    let is_of_operator = |stream: &StreamInfo| stream.component.starts_with("operator.");
     let mut event_loop = EventLoop::new(model, false, MAX_EVENTS)
         .without_queues()
-        .enabling(&timers_of_people(model));
+        .enabling(&working_hours_and(model, is_of_operator));
     let end = lose_and_return(&mut event_loop, lost, seed)? + MAX_MANUAL_RECOVERY;
     let services = model.services();
     let mut down = Vec::from_iter(0..services.len());
@@ -109,14 +111,15 @@ pub fn services_left_down<const W: usize>(
     }
 }
 
-/// The random timers of the operators, and those of their working hours.
-fn timers_of_people<const W: usize>(model: &Model<W>) -> Vec<Timer> {
+/// The random timers of working hours, and the others that are `wanted`.
+fn working_hours_and<const W: usize>(
+    model: &Model<W>,
+    wanted: fn(&StreamInfo) -> bool,
+) -> Vec<Timer> {
     let all = (0..).map(Timer).zip(model.registry().timer_streams());
-    all.filter(|(_, stream)| {
-        stream.component == "calendar" || stream.component.starts_with("operator.")
-    })
-    .map(|(timer, _)| timer)
-    .collect()
+    all.filter(|(_, stream)| stream.component == "calendar" || wanted(stream))
+        .map(|(timer, _)| timer)
+        .collect()
 }
 
 /// How a service came back after the loss of a node.

@@ -3,7 +3,7 @@
 //!
 //! Both change which timers may run, so their injector must have no cache.
 
-use super::{Injector, MAX_REACTION_TIME, SETTLED};
+use super::{Injector, MAX_REACTION_TIME, SETTLED, working_hours_and};
 use crate::automaton::{Command, Nanos, Node, NodeCommand, NodeSet, Timer};
 use crate::engine::backtest::timers_for;
 use crate::engine::event_loop::{EventLoop, SimulationError};
@@ -123,11 +123,7 @@ impl<const W: usize> Injector<'_, W> {
 
     /// The random timers that run in a healthy cluster and cause no fault: working hours, and periodic checks.
     fn schedules(&self) -> Vec<Timer> {
-        let timers = (0..).map(Timer);
-        let all = timers.zip(self.event_loop.model().registry().timer_streams());
-        all.filter(|(_, stream)| stream.component == "calendar" || stream.purpose == "look")
-            .map(|(timer, _)| timer)
-            .collect()
+        working_hours_and(self.event_loop.model(), |stream| stream.purpose == "look")
     }
 
     /// Returns the time of the crash.
