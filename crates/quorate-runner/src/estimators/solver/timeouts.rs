@@ -54,19 +54,22 @@ impl Timeouts {
     /// The chain with such time-outs. If they are an approximation, it is noted or, for an exact result, refused.
     pub fn applied_to(
         self,
-        chain: Chain,
+        mut chain: Chain,
         limits: &Limits,
         approximations: &mut Vec<Diagnostic>,
     ) -> Result<Chain, SolveError> {
-        let (mut chain, phases) = match self {
+        let phases = match self {
             Timeouts::Negligible => return Ok(chain),
             // The user sees only the note of the full solution, so it has that number of phases.
-            Timeouts::InPhases { stages } => (chain.with_stages(stages), limits.stages),
-            Timeouts::Exponential { .. } => (chain, 1),
+            Timeouts::InPhases { .. } => limits.stages,
+            Timeouts::Exponential { .. } => 1,
         };
         let reason = Diagnostic::note("long-timeouts").value("phases", phases);
         if limits.exact {
             return Err(SolveError::refused(reason));
+        }
+        if let Timeouts::InPhases { stages } = self {
+            chain = chain.with_stages(stages);
         }
         // The chain's list tells later steps, such as the distribution of yearly downtime, that it is not exact.
         // The caller's list becomes the notes of the result.
