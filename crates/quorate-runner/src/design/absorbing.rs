@@ -17,43 +17,63 @@ use quorate_model::model::Model;
 /// Larger clusters are ignored: their total loss is too unlikely to matter.
 const MAX_MEMBERS: usize = 9;
 
-/// Whether any service has such a state.
-pub(crate) fn is_possible<const W: usize>(
-    scenario: &Scenario,
-    model: &Model<W>,
-    config: &RunConfig,
-) -> bool {
-    clusters_larger_than(0, scenario).into_iter().any(|nodes| {
-        all_down_per_s(scenario, nodes) > 0.0 && !left_down(model, nodes, config.seed).is_empty()
-    })
+/// The clusters of a design whose total loss leaves some service down.
+pub(crate) struct LastingLosses {
+    clusters: Vec<ClusterLoss>,
+    horizon_s: f64,
 }
 
-/// Upper bound on the unavailability from a total cluster loss that no operator recovers. Counts
-/// only clusters of more than `order` members; the cut-set search, which tries all combinations of
-/// up to `order` failures, covers smaller ones.
-///
-/// The rates of all such clusters are added (the union bound). A loss of clusters that share nodes
-/// may then count twice, which only loosens the bound.
-pub fn unavailability_bound<const W: usize>(
-    scenario: &Scenario,
-    model: &Model<W>,
-    service: usize,
-    order: usize,
-    config: &RunConfig,
-) -> f64 {
-    // On average the loss happens in the middle of the horizon.
-    let outage_s = 0.5 * config.horizon.seconds();
-    let losses_per_s = clusters_larger_than(order, scenario)
-        .into_iter()
-        .filter(|nodes| left_down(model, nodes, config.seed).contains(&service))
-        .map(|nodes| all_down_per_s(scenario, nodes));
-    (losses_per_s.fold(0.0, |sum, per_s| sum + per_s) * outage_s).min(1.0)
+struct ClusterLoss {
+    members: usize,
+    per_s: f64,
+    /// The indices of the services that stay down.
+    services: Vec<usize>,
 }
 
-/// The nodes of each protocol that has more than this many `members`.
-fn clusters_larger_than(members: usize, scenario: &Scenario) -> Vec<&[usize]> {
-    let clusters = scenario.protocols.iter().map(|spec| &spec.nodes[..]);
-    distinct(clusters.filter(|nodes| (members + 1..=MAX_MEMBERS).contains(&nodes.len())))
+impl LastingLosses {
+    /// Simulates the loss of each cluster once, which answers for all services.
+    pub fn of<const W: usize>(scenario: &Scenario, model: &Model<W>, config: &RunConfig) -> Self {
+        let clusters = distinct(scenario.protocols.iter().map(|spec| &spec.nodes[..]));
+        let clusters = clusters
+            .into_iter()
+            .filter(|nodes| (1..=MAX_MEMBERS).contains(&nodes.len()))
+            .map(|nodes| (nodes, all_down_per_s(scenario, nodes)))
+            // A loss that cannot happen needs no simulation.
+            .filter(|(_, per_s)| *per_s > 0.0)
+            .map(|(nodes, per_s)| ClusterLoss {
+                members: nodes.len(),
+                per_s,
+                services: left_down(model, nodes, config.seed),
+            })
+            .filter(|loss| !loss.services.is_empty());
+        LastingLosses {
+            clusters: clusters.collect(),
+            horizon_s: config.horizon.seconds(),
+        }
+    }
+
+    /// Whether any service can stay down in this way.
+    pub fn are_possible(&self) -> bool {
+        !self.clusters.is_empty()
+    }
+
+    /// Upper bound on the unavailability of a service from these losses. Counts only clusters of more
+    /// than `order` members; the cut-set search, which tries all combinations of up to `order` failures,
+    /// covers smaller ones.
+    ///
+    /// The rates of all such clusters are added (the union bound). A loss of clusters that share nodes
+    /// may then count twice, which only loosens the bound.
+    pub fn unavailability_bound(&self, service: usize, order: usize) -> f64 {
+        // On average the loss happens in the middle of the horizon.
+        let outage_s = 0.5 * self.horizon_s;
+        let losses_per_s = self
+            .clusters
+            .iter()
+            .filter(|loss| loss.members > order && loss.services.contains(&service))
+            // `sum` would give -0.0 for no losses.
+            .fold(0.0, |sum, loss| sum + loss.per_s);
+        (losses_per_s * outage_s).min(1.0)
+    }
 }
 
 /// The services that neither software nor operators bring back after all `nodes` were lost and have returned.
@@ -110,7 +130,7 @@ up = "any(galera.writable)"
         let scenario = testing::scenario(text);
         let model: Model<1> = build::model(&scenario, &NoFiles).expect("a model");
         let config = testing::effort(1, Nanos::from_seconds(1000.0 * 3600.0));
-        unavailability_bound(&scenario, &model, 0, order, &config)
+        LastingLosses::of(&scenario, &model, &config).unavailability_bound(0, order)
     }
 
     #[test]

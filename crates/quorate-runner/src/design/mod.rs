@@ -1,7 +1,7 @@
 //! A design, and what follows from its scenario without a run: its description and cost, the part of it
 //! that one figure depends on, and the words for its conditions and timers.
 
-pub mod absorbing;
+pub(crate) mod absorbing;
 pub mod conditions;
 pub mod description;
 pub mod inventory;

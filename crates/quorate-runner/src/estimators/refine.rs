@@ -11,7 +11,7 @@
 
 use super::incidents::Incidents;
 use super::{rare, simulation, solver};
-use crate::design::absorbing;
+use crate::design::absorbing::LastingLosses;
 use crate::design::part::{for_incidents, restricted_to};
 use crate::execution::{ProgressObserver, RunConfig, RunError};
 use crate::plan::{VarianceReduction, applicability};
@@ -206,6 +206,7 @@ impl<'a> Refiner<'a> {
     fn search_cuts<const W: usize>(&self, part: &Scenario) -> Result<Vec<ShortestCut>, RunError> {
         let build = || build::model::<W>(part, self.files).map_err(RunError::Scenario);
         let whole = build()?;
+        let lasting_losses = LastingLosses::of(part, &whole, &self.config);
         let limits = CutLimits {
             order: CUT_ORDER,
             ..CutLimits::default()
@@ -234,13 +235,7 @@ impl<'a> Refiner<'a> {
                 order,
                 // Splitting finds the loss of a cluster of up to `order` members by itself, so the bound covers only
                 // larger clusters.
-                absorbing_bound: absorbing::unavailability_bound(
-                    part,
-                    &whole,
-                    index,
-                    order,
-                    &self.config,
-                ),
+                absorbing_bound: lasting_losses.unavailability_bound(index, order),
                 over_budget: result.is_some_and(|result| result.over_budget),
             })
         };

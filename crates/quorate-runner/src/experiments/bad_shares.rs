@@ -2,7 +2,7 @@
 //! service. A run's number fixes its random numbers, so a caller can extend a sample, or pair the runs of two
 //! designs.
 
-use crate::design::absorbing;
+use crate::design::absorbing::LastingLosses;
 use crate::estimators::incidents::demand_of;
 use crate::estimators::simulation::CHUNK;
 use crate::execution::pool::Pool;
@@ -163,7 +163,8 @@ pub fn lasting_bound(
     else {
         return Ok(0.0);
     };
-    let bound = with_width!(scenario, W => build::model::<W>(scenario, files)
-        .map(|model| absorbing::unavailability_bound(scenario, &model, index, order, config)));
-    bound.map_err(RunError::Scenario)
+    let losses = with_width!(scenario, W => {
+        LastingLosses::of(scenario, &build::model::<W>(scenario, files)?, config)
+    });
+    Ok(losses.unavailability_bound(index, order))
 }

@@ -6,7 +6,7 @@
 //! cluster is healthy again. All three give their result as [`IncidentTotals`].
 
 use super::layout::Layout;
-use crate::design::absorbing;
+use crate::design::absorbing::LastingLosses;
 use crate::design::part::for_incidents;
 use crate::estimators::cause_names::Names;
 use crate::estimators::incidents::{self, Replications};
@@ -150,7 +150,7 @@ impl PointEvaluator<'_> {
         let part = self.part(self.scenario);
         // An error shows when the points are evaluated.
         with_width!(&part, W => incidents::model::<W>(&part, self.files)
-            .is_ok_and(|(model, _)| absorbing::is_possible(&part, &model, &self.config)))
+            .is_ok_and(|(model, _)| LastingLosses::of(&part, &model, &self.config).are_possible()))
     }
 
     /// The measures of a service, by its index in `services`. It has requests if the scenario gives it

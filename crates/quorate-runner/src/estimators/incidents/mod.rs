@@ -23,7 +23,7 @@ mod replications;
 mod risks;
 mod sample;
 
-use crate::design::absorbing;
+use crate::design::absorbing::LastingLosses;
 use crate::execution::pool::Pool;
 use crate::execution::{ProgressObserver, RunConfig, RunError, parallel};
 use crate::record::incident_means::IncidentEstimates;
@@ -277,7 +277,7 @@ pub(crate) fn sampler<'m, const W: usize>(
     let limit = config.max_events.min(MAX_EVENTS);
     // If no operator restarts a cluster that has lost all its nodes, the service stays down to the end of
     // the run. Long chains of faults then matter although they are very rare, so the sampler favours them.
-    let may_stay_down = absorbing::is_possible(scenario, model, config);
+    let may_stay_down = LastingLosses::of(scenario, model, config).are_possible();
     let sampler = IncidentSampler::new(model, sources.clone(), seed, period, limit)
         .staying_down(may_stay_down);
     if traces { sampler.tracing() } else { sampler }
