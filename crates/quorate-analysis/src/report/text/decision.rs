@@ -136,7 +136,7 @@ impl DecisionText {
             rows,
             legend: [
                 table::rules(decision),
-                table::limits(decision),
+                table::limits(decision, |_, _| true),
                 table::scope(decision),
             ]
             .concat(),

@@ -20,14 +20,14 @@ pub(crate) fn stated_large(store: &StoreLosses) -> Option<&LossClass> {
     store.large.as_ref().filter(matters)
 }
 
-/// What one store loses, as a clause. None if its losses are too rare to estimate.
-pub(crate) fn clause(store: &StoreLosses) -> Option<Diagnostic> {
+/// What one store loses, as a clause. Its usual loss must be [known](is_known).
+pub(crate) fn clause(store: &StoreLosses) -> Diagnostic {
     let usual = message("loss-usual").value("is_lag", store.is_lag_assumed);
     clause_with(usual, store)
 }
 
 /// The clause of a store that follows that of `first`. It does not describe the same usual loss again.
-pub(crate) fn clause_after(first: &StoreLosses, store: &StoreLosses) -> Option<Diagnostic> {
+pub(crate) fn clause_after(first: &StoreLosses, store: &StoreLosses) -> Diagnostic {
     let usual_loss = |store: &StoreLosses| (size(&store.usual), store.is_lag_assumed);
     if usual_loss(store) == usual_loss(first) {
         clause_with(message("loss-usual-same"), store)
@@ -37,7 +37,7 @@ pub(crate) fn clause_after(first: &StoreLosses, store: &StoreLosses) -> Option<D
 }
 
 /// `usual` is the wording of the usual loss, without its figures.
-fn clause_with(usual: Diagnostic, store: &StoreLosses) -> Option<Diagnostic> {
+fn clause_with(usual: Diagnostic, store: &StoreLosses) -> Diagnostic {
     let described = |text: Diagnostic, class: &LossClass| {
         text.value("size", size(class))
             .value("frequency", numbers::frequency(&class.per_year))
@@ -54,5 +54,5 @@ fn clause_with(usual: Diagnostic, store: &StoreLosses) -> Option<Diagnostic> {
         }
         None => message("loss-of-store"),
     };
-    is_known(&store.usual).then(|| clause.value("store", &store.store).value("usual", usual))
+    clause.value("store", &store.store).value("usual", usual)
 }

@@ -258,8 +258,8 @@ fn with_loss(sentence: Diagnostic, design: &DesignFigures) -> Option<Diagnostic>
         .take(NAMED);
     let mut losses = Vec::new();
     if let Some(first) = named.next() {
-        losses.extend(lost_writes::clause(first));
-        losses.extend(named.filter_map(|store| lost_writes::clause_after(first, store)));
+        losses.push(lost_writes::clause(first));
+        losses.extend(named.map(|store| lost_writes::clause_after(first, store)));
     }
     // The results of earlier releases have no sizes.
     if losses.is_empty() {

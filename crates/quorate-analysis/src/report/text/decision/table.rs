@@ -27,7 +27,7 @@ pub(crate) use load::surviving_load_factor;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::figures::{self, Figure, RowFormat, Unit};
-use quorate_core::grouping::distinct;
+use quorate_core::grouping::{distinct, group_entry};
 use quorate_engine::estimate::Estimate;
 pub(crate) use recovery::partial_loss;
 pub(super) use recovery::scope;
@@ -166,8 +166,11 @@ pub(crate) fn has_data_costs(decision: &Decision) -> bool {
     })
 }
 
-/// What a reader must know so as not to misread the figures.
-pub(crate) fn limits(decision: &Decision) -> Vec<Diagnostic> {
+/// What a reader must know so as not to misread the figures. It has those warnings of a design that are `wanted`.
+pub(crate) fn limits(
+    decision: &Decision,
+    wanted: impl Fn(&DesignFigures, &Diagnostic) -> bool,
+) -> Vec<Diagnostic> {
     let designs = || decision.designs.iter();
     let mut legend = Vec::new();
     let names_where = |test: &dyn Fn(&DesignFigures) -> bool| -> Vec<Diagnostic> {
@@ -188,13 +191,19 @@ pub(crate) fn limits(decision: &Decision) -> Vec<Diagnostic> {
     if !unpriced.is_empty() {
         legend.push(message("decision-unpriced").value("parts", unpriced));
     }
-    let warnings = designs().flat_map(|design| &design.diagnostics);
-    legend.extend(distinct(warnings.map(|warning| {
-        let concerned = names_where(&|design| design.diagnostics.contains(warning));
+    let mut warnings: Vec<(&Diagnostic, Vec<Diagnostic>)> = Vec::new();
+    for design in designs() {
+        for warning in distinct(&design.diagnostics) {
+            if wanted(design, warning) {
+                group_entry(&mut warnings, warning).push(name(design));
+            }
+        }
+    }
+    legend.extend(warnings.into_iter().map(|(warning, concerned)| {
         message("decision-about-design")
             .value("designs", listed(&concerned))
             .value("text", warning)
-    })));
+    }));
     legend
 }
 

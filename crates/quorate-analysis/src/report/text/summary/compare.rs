@@ -168,7 +168,7 @@ pub fn of(compared: &Compared<'_>, wording: Wording) -> Summary {
     let in_table = decision.restricted_to(&shown);
     table::add(&mut summary, compared, decision, &in_table, &shown);
     facts::add(&mut summary, compared, decision, &in_table, verdict.facts);
-    cautions::add(&mut summary, compared, in_table);
+    cautions::add(&mut summary, compared, &in_table);
     summary
 }
 

@@ -66,7 +66,7 @@ impl Compared<'_> {
 }
 
 /// `shown` is the decision with only the designs of the table.
-pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: Decision) {
+pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: &Decision) {
     for limit in limits_of_choice(shown) {
         summary.grave_caution(&limit);
     }
@@ -120,14 +120,11 @@ pub(super) fn add(summary: &mut Summary, compared: &Compared<'_>, shown: Decisio
 }
 
 /// The limits of the figures, apart from an overload that the table gives as the reason against a design.
-fn limits_of_choice(mut shown: Decision) -> Vec<Diagnostic> {
-    let has_choice = shown.recommended.is_some();
-    for design in &mut shown.designs {
-        if has_choice && design.lacks_capacity() {
-            (design.diagnostics).retain(|warning| !warning.is("decision-tolerance-ignores-load"));
-        }
-    }
-    limits(&shown)
+fn limits_of_choice(shown: &Decision) -> Vec<Diagnostic> {
+    limits(shown, |design, warning| {
+        let is_ruled_out = shown.recommended.is_some() && design.lacks_capacity();
+        !(is_ruled_out && warning.is("decision-tolerance-ignores-load"))
+    })
 }
 
 /// Names the designs without uncertainty, if others have a forecast.
