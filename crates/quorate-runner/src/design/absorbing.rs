@@ -11,50 +11,55 @@ use crate::execution::RunConfig;
 use quorate_core::automaton::NodeSet;
 use quorate_core::grouping::distinct;
 use quorate_core::scenario::Scenario;
-use quorate_engine::engine::loss;
+use quorate_engine::engine::loss::services_left_down;
 use quorate_model::model::Model;
+use std::sync::OnceLock;
 
 /// Larger clusters are ignored: their total loss is too unlikely to matter.
 const MAX_MEMBERS: usize = 9;
 
-/// The clusters of a design whose total loss leaves some service down.
-pub(crate) struct LastingLosses {
+/// Finds the clusters of a design whose total loss leaves some service down.
+pub(crate) struct LastingLosses<'m, const W: usize> {
+    model: &'m Model<W>,
     clusters: Vec<ClusterLoss>,
+    seed: u64,
     horizon_s: f64,
 }
 
+/// The event that all nodes of one cluster are down together.
 struct ClusterLoss {
-    members: usize,
+    nodes: Vec<usize>,
     per_s: f64,
-    /// The indices of the services that stay down.
-    services: Vec<usize>,
+    /// The indices of the services that stay down. Finding them takes a simulation, so it is done once, and
+    /// only if a question needs it.
+    services: OnceLock<Vec<usize>>,
 }
 
-impl LastingLosses {
-    /// Simulates the loss of each cluster once, which answers for all services.
-    pub fn of<const W: usize>(scenario: &Scenario, model: &Model<W>, config: &RunConfig) -> Self {
+impl<'m, const W: usize> LastingLosses<'m, W> {
+    /// Lists the clusters that can be lost. It simulates nothing yet.
+    pub fn of(scenario: &Scenario, model: &'m Model<W>, config: &RunConfig) -> Self {
         let clusters = distinct(scenario.protocols.iter().map(|spec| &spec.nodes[..]));
         let clusters = clusters
             .into_iter()
             .filter(|nodes| (1..=MAX_MEMBERS).contains(&nodes.len()))
-            .map(|nodes| (nodes, all_down_per_s(scenario, nodes)))
-            // A loss that cannot happen needs no simulation.
-            .filter(|(_, per_s)| *per_s > 0.0)
-            .map(|(nodes, per_s)| ClusterLoss {
-                members: nodes.len(),
-                per_s,
-                services: left_down(model, nodes, config.seed),
+            .map(|nodes| ClusterLoss {
+                nodes: nodes.to_vec(),
+                per_s: all_down_per_s(scenario, nodes),
+                services: OnceLock::new(),
             })
-            .filter(|loss| !loss.services.is_empty());
+            .filter(|loss| loss.per_s > 0.0);
         LastingLosses {
+            model,
             clusters: clusters.collect(),
+            seed: config.seed,
             horizon_s: config.horizon.seconds(),
         }
     }
 
     /// Whether any service can stay down in this way.
     pub fn are_possible(&self) -> bool {
-        !self.clusters.is_empty()
+        let is_lasting = |loss| !self.left_down(loss).is_empty();
+        self.clusters.iter().any(is_lasting)
     }
 
     /// Upper bound on the unavailability of a service from these losses. Counts only clusters of more
@@ -69,17 +74,21 @@ impl LastingLosses {
         let losses_per_s = self
             .clusters
             .iter()
-            .filter(|loss| loss.members > order && loss.services.contains(&service))
+            .filter(|loss| loss.nodes.len() > order && self.left_down(loss).contains(&service))
             // `sum` would give -0.0 for no losses.
             .fold(0.0, |sum, loss| sum + loss.per_s);
         (losses_per_s * outage_s).min(1.0)
     }
-}
 
-/// The services that neither software nor operators bring back after all `nodes` were lost and have returned.
-/// If that experiment fails, e.g. at its limit of events, it has shown no absorbing state.
-fn left_down<const W: usize>(model: &Model<W>, nodes: &[usize], seed: u64) -> Vec<usize> {
-    loss::services_left_down(model, NodeSet::of_indices(nodes), seed).unwrap_or_default()
+    /// The services that neither software nor operators bring back after all nodes of the cluster were lost
+    /// and have returned.
+    fn left_down<'l>(&self, loss: &'l ClusterLoss) -> &'l [usize] {
+        loss.services.get_or_init(|| {
+            let nodes = NodeSet::of_indices(&loss.nodes);
+            // An experiment that fails, e.g. at its limit of events, has shown no absorbing state.
+            services_left_down(self.model, nodes, self.seed).unwrap_or_default()
+        })
+    }
 }
 
 /// The rate at which all these nodes become down together, if they fail independently.

@@ -163,8 +163,8 @@ pub fn lasting_bound(
     else {
         return Ok(0.0);
     };
-    let losses = with_width!(scenario, W => {
-        LastingLosses::of(scenario, &build::model::<W>(scenario, files)?, config)
-    });
-    Ok(losses.unavailability_bound(index, order))
+    with_width!(scenario, W => {
+        let model = build::model::<W>(scenario, files)?;
+        Ok(LastingLosses::of(scenario, &model, config).unavailability_bound(index, order))
+    })
 }
