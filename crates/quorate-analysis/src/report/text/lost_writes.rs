@@ -20,20 +20,33 @@ pub(crate) fn stated_large(store: &StoreLosses) -> Option<&LossClass> {
     store.large.as_ref().filter(matters)
 }
 
-/// What one store loses, as a clause. Its usual loss must be [known](is_known).
-pub(crate) fn clause(store: &StoreLosses) -> Diagnostic {
-    let usual = message("loss-usual").value("is_lag", store.is_lag_assumed);
-    clause_with(usual, store)
+/// What one store loses, as a clause. None if its losses are too rare to estimate.
+pub(crate) fn clause(store: &StoreLosses) -> Option<Diagnostic> {
+    is_known(&store.usual).then(|| full_clause(store))
 }
 
-/// The clause of a store that follows that of `first`. It does not describe the same usual loss again.
-pub(crate) fn clause_after(first: &StoreLosses, store: &StoreLosses) -> Diagnostic {
+/// The clauses of those `stores` whose losses can be estimated. If a store's usual loss equals that of the
+/// first, its clause does not describe that loss again.
+pub(crate) fn clauses<'a>(stores: impl Iterator<Item = &'a StoreLosses>) -> Vec<Diagnostic> {
+    let mut known = stores.filter(|store| is_known(&store.usual));
+    let Some(first) = known.next() else {
+        return Vec::new();
+    };
     let usual_loss = |store: &StoreLosses| (size(&store.usual), store.is_lag_assumed);
-    if usual_loss(store) == usual_loss(first) {
-        clause_with(message("loss-usual-same"), store)
-    } else {
-        clause(store)
-    }
+    let mut clauses = vec![full_clause(first)];
+    clauses.extend(known.map(|store| {
+        if usual_loss(store) == usual_loss(first) {
+            clause_with(message("loss-usual-same"), store)
+        } else {
+            full_clause(store)
+        }
+    }));
+    clauses
+}
+
+fn full_clause(store: &StoreLosses) -> Diagnostic {
+    let usual = message("loss-usual").value("is_lag", store.is_lag_assumed);
+    clause_with(usual, store)
 }
 
 /// `usual` is the wording of the usual loss, without its figures.

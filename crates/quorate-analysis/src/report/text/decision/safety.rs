@@ -253,14 +253,8 @@ fn with_loss(sentence: Diagnostic, design: &DesignFigures) -> Option<Diagnostic>
     let stores = stores.filter_map(|(rank, store)| {
         (rank == 0 || store.usual.per_year.estimate > RARE_PER_YEAR).then_some(store)
     });
-    let mut named = stores
-        .filter(|store| lost_writes::is_known(&store.usual))
-        .take(NAMED);
-    let mut losses = Vec::new();
-    if let Some(first) = named.next() {
-        losses.push(lost_writes::clause(first));
-        losses.extend(named.map(|store| lost_writes::clause_after(first, store)));
-    }
+    let mut losses = lost_writes::clauses(stores);
+    losses.truncate(NAMED);
     // The results of earlier releases have no sizes.
     if losses.is_empty() {
         losses.push(message("loss-without-size").value("frequency", numbers::frequency(&events)));

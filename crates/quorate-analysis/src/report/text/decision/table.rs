@@ -27,7 +27,7 @@ pub(crate) use load::surviving_load_factor;
 use quorate_core::automaton::Nanos;
 use quorate_core::diagnostic::{Diagnostic, Language, Wording, message};
 use quorate_core::figures::{self, Figure, RowFormat, Unit};
-use quorate_core::grouping::{distinct, group_entry};
+use quorate_core::grouping::{distinct, grouped};
 use quorate_engine::estimate::Estimate;
 pub(crate) use recovery::partial_loss;
 pub(super) use recovery::scope;
@@ -191,15 +191,13 @@ pub(crate) fn limits(
     if !unpriced.is_empty() {
         legend.push(message("decision-unpriced").value("parts", unpriced));
     }
-    let mut warnings: Vec<(&Diagnostic, Vec<Diagnostic>)> = Vec::new();
+    let mut warnings = Vec::new();
     for design in designs() {
-        for warning in distinct(&design.diagnostics) {
-            if wanted(design, warning) {
-                group_entry(&mut warnings, warning).push(name(design));
-            }
-        }
+        let own = distinct(&design.diagnostics).into_iter();
+        let own = own.filter(|warning| wanted(design, warning));
+        warnings.extend(own.map(|warning| (warning, name(design))));
     }
-    legend.extend(warnings.into_iter().map(|(warning, concerned)| {
+    legend.extend(grouped(warnings).into_iter().map(|(warning, concerned)| {
         message("decision-about-design")
             .value("designs", listed(&concerned))
             .value("text", warning)

@@ -56,16 +56,16 @@ pub(crate) fn example(store: &ExplainedLosses) -> Option<Diagnostic> {
 /// The losses that `run` states for a store, with their causes. Empty if they are too rare to estimate.
 #[cfg(feature = "terminal")]
 pub(crate) fn sentences(store: &ExplainedLosses) -> Vec<Diagnostic> {
-    if !is_known(&store.losses.usual) {
+    let Some(sizes) = clause(&store.losses) else {
         return Vec::new();
-    }
+    };
     let causes = if stated_large(&store.losses).is_some() {
         message("explain-loss-causes-with-large").value("large", main_causes(&store.large_causes))
     } else {
         message("explain-loss-causes")
     };
     let mut sentences = vec![
-        message("run-lost-writes").value("list", clause(&store.losses)),
+        message("run-lost-writes").value("list", sizes),
         causes
             .value("usual", main_causes(&store.usual_causes))
             .value("is_central", store.are_shares_central),

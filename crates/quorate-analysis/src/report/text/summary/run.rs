@@ -297,9 +297,7 @@ fn other_findings(summary: &mut Summary, outcome: &RunOutcome) {
             message("run-loss-of-system").value("frequency", numbers::frequency(&per_year))
         };
         let store = stores.iter().find(|store| store.store == system);
-        store
-            .filter(|store| lost_writes::is_known(&store.usual))
-            .map_or(without_size.value("system", system), lost_writes::clause)
+        (store.and_then(lost_writes::clause)).unwrap_or(without_size.value("system", system))
     };
     let losses: Vec<Diagnostic> = design::losses(outcome).into_iter().map(loss).collect();
     if !losses.is_empty() {
