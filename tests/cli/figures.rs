@@ -84,7 +84,22 @@ fn the_decision_shows_the_total_cost_only_with_a_price() {
         assert!(names.contains(&"3 nodes".to_owned()), "{names:?}");
         let has_total = words.contains("Total with downtime at 900 EUR/h");
         assert_eq!(has_total, !price.is_empty(), "{words}");
+        assert!(!words.contains("lost data"), "{words}");
     }
+}
+
+#[test]
+fn a_total_that_includes_lost_data_says_so() {
+    let out = folder("figures-lost-data");
+    let designs = [
+        "compare",
+        "scenarios/full-copy/2-node.toml",
+        "scenarios/full-copy/3-node.toml",
+    ];
+    with_out(&designs, &out, &["--effort=quick", "--no-reversals"]);
+    let words = texts(&out.join("decision.svg")).join(" ");
+    let title = "Total with downtime at 5,000 EUR/h and lost data";
+    assert!(words.contains(title), "{words}");
 }
 
 #[test]

@@ -22,8 +22,9 @@ pub fn chart(decision: &Decision, language: Language) -> Option<Chart> {
     let has = |has: fn(&DesignFigures) -> bool| designs.iter().any(|design| has(design));
     let price = table::price_of_downtime(decision);
     let price = price.map(|price| numbers::money_in(price, &decision.currency));
+    let has_data = table::has_data_costs(decision);
     let panel = |code: &str, unit, limit: Option<f64>, reading: Reader| {
-        let title = text!(code, language, price);
+        let title = text!(code, language, price, has_data);
         let readings = Vec::from_iter(designs.iter().map(|design| reading(design, language)));
         scaled_panel(title, unit, limit, readings)
     };
