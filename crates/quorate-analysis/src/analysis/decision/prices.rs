@@ -113,17 +113,25 @@ impl Prices {
         self.of_downtime(1.0)
     }
 
-    /// The yearly cost of lost data.
+    /// The yearly cost of lost data. If no loss was seen, its interval still allows for those that the sample lacks.
     pub(crate) fn of_data(&self, loss: &DataLoss) -> Estimate {
-        self.of_more_data(loss, &DataLoss::default())
+        self.of_amounts(
+            finite_or_zero(loss.lost_s()),
+            finite_or_zero(loss.destroyed),
+        )
     }
 
     /// The yearly cost of the data in `loss` minus that of the data in `other`.
     pub(crate) fn of_more_data(&self, loss: &DataLoss, other: &DataLoss) -> Estimate {
-        let writes = difference(loss.lost_s(), other.lost_s());
+        let lost_s = difference(loss.lost_s(), other.lost_s());
         let destroyed = difference(loss.destroyed, other.destroyed);
+        self.of_amounts(lost_s, destroyed)
+    }
+
+    /// The cost of these seconds of lost writes, and of this many data sets that are destroyed.
+    fn of_amounts(&self, lost_s: Estimate, destroyed: Estimate) -> Estimate {
         sum(
-            writes.scaled(self.lost_writes_per_hour / HOUR_S),
+            lost_s.scaled(self.lost_writes_per_hour / HOUR_S),
             destroyed.scaled(self.data_loss),
         )
     }
@@ -237,6 +245,18 @@ mod tests {
             figures(Prices::new(Some(10.0), LISTED, true)),
             [10.0, 10.0, 2e3]
         );
+    }
+
+    #[test]
+    fn the_cost_of_losses_that_were_not_seen_has_an_upper_bound() {
+        let up_to = |high| Estimate { high, ..exact(0.0) };
+        let writes = LostWrites {
+            data_loss_events: up_to(0.5),
+            lost_seconds: up_to(2.0 * HOUR_S),
+        };
+        let cost = Prices::new(None, LISTED, false).of_data(&DataLoss::new(Some(writes), None));
+        assert_eq!([cost.low, cost.estimate], [0.0, 0.0]);
+        assert!((cost.high - 10_000.0).abs() < 1e-6, "{cost:?}");
     }
 
     #[test]
