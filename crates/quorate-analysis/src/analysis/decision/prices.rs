@@ -34,7 +34,7 @@ pub struct Prices {
     pub downtime_per_hour: f64,
     /// The price of losing an hour of acknowledged writes.
     pub lost_writes_per_hour: f64,
-    /// The price of losing all data for good.
+    /// The price of losing all data of one data set for good.
     pub data_loss: f64,
     /// The entries of the price list from which these prices were derived.
     pub(crate) listed: OutagePrices,
